@@ -1,5 +1,6 @@
 package io.stele.storage.wal;
 
+import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.storage.file.Checksum;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StorageException.Kind;
@@ -28,14 +29,17 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  pledge  the last entry that the member may have acknowledged, where its log ends before; 0 if the log has them all
  * </pre>
  *
- * In version 1 there are 16 peers at most, and the checksum is at 508.
+ * In version 1 there are 16 peers at most, and the checksum is at 508. Version 3 adds the feature level, a 32-bit
+ * number at 1016. It is written only above level 1: the first release refuses version 3, and must be able to open a
+ * level 1 directory. Later versions must keep the magic, version, copy number and checksum where they are.
  */
 final class SuperblockContent {
     static final int LENGTH = 1024;
     static final int PEERS_MAX = 31;
     static final long FLAG_STATE_LOST = 1;
 
-    private static final int VERSION = 2;
+    private static final int VERSION_OF_LEVEL_1 = 2;
+private static final int VERSION = 3;
     private static final long MAGIC = 0x4b_4c_42_45_4c_45_54_53L; // "STELEBLK"
     private static final int VERSION_OFFSET = 8;
     private static final int COPY_OFFSET = 12;
@@ -50,7 +54,8 @@ final class SuperblockContent {
     private static final int PLEDGE_TERM_OFFSET = 80;
     private static final int PEER_COUNT_OFFSET = 88;
     private static final int PEERS_OFFSET = 96;
-    private static final int CRC_OFFSET = 1020;
+    private static final int FEATURE_LEVEL_OFFSET = 1016;
+private static final int CRC_OFFSET = 1020;
     private static final int CRC_OFFSET_OF_VERSION_1 = 508;
     private static final int PEER_FIELDS = 3;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -64,6 +69,7 @@ final class SuperblockContent {
     long life;
     long pledgeIndex;
     long pledgeTerm;
+int featureLevel = 1;
     private int peerCount;
     private long[] peers = new long[PEER_FIELDS * PEERS_MAX];
 
@@ -79,6 +85,7 @@ final class SuperblockContent {
         next.life = life;
         next.pledgeIndex = pledgeIndex;
         next.pledgeTerm = pledgeTerm;
+next.featureLevel = featureLevel;
         next.peerCount = peerCount;
         next.peers = peers.clone();
         return next;
@@ -118,7 +125,7 @@ final class SuperblockContent {
     void encode(int copy, UnsafeBuffer block, Checksum checksum) {
         block.setMemory(0, LENGTH, (byte) 0);
         block.putLong(0, MAGIC, ORDER);
-        block.putInt(VERSION_OFFSET, VERSION, ORDER);
+        block.putInt(VERSION_OFFSET, featureLevel > 1 ? VERSION : VERSION_OF_LEVEL_1, ORDER);
         block.putInt(COPY_OFFSET, copy, ORDER);
         block.putLong(SEQUENCE_OFFSET, sequence, ORDER);
         block.putLong(CLUSTER_ID_OFFSET, clusterId, ORDER);
@@ -133,7 +140,10 @@ final class SuperblockContent {
         for (int i = 0; i < PEER_FIELDS * peerCount; i++) {
             block.putLong(PEERS_OFFSET + i * Long.BYTES, peers[i], ORDER);
         }
-        block.putInt(CRC_OFFSET, checksum.compute(block, 0, CRC_OFFSET), ORDER);
+        if (featureLevel > 1) {
+block.putInt(FEATURE_LEVEL_OFFSET, featureLevel, ORDER);
+}
+block.putInt(CRC_OFFSET, checksum.compute(block, 0, CRC_OFFSET), ORDER);
     }
 
     /** Null if the block does not hold this copy, whole. */
@@ -146,8 +156,7 @@ final class SuperblockContent {
             return null;
         }
         if (version < 1 || version > VERSION) {
-            throw new StorageException(
-                    Kind.FOREIGN, Superblock.NAME + " has version " + version + ", known is " + VERSION);
+            throw new UnsupportedVersionException("the format version of the superblock", Integer.toUnsignedLong(version), VERSION);
         }
         SuperblockContent content = new SuperblockContent();
         content.sequence = block.getLong(SEQUENCE_OFFSET, ORDER);
@@ -159,7 +168,8 @@ final class SuperblockContent {
         content.life = block.getLong(LIFE_OFFSET, ORDER);
         content.pledgeIndex = block.getLong(PLEDGE_INDEX_OFFSET, ORDER);
         content.pledgeTerm = block.getLong(PLEDGE_TERM_OFFSET, ORDER);
-        content.peerCount = (int) Math.min(PEERS_MAX, block.getLong(PEER_COUNT_OFFSET, ORDER));
+        content.featureLevel = version > VERSION_OF_LEVEL_1 ? block.getInt(FEATURE_LEVEL_OFFSET, ORDER) : 1;
+content.peerCount = (int) Math.min(PEERS_MAX, block.getLong(PEER_COUNT_OFFSET, ORDER));
         for (int i = 0; i < PEER_FIELDS * content.peerCount; i++) {
             content.peers[i] = block.getLong(PEERS_OFFSET + i * Long.BYTES, ORDER);
         }
