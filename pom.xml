@@ -45,6 +45,8 @@
     <grpc.version>1.77.0</grpc.version>
     <protobuf.version>3.25.8</protobuf.version><!-- the version that grpc-java brings -->
     <bcrypt.version>0.10.2</bcrypt.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <nimbus.version>10.10</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
     <jline.version>3.30.6</jline.version>
     <snakeyaml.version>2.5</snakeyaml.version>
