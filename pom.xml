@@ -169,6 +169,12 @@
       </dependency>
       <dependency>
         <groupId>io.stele</groupId>
+        <artifactId>stele-storage</artifactId>
+        <version>${project.version}</version>
+        <classifier>sim</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.stele</groupId>
         <artifactId>stele-index</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -176,6 +182,12 @@
         <groupId>io.stele</groupId>
         <artifactId>stele-transport</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stele</groupId>
+        <artifactId>stele-transport</artifactId>
+        <version>${project.version}</version>
+        <classifier>sim</classifier>
       </dependency>
       <dependency>
         <groupId>io.stele</groupId>
@@ -312,6 +324,10 @@
         <configuration>
           <configLocation>${maven.multiModuleProjectDirectory}/config/checkstyle.xml</configLocation>
           <suppressionsLocation>${maven.multiModuleProjectDirectory}/config/checkstyle-suppressions.xml</suppressionsLocation>
+          <sourceDirectories>
+            <directory>${project.basedir}/src/main/java</directory>
+            <directory>${project.basedir}/src/sim/java</directory>
+          </sourceDirectories>
           <consoleOutput>true</consoleOutput>
           <includeTestSourceDirectory>true</includeTestSourceDirectory>
           <excludeGeneratedSources>true</excludeGeneratedSources>
@@ -392,4 +408,63 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Simulated disks and networks go into a jar of their own (classifier "sim"), never into a production jar. -->
+    <profile>
+      <id>simulation-jar</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/sim/java</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>add-simulation</id>
+                <goals>
+                  <goal>add-source</goal>
+                </goals>
+                <configuration>
+                  <sources>
+                    <source>src/sim/java</source>
+                  </sources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-jar</id>
+                <configuration>
+                  <excludes>
+                    <exclude>**/sim/**</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>simulation-jar</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <classifier>sim</classifier>
+                  <includes>
+                    <include>**/sim/**</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -57,6 +57,18 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-storage</artifactId>
+      <classifier>sim</classifier>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-transport</artifactId>
+      <classifier>sim</classifier>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -25,6 +25,16 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-storage</artifactId>
+      <classifier>sim</classifier>
+    </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-transport</artifactId>
+      <classifier>sim</classifier>
+    </dependency>
   </dependencies>
 
 </project>

@@ -12,7 +12,8 @@ public final class UnsupportedVersionException extends RuntimeException {
 
     /** {@code what} names the number, such as "the format version of the superblock". */
     public UnsupportedVersionException(String what, long found, long supported) {
-        super(what + " is " + found + ", but this release supports at most " + supported + "; run a newer release of Stele");
+        super(what + " is " + found + ", but this release supports at most " + supported
+                + "; run a newer release of Stele");
         this.found = found;
         this.supported = supported;
     }

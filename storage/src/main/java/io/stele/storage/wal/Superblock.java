@@ -124,14 +124,14 @@ public final class Superblock implements AutoCloseable {
     }
 
     /** The feature level of a data directory, read without writing; 1 if no copy is valid. */
-public static int featureLevel(FileStore store) {
-try (Superblock superblock = new Superblock(store.open(NAME))) {
-superblock.load();
-return superblock.featureLevel();
-}
-}
+    public static int featureLevel(FileStore store) {
+        try (Superblock superblock = new Superblock(store.open(NAME))) {
+            superblock.load();
+            return superblock.featureLevel();
+        }
+    }
 
-public static int copyCount() {
+    public static int copyCount() {
         return COPY_COUNT;
     }
 
@@ -152,23 +152,23 @@ public static int copyCount() {
     }
 
     /** The highest feature level of anything that may be in this data directory. */
-public int featureLevel() {
-return content.featureLevel;
-}
+    public int featureLevel() {
+        return content.featureLevel;
+    }
 
-/**
+    /**
      * Call before writing anything of that level; durable when this returns. From then on releases that do not support
      * the level refuse the directory. Does nothing if the level is that high already.
      */
-public void raiseFeatureLevel(int level) {
-if (level > content.featureLevel) {
-SuperblockContent next = noted.next();
-next.featureLevel = level;
-save(next);
-}
-}
+    public void raiseFeatureLevel(int level) {
+        if (level > content.featureLevel) {
+            SuperblockContent next = noted.next();
+            next.featureLevel = level;
+            save(next);
+        }
+    }
 
-/** Whether the state beside the log must not be served and has to be replaced. */
+    /** Whether the state beside the log must not be served and has to be replaced. */
     public boolean isStateLost() {
         return (content.flags & SuperblockContent.FLAG_STATE_LOST) != 0;
     }

@@ -1,9 +1,7 @@
 package io.stele.storage.wal;
 
-import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.storage.file.Checksum;
-import io.stele.storage.file.StorageException;
-import io.stele.storage.file.StorageException.Kind;
+import io.stele.storage.file.UnsupportedVersionException;
 import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -39,7 +37,7 @@ final class SuperblockContent {
     static final long FLAG_STATE_LOST = 1;
 
     private static final int VERSION_OF_LEVEL_1 = 2;
-private static final int VERSION = 3;
+    private static final int VERSION = 3;
     private static final long MAGIC = 0x4b_4c_42_45_4c_45_54_53L; // "STELEBLK"
     private static final int VERSION_OFFSET = 8;
     private static final int COPY_OFFSET = 12;
@@ -55,7 +53,7 @@ private static final int VERSION = 3;
     private static final int PEER_COUNT_OFFSET = 88;
     private static final int PEERS_OFFSET = 96;
     private static final int FEATURE_LEVEL_OFFSET = 1016;
-private static final int CRC_OFFSET = 1020;
+    private static final int CRC_OFFSET = 1020;
     private static final int CRC_OFFSET_OF_VERSION_1 = 508;
     private static final int PEER_FIELDS = 3;
     private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -69,7 +67,7 @@ private static final int CRC_OFFSET = 1020;
     long life;
     long pledgeIndex;
     long pledgeTerm;
-int featureLevel = 1;
+    int featureLevel = 1;
     private int peerCount;
     private long[] peers = new long[PEER_FIELDS * PEERS_MAX];
 
@@ -85,7 +83,7 @@ int featureLevel = 1;
         next.life = life;
         next.pledgeIndex = pledgeIndex;
         next.pledgeTerm = pledgeTerm;
-next.featureLevel = featureLevel;
+        next.featureLevel = featureLevel;
         next.peerCount = peerCount;
         next.peers = peers.clone();
         return next;
@@ -141,9 +139,9 @@ next.featureLevel = featureLevel;
             block.putLong(PEERS_OFFSET + i * Long.BYTES, peers[i], ORDER);
         }
         if (featureLevel > 1) {
-block.putInt(FEATURE_LEVEL_OFFSET, featureLevel, ORDER);
-}
-block.putInt(CRC_OFFSET, checksum.compute(block, 0, CRC_OFFSET), ORDER);
+            block.putInt(FEATURE_LEVEL_OFFSET, featureLevel, ORDER);
+        }
+        block.putInt(CRC_OFFSET, checksum.compute(block, 0, CRC_OFFSET), ORDER);
     }
 
     /** Null if the block does not hold this copy, whole. */
@@ -156,7 +154,8 @@ block.putInt(CRC_OFFSET, checksum.compute(block, 0, CRC_OFFSET), ORDER);
             return null;
         }
         if (version < 1 || version > VERSION) {
-            throw new UnsupportedVersionException("the format version of the superblock", Integer.toUnsignedLong(version), VERSION);
+            throw new UnsupportedVersionException(
+                    "the format version of the superblock", Integer.toUnsignedLong(version), VERSION);
         }
         SuperblockContent content = new SuperblockContent();
         content.sequence = block.getLong(SEQUENCE_OFFSET, ORDER);
@@ -169,7 +168,7 @@ block.putInt(CRC_OFFSET, checksum.compute(block, 0, CRC_OFFSET), ORDER);
         content.pledgeIndex = block.getLong(PLEDGE_INDEX_OFFSET, ORDER);
         content.pledgeTerm = block.getLong(PLEDGE_TERM_OFFSET, ORDER);
         content.featureLevel = version > VERSION_OF_LEVEL_1 ? block.getInt(FEATURE_LEVEL_OFFSET, ORDER) : 1;
-content.peerCount = (int) Math.min(PEERS_MAX, block.getLong(PEER_COUNT_OFFSET, ORDER));
+        content.peerCount = (int) Math.min(PEERS_MAX, block.getLong(PEER_COUNT_OFFSET, ORDER));
         for (int i = 0; i < PEER_FIELDS * content.peerCount; i++) {
             content.peers[i] = block.getLong(PEERS_OFFSET + i * Long.BYTES, ORDER);
         }

@@ -159,48 +159,48 @@ class SuperblockTest {
     }
 
     @Test
-void shouldWriteVersionThreeOnlyAboveLevelOne() {
-try (Superblock superblock = Superblock.open(store)) {
-superblock.raiseFeatureLevel(1);
-assertVersionOfAllCopies(store, 2);
-superblock.raiseFeatureLevel(2);
-assertVersionOfAllCopies(store, 3);
-superblock.raiseFeatureLevel(1);
-superblock.saveLife(9);
-}
-assertEquals(2, Superblock.featureLevel(store));
-shouldRemember();
-}
+    void shouldWriteVersionThreeOnlyAboveLevelOne() {
+        try (Superblock superblock = Superblock.open(store)) {
+            superblock.raiseFeatureLevel(1);
+            assertVersionOfAllCopies(store, 2);
+            superblock.raiseFeatureLevel(2);
+            assertVersionOfAllCopies(store, 3);
+            superblock.raiseFeatureLevel(1);
+            superblock.saveLife(9);
+        }
+        assertEquals(2, Superblock.featureLevel(store));
+        shouldRemember();
+    }
 
-@Test
-void shouldHaveOneLevelInAllCopiesAfterACrashWhileRaisingIt() {
-for (int call = 1; call <= 6; call++) {
-for (int seed = 0; seed < 50; seed++) {
-SimDisk disk = new SimDisk();
-Superblock crashing = Superblock.create(disk.mount(), 1, 2, 7);
-disk.plan(FaultPlan.at(disk.callCount() + call, DiskFault.CRASH_INSIDE));
-assertThrows(SimCrash.class, () -> crashing.raiseFeatureLevel(2));
-disk.crash(seed);
-FileStore files = disk.mount();
-try (Superblock superblock = Superblock.open(files)) {
-assertEquals(7, superblock.term());
-assertVersionOfAllCopies(files, superblock.featureLevel() + 1);
-}
-}
-}
-}
+    @Test
+    void shouldHaveOneLevelInAllCopiesAfterACrashWhileRaisingIt() {
+        for (int call = 1; call <= 6; call++) {
+            for (int seed = 0; seed < 50; seed++) {
+                SimDisk disk = new SimDisk();
+                Superblock crashing = Superblock.create(disk.mount(), 1, 2, 7);
+                disk.plan(FaultPlan.at(disk.callCount() + call, DiskFault.CRASH_INSIDE));
+                assertThrows(SimCrash.class, () -> crashing.raiseFeatureLevel(2));
+                disk.crash(seed);
+                FileStore files = disk.mount();
+                try (Superblock superblock = Superblock.open(files)) {
+                    assertEquals(7, superblock.term());
+                    assertVersionOfAllCopies(files, superblock.featureLevel() + 1);
+                }
+            }
+        }
+    }
 
-private static void assertVersionOfAllCopies(FileStore files, int version) {
-UnsafeBuffer block = new UnsafeBuffer(new byte[12]);
-try (StoredFile file = files.open(Superblock.NAME)) {
-for (int copy = 0; copy < 4; copy++) {
-file.read(copy * 4096L, block, 0, 12);
-assertEquals(version, block.getInt(8, ByteOrder.LITTLE_ENDIAN));
-}
-}
-}
+    private static void assertVersionOfAllCopies(FileStore files, int version) {
+        UnsafeBuffer block = new UnsafeBuffer(new byte[12]);
+        try (StoredFile file = files.open(Superblock.NAME)) {
+            for (int copy = 0; copy < 4; copy++) {
+                file.read(copy * 4096L, block, 0, 12);
+                assertEquals(version, block.getInt(8, ByteOrder.LITTLE_ENDIAN));
+            }
+        }
+    }
 
-/** It differs in where its checksum is. */
+    /** It differs in where its checksum is. */
     @Test
     void shouldReadTheFirstVersion() {
         UnsafeBuffer block = new UnsafeBuffer(new byte[512]);
