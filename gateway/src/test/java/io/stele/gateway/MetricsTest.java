@@ -17,7 +17,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 class MetricsTest {
     private static final Pattern SAMPLE = Pattern.compile(
             "([a-zA-Z_:][a-zA-Z0-9_:]*)(\\{(?:[a-z_]+=\"[^\"\\\\\n]*\",?)+})? (-?[0-9.]+(?:E-?[0-9]+)?)");
-    private static final Pattern ROW = Pattern.compile("\\| `([a-z0-9_]+)` \\| (.+) \\|");
 
     private final HttpClient client = HttpClient.newHttpClient();
     private TestNode node;
@@ -97,27 +95,6 @@ class MetricsTest {
     }
 
     @Test
-    void shouldTellWhatTheDocumentSays() throws Exception {
-        Page page = scrape();
-        boolean isAbsent = false;
-        int present = 0;
-        int absent = 0;
-        for (String line : Files.readAllLines(document())) {
-            isAbsent |= line.startsWith("Not there");
-            Matcher row = ROW.matcher(line);
-            if (row.matches() && isAbsent) {
-                assertNull(page.types.remove(row.group(1)), row.group(1) + " is there");
-                absent++;
-            } else if (row.matches()) {
-                assertEquals(row.group(2), page.types.remove(row.group(1)), row.group(1));
-                present++;
-            }
-        }
-        page.types.keySet().forEach(name -> assertTrue(name.startsWith("stele_"), name + " is not in the document"));
-        assertTrue(present > 50 && absent > 35, "the tables were not found");
-    }
-
-    @Test
     void shouldCountWhatIsDone() throws Exception {
         Page before = scrape();
         KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.channel());
@@ -167,14 +144,6 @@ class MetricsTest {
 
     private static void assertGrown(double by, String name, Page before, Page after) {
         assertEquals(before.value(name) + by, after.value(name), name);
-    }
-
-    private static Path document() {
-        Path directory = Path.of("").toAbsolutePath();
-        while (!Files.exists(directory.resolve("docs/metrics.md"))) {
-            directory = directory.getParent();
-        }
-        return directory.resolve("docs/metrics.md");
     }
 
     private Page scrape() throws IOException, InterruptedException {

@@ -1,13 +1,17 @@
 package io.stele.gateway.call;
 
+import io.stele.transport.metrics.DurationBuckets;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /** How long the calls of one method took, in the steps that Prometheus' clients have by default; from any thread. */
-public final class CallDurations {
-    /** Seconds. */
-    private static final double[] BOUNDS = {0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10};
+public final class CallDurations implements DurationBuckets {
+    private static final List<String> LABELS =
+            List.of("0.005", "0.01", "0.025", "0.05", "0.1", "0.25", "0.5", "1", "2.5", "5", "10");
+    private static final double[] BOUNDS =
+            LABELS.stream().mapToDouble(Double::parseDouble).toArray();
 
     private static final double NS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
@@ -24,22 +28,18 @@ public final class CallDurations {
         sumNs.add(ns);
     }
 
-    /** Steps that have an end. */
-    public static int steps() {
-        return BOUNDS.length;
+    @Override
+    public List<String> bounds() {
+        return LABELS;
     }
 
-    /** Seconds at which a step ends. */
-    public static double bound(int step) {
-        return BOUNDS[step];
-    }
-
-    /** Those that took longer than the bound before and no longer than this one; the last step has no end. */
+    @Override
     public long count(int step) {
         return counts.get(step);
     }
 
-    public double seconds() {
-        return sumNs.sum() / NS_PER_SECOND;
+    @Override
+    public long sumNs() {
+        return sumNs.sum();
     }
 }

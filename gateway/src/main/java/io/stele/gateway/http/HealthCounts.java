@@ -1,5 +1,7 @@
 package io.stele.gateway.http;
 
+import io.stele.transport.metrics.MetricType;
+import io.stele.transport.metrics.MetricsWriter;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -14,15 +16,27 @@ final class HealthCounts {
     private static final class Check {
         private final LongAdder passed = new LongAdder();
         private final LongAdder failed = new LongAdder();
+        private final String type;
+        private final String name;
         private volatile boolean lastPassed;
+
+        Check(String root, String name) {
+            type = root.substring(1);
+            this.name = name;
+        }
+
+        MetricsWriter labels(MetricsWriter out) {
+            return out.label("type", type).label("name", name);
+        }
     }
 
     HealthCounts() {
-        HealthChecks.CHECKS.forEach((root, names) -> names.forEach(name -> checks.put(key(root, name), new Check())));
+        HealthChecks.CHECKS.forEach(
+                (root, names) -> names.forEach(name -> checks.put(key(root, name), new Check(root, name))));
     }
 
     private static String key(String root, String name) {
-        return "type=\"" + root.substring(1) + "\",name=\"" + name + '"';
+        return root + ' ' + name;
     }
 
     void onHealth(boolean isHealthy) {
@@ -36,14 +50,14 @@ final class HealthCounts {
     }
 
     void write(MetricsWriter out) {
-        out.counter("etcd_server_health_success", "Times that /health said true.", healthy.sum());
-        out.counter("etcd_server_health_failures", "Times that /health said false.", unhealthy.sum());
-        out.head("etcd_server_healthcheck", "What each check said last: 1 or 0.", "gauge");
-        checks.forEach((labels, check) -> out.sample("etcd_server_healthcheck", labels, check.lastPassed ? 1 : 0));
-        out.head("etcd_server_healthchecks_total", "Results of each check.", "counter");
-        checks.forEach((labels, check) -> {
-            out.sample("etcd_server_healthchecks_total", labels + ",status=\"success\"", check.passed.sum());
-            out.sample("etcd_server_healthchecks_total", labels + ",status=\"error\"", check.failed.sum());
-        });
+        out.counter("etcd_server_health_success", "Successful /health checks.", healthy.sum());
+        out.counter("etcd_server_health_failures", "Failed /health checks.", unhealthy.sum());
+        out.family("etcd_server_healthcheck", "Last result of each check: 1 passed, 0 failed.", MetricType.GAUGE);
+        checks.values().forEach(check -> check.labels(out).value(check.lastPassed ? 1 : 0));
+        out.family("etcd_server_healthchecks_total", "Results of each check.", MetricType.COUNTER);
+        for (Check check : checks.values()) {
+            check.labels(out).label("status", "success").value(check.passed.sum());
+            check.labels(out).label("status", "error").value(check.failed.sum());
+        }
     }
 }

@@ -9,8 +9,10 @@ import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.StatusReader;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.metrics.GrpcCodes;
+import io.stele.transport.metrics.MetricType;
+import io.stele.transport.metrics.MetricsWriter;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.ToLongFunction;
 
 /**
@@ -30,7 +32,7 @@ final class MetricsPage {
     MetricsPage(NodeCalls node, String version, MethodTable methods, HealthCounts health) {
         this.node = node;
         this.version = version;
-        calls = methods.counts();
+        calls = methods.counts().stream().filter(counts -> counts.started() > 0).toList();
         traffic = methods.traffic();
         this.health = health;
     }
@@ -39,9 +41,9 @@ final class MetricsPage {
         var unused = node.connection().call(node.writer().metrics(), new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
-                out.raw(StatusReader.metrics(reply));
+
                 write();
-                call.reply(HttpResponseStatus.OK, TYPE, out.text());
+                call.reply(HttpResponseStatus.OK, TYPE, MetricsWriter.merge(StatusReader.metrics(reply), out.text()));
             }
 
             @Override
@@ -52,20 +54,23 @@ final class MetricsPage {
     }
 
     private void write() {
-        out.head("etcd_server_version", "Which version of etcd is spoken.", "gauge");
-        out.sample("etcd_server_version", "server_version=\"" + version + '"', 1);
-        out.head("etcd_cluster_version", "Which version the cluster speaks.", "gauge");
-        String minor = version.substring(0, version.lastIndexOf('.'));
-        out.sample("etcd_cluster_version", "cluster_version=\"" + minor + '"', 1);
+        out.family("etcd_server_version", "The etcd API version of this member.", MetricType.GAUGE);
+        out.label("server_version", version).value(1);
+        out.family("etcd_cluster_version", "The etcd API version of the cluster.", MetricType.GAUGE);
+        out.label("cluster_version", version.substring(0, version.lastIndexOf('.')))
+                .value(1);
         health.write(out);
         requests();
-        calls("grpc_server_started_total", "Calls that were begun.", CallCounts::started);
+        calls("grpc_server_started_total", "Requests started.", CallCounts::started);
         handled();
-        calls("grpc_server_msg_received_total", "Messages that were received.", CallCounts::received);
-        calls("grpc_server_msg_sent_total", "Messages that were sent.", CallCounts::sent);
+        calls("grpc_server_msg_received_total", "gRPC messages received.", CallCounts::received);
+        calls("grpc_server_msg_sent_total", "gRPC messages sent.", CallCounts::sent);
         durations();
-        out.counter("etcd_network_client_grpc_received_bytes_total", "Bytes of calls by gRPC.", traffic.received());
-        out.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes of answers by gRPC.", traffic.sent());
+        out.counter(
+                "etcd_network_client_grpc_received_bytes_total",
+                "Bytes received from gRPC clients.",
+                traffic.received());
+        out.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes sent to gRPC clients.", traffic.sent());
         new ProcessMetrics(out).write();
     }
 
@@ -79,66 +84,43 @@ final class MetricsPage {
                 stream += counts.started();
             }
         }
-        String name = "etcd_server_client_requests_total";
-        out.head(name, "Calls by gRPC; which version the client speaks is not asked.", "counter");
-        out.sample(name, "type=\"unary\",client_api_version=\"unknown\"", unary);
-        out.sample(name, "type=\"stream\",client_api_version=\"unknown\"", stream);
+        out.family("etcd_server_client_requests_total", "Requests to the etcd v3 API.", MetricType.COUNTER);
+        out.label("type", "unary").label("client_api_version", "unknown").value(unary);
+        out.label("type", "stream").label("client_api_version", "unknown").value(stream);
     }
 
     private void calls(String name, String help, ToLongFunction<CallCounts> count) {
-        out.head(name, help, "counter");
+        out.family(name, help, MetricType.COUNTER);
         for (CallCounts counts : calls) {
-            if (counts.started() > 0) {
-                out.sample(name, labels(counts), count.applyAsLong(counts));
-            }
+            labels(counts).value(count.applyAsLong(counts));
         }
     }
 
     private void handled() {
-        String name = "grpc_server_handled_total";
-        out.head(name, "Calls that are over.", "counter");
+        out.family("grpc_server_handled_total", "Requests completed, by status code.", MetricType.COUNTER);
         for (CallCounts counts : calls) {
             for (Status.Code code : Status.Code.values()) {
                 long count = counts.handled(code);
                 if (count > 0) {
-                    out.sample(name, "grpc_code=\"" + goName(code) + "\"," + labels(counts), count);
+                    out.label("grpc_code", GrpcCodes.label(code.value()));
+                    labels(counts).value(count);
                 }
             }
         }
     }
 
     private void durations() {
-        String name = "grpc_server_handling_seconds";
-        boolean hasHead = false;
-        for (CallCounts counts : calls) {
-            if (counts.durations() == null || counts.started() == 0) {
-                continue;
-            }
-            if (!hasHead) {
-                out.head(name, "How long calls took.", "histogram");
-                hasHead = true;
-            }
-            out.histogram(name, labels(counts), counts.durations());
+        List<CallCounts> measured =
+                calls.stream().filter(counts -> counts.durations() != null).toList();
+        if (!measured.isEmpty()) {
+            out.family("grpc_server_handling_seconds", "Request latency.", MetricType.HISTOGRAM);
+            measured.forEach(counts -> labels(counts).histogram(counts.durations()));
         }
     }
 
-    private static String labels(CallCounts counts) {
-        return "grpc_method=\"" + counts.method() + "\",grpc_service=\"" + counts.service() + "\",grpc_type=\""
-                + counts.type() + '"';
-    }
-
-    /** FAILED_PRECONDITION is FailedPrecondition there, CANCELLED is Canceled, OK is OK. */
-    private static String goName(Status.Code code) {
-        if (code == Status.Code.OK) {
-            return "OK";
-        }
-        if (code == Status.Code.CANCELLED) {
-            return "Canceled";
-        }
-        StringBuilder name = new StringBuilder();
-        for (String word : code.name().split("_", -1)) {
-            name.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
-        }
-        return name.toString();
+    private MetricsWriter labels(CallCounts counts) {
+        return out.label("grpc_method", counts.method())
+                .label("grpc_service", counts.service())
+                .label("grpc_type", counts.type());
     }
 }

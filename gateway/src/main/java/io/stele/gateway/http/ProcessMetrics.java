@@ -1,17 +1,19 @@
 package io.stele.gateway.http;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.stele.transport.metrics.MetricType;
+import io.stele.transport.metrics.MetricsWriter;
 import java.io.IOException;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 
 /** The process and its JVM. */
 final class ProcessMetrics {
-    private static final double NS_PER_SECOND = 1e9;
-    private static final double MS_PER_SECOND = 1e3;
+
     private static final long BYTES_PER_KB = 1024;
 
     private final MetricsWriter out;
@@ -22,18 +24,17 @@ final class ProcessMetrics {
 
     void write() {
         var runtime = ManagementFactory.getRuntimeMXBean();
-        out.gauge(
-                "process_start_time_seconds",
-                "Start of the process since the epoch.",
-                runtime.getStartTime() / MS_PER_SECOND);
+        out.family("process_start_time_seconds", "Process start time since the Unix epoch.", MetricType.GAUGE)
+                .seconds(TimeUnit.MILLISECONDS.toNanos(runtime.getStartTime()));
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
-            out.counter("process_cpu_seconds_total", "Time on processors.", system.getProcessCpuTime() / NS_PER_SECOND);
+            out.family("process_cpu_seconds_total", "User and system CPU time.", MetricType.COUNTER)
+                    .seconds(system.getProcessCpuTime());
             long files = system.getOpenFileDescriptorCount();
             long filesMax = system.getMaxFileDescriptorCount();
-            out.gauge("process_open_fds", "Files that are open.", files);
-            out.gauge("process_max_fds", "Files that may be open.", filesMax);
-            out.gauge("os_fd_used", "Files that are open.", files);
-            out.gauge("os_fd_limit", "Files that may be open.", filesMax);
+            out.gauge("process_open_fds", "Open file descriptors.", files);
+            out.gauge("process_max_fds", "Limit on open file descriptors.", filesMax);
+            out.gauge("os_fd_used", "Open file descriptors.", files);
+            out.gauge("os_fd_limit", "Limit on open file descriptors.", filesMax);
         }
         memory();
         machine();
@@ -44,9 +45,9 @@ final class ProcessMetrics {
         try {
             for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
                 if (line.startsWith("VmRSS:")) {
-                    out.gauge("process_resident_memory_bytes", "Bytes in memory, mapped files too.", bytes(line));
+                    out.gauge("process_resident_memory_bytes", "Resident memory, including mapped files.", bytes(line));
                 } else if (line.startsWith("VmSize:")) {
-                    out.gauge("process_virtual_memory_bytes", "Bytes of addresses.", bytes(line));
+                    out.gauge("process_virtual_memory_bytes", "Virtual memory size.", bytes(line));
                 }
             }
         } catch (IOException e) {
@@ -61,17 +62,15 @@ final class ProcessMetrics {
     private void machine() {
         Runtime runtime = Runtime.getRuntime();
         out.gauge("stele_heap_used_bytes", "Bytes of the heap in use.", runtime.totalMemory() - runtime.freeMemory());
-        out.gauge("stele_heap_committed_bytes", "Bytes of the heap.", runtime.totalMemory());
-        out.head("stele_buffers_bytes", "Bytes outside the heap.", "gauge");
+        out.gauge("stele_heap_committed_bytes", "Heap reserved by the JVM.", runtime.totalMemory());
+        out.family("stele_buffers_bytes", "Bytes outside the heap.", MetricType.GAUGE);
         for (BufferPoolMXBean pool : ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class)) {
-            out.sample("stele_buffers_bytes", "pool=\"" + pool.getName() + '"', pool.getMemoryUsed());
+            out.label("pool", pool.getName()).value(pool.getMemoryUsed());
         }
-        out.head("stele_gc_seconds_total", "Time in collections.", "counter");
+        out.family("stele_gc_seconds_total", "Time in garbage collection.", MetricType.COUNTER);
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-            out.sample(
-                    "stele_gc_seconds_total",
-                    "collector=\"" + collector.getName() + '"',
-                    collector.getCollectionTime() / MS_PER_SECOND);
+            out.label("collector", collector.getName())
+                    .seconds(TimeUnit.MILLISECONDS.toNanos(collector.getCollectionTime()));
         }
         out.gauge(
                 "stele_threads", "Threads.", ManagementFactory.getThreadMXBean().getThreadCount());
