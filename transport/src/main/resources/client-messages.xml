@@ -1,10 +1,10 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  Stele's native client protocol, version 1. This file is its specification.
+  Stele's native client protocol, version 2. This file is its specification.
 
   BYTES. Over TCP, all integers little endian.
 
-      client first sends the preface, 8 bytes:   'S' 'T' 'E' 'L' 'E' 0x00 0x01 '\n'     (0x01 = wire version)
+      client first sends the preface, 8 bytes:   'S' 'T' 'E' 'L' 'E' 0x00 0x01 '\n'     (0x01 = framing version)
       then both sides send frames:
 
       +==============+=================================================================+
@@ -96,16 +96,29 @@
   {ABORTED, notApplied}. Has it been sent before, nobody can say whether it was done then. A reply of more than 2 KiB is
   not remembered: ErrorReply{ABORTED, applied} is the answer to the write that is sent again.
 
+  AUTHENTICATION (version 2). A connection has one token at a time: ClientHello.credentials, until SetCredentials replaces
+  it for the requests that follow. Without a token, the common name of a verified client certificate is the user.
+        | AuthenticateRequest{name, password}            ====> |
+        | <====  AuthenticateReply{token}                      |   valid on every member
+        | SetCredentials{token}                          ====> |   no reply
+  After "invalid auth token", "revision of auth store is old" or "user name is empty", authenticate again and retry. These
+  errors and "permission denied" describe one attempt: an earlier attempt of the same write may have been applied. While
+  authentication is enabled, a session belongs to the user that opened it and is unknown to all others. A denied
+  WatchCreateRequest gets an ErrorReply. An open watch outlives its token, but ends with WatchCanceledReply when its user
+  loses read permission.
+
   REPLIES all start alike: correlationId, revision, raftTerm, flags. `revision` is the key space's revision when the
   reply was made, 0 where it does not apply.
 
   CHANGES. Fields are appended to blocks with sinceVersion; nothing is moved or removed. Receivers skip what they do
   not know at the end of a block. New messages are sent only to a peer whose hello has a high enough version.
+  ServerHello.wireVersion is the lower of the two sides' versions. A message's semanticType says where it may appear; see
+  io.stele.transport.MessageTable, which reads this file.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.stele.transport.codec"
                    id="7379"
-                   version="1"
+                   version="2"
                    semanticVersion="0.1"
                    description="Stele's native client protocol"
                    byteOrder="littleEndian">
@@ -208,6 +221,18 @@
             <validValue name="ROLE" description="A role's permissions">4</validValue>
             <validValue name="ROLES" description="All roles">5</validValue>
         </enum>
+        <enum name="Access" encodingType="uint8" description="What an AccessCheckRequest tests; unknown values are denied">
+            <validValue name="USER" description="The caller is authenticated">1</validValue>
+            <validValue name="READ" description="The caller may read the key range">2</validValue>
+            <validValue name="WRITE" description="The caller may write the key range">3</validValue>
+            <validValue name="READWRITE" description="Both">4</validValue>
+            <validValue name="ROOT" description="The caller has the root role">5</validValue>
+        </enum>
+        <enum name="TokenAction" encodingType="uint8" description="What a TokenRequest does">
+            <validValue name="ISSUE" description="Stores tokenHash for the user; the entry's log index identifies the token">1</validValue>
+            <validValue name="RENEW" description="Restarts the TTL of the token issued at logIndex">2</validValue>
+            <validValue name="EXPIRE" description="Removes tokens last issued or renewed at or before logIndex">3</validValue>
+        </enum>
         <enum name="PermissionType" encodingType="uint8" description="What may be done with keys; NULL_VAL: none was given">
             <validValue name="READ">0</validValue>
             <validValue name="WRITE">1</validValue>
@@ -266,13 +291,13 @@
 
     <!-- Handshake -->
 
-    <sbe:message name="ClientHello" id="1" description="First message of a client, after the preface">
+    <sbe:message name="ClientHello" id="1" semanticType="HANDSHAKE" description="First message of a client, after the preface">
         <field name="wireVersion" id="1" type="uint16" description="Highest version of this schema the client speaks"/>
         <field name="frameLengthMax" id="2" type="uint32" description="Bytes: longest frame the client takes"/>
         <data name="clientName" id="3" type="varText" description="Product and version, for people: stele-java/0.1"/>
         <data name="credentials" id="4" type="varBytes" description="Authentication token; empty: none"/>
     </sbe:message>
-    <sbe:message name="ServerHello" id="2" description="The server accepts the connection">
+    <sbe:message name="ServerHello" id="2" semanticType="HANDSHAKE" description="The server accepts the connection">
         <field name="wireVersion" id="1" type="uint16" description="Version of this schema both will speak"/>
         <field name="clusterId" id="2" type="uint64" description="Cluster that the member belongs to"/>
         <field name="memberId" id="3" type="uint64" description="Member that answers"/>
@@ -282,26 +307,29 @@
         <data name="serverVersion" id="7" type="varText" description="Version of the server: 0.1.0"/>
         <data name="memberName" id="8" type="varText" description="Configured name of the member"/>
     </sbe:message>
-    <sbe:message name="Goodbye" id="3" description="Last message before the sender closes; either side">
+    <sbe:message name="Goodbye" id="3" semanticType="HANDSHAKE" description="Last message before the sender closes; either side">
         <field name="reason" id="1" type="GoodbyeReason" description="Kind of reason"/>
         <data name="text" id="2" type="varText" description="One line for people"/>
     </sbe:message>
-    <sbe:message name="PingRequest" id="4" description="Asks whether the connection lives; answered by the network layer">
+    <sbe:message name="SetCredentials" id="5" semanticType="HANDSHAKE" sinceVersion="2" description="Replaces the connection's token for the requests that follow; no reply">
+        <data name="credentials" id="1" type="varBytes" description="Authentication token; empty: none"/>
+    </sbe:message>
+    <sbe:message name="PingRequest" id="4" semanticType="REQUEST" description="Asks whether the connection lives; answered by the network layer">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client"/>
     </sbe:message>
 
-    <sbe:message name="OpenSessionRequest" id="6" description="Opens a session for writes exactly once">
+    <sbe:message name="OpenSessionRequest" id="6" semanticType="REQUEST" description="Opens a session for writes exactly once">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="nonce" id="2" type="int64" description="A random number"/>
     </sbe:message>
-    <sbe:message name="CloseSessionRequest" id="7" description="Ends a session: it is forgotten">
+    <sbe:message name="CloseSessionRequest" id="7" semanticType="REQUEST" description="Ends a session: it is forgotten">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="closedSessionId" id="2" type="int64" description="Session"/>
     </sbe:message>
 
     <!-- Requests -->
 
-    <sbe:message name="PutRequest" id="10" description="Sets a key's value">
+    <sbe:message name="PutRequest" id="10" semanticType="OPERATION" description="Sets a key's value">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="sessionId" id="2" type="int64" description="Exactly-once session; 0: none"/>
         <field name="sequence" id="3" type="int64" description="Number of the write within its session; 0: none"/>
@@ -310,7 +338,7 @@
         <data name="key" id="6" type="varBytes" description="Key; must not be empty"/>
         <data name="value" id="7" type="varBytes" description="Value; may be empty"/>
     </sbe:message>
-    <sbe:message name="RangeRequest" id="11" description="Reads a key or a range of keys">
+    <sbe:message name="RangeRequest" id="11" semanticType="OPERATION" description="Reads a key or a range of keys">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the replies"/>
         <field name="revision" id="2" type="int64" description="Revision to read at; 0 or less: the newest"/>
         <field name="pairLimit" id="3" type="int64" description="Pairs at most; 0 or less: no limit"/>
@@ -324,7 +352,7 @@
         <data name="key" id="11" type="varBytes" description="First key; must not be empty"/>
         <data name="rangeEnd" id="12" type="varBytes" description="First key beyond; empty: the one key; one zero byte: no end"/>
     </sbe:message>
-    <sbe:message name="DeleteRangeRequest" id="12" description="Deletes a key or a range of keys">
+    <sbe:message name="DeleteRangeRequest" id="12" semanticType="OPERATION" description="Deletes a key or a range of keys">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="sessionId" id="2" type="int64" description="Exactly-once session; 0: none"/>
         <field name="sequence" id="3" type="int64" description="Number of the write within its session; 0: none"/>
@@ -332,7 +360,7 @@
         <data name="key" id="5" type="varBytes" description="First key; must not be empty"/>
         <data name="rangeEnd" id="6" type="varBytes" description="As in RangeRequest"/>
     </sbe:message>
-    <sbe:message name="TxnRequest" id="13" description="Does one list of operations or another, atomically; its parts follow">
+    <sbe:message name="TxnRequest" id="13" semanticType="OPERATION" description="Does one list of operations or another, atomically; its parts follow">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="sessionId" id="2" type="int64" description="Exactly-once session; 0: none"/>
         <field name="sequence" id="3" type="int64" description="Number of the write within its session; 0: none"/>
@@ -341,7 +369,7 @@
         <field name="failureCount" id="6" type="uint32" description="Operations that follow, done otherwise"/>
         <field name="flags" id="7" type="TxnFlags" description="Options"/>
     </sbe:message>
-    <sbe:message name="Compare" id="14" description="One comparison of a transaction">
+    <sbe:message name="Compare" id="14" semanticType="COMPARE" description="One comparison of a transaction">
         <field name="number" id="1" type="int64" description="Right side for VERSION, CREATE, MOD and LEASE"/>
         <field name="result" id="2" type="CompareResult" description="Relation that must hold: stored (result) given"/>
         <field name="target" id="3" type="CompareTarget" description="Field of the stored pair"/>
@@ -349,51 +377,63 @@
         <data name="rangeEnd" id="5" type="varBytes" description="As in RangeRequest: must hold for every key in it"/>
         <data name="value" id="6" type="varBytes" description="Right side for VALUE"/>
     </sbe:message>
-    <sbe:message name="CompactRequest" id="15" description="Gives up the history before a revision">
+    <sbe:message name="CompactRequest" id="15" semanticType="REQUEST" description="Gives up the history before a revision">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="sessionId" id="2" type="int64" description="Exactly-once session; 0: none"/>
         <field name="sequence" id="3" type="int64" description="Number of the write within its session; 0: none"/>
         <field name="revision" id="4" type="int64" description="Oldest revision that stays readable"/>
         <field name="flags" id="5" type="CompactFlags" description="Options"/>
     </sbe:message>
-    <sbe:message name="StatusRequest" id="16" description="Asks a member how it is; answered without a quorum">
+    <sbe:message name="StatusRequest" id="16" semanticType="REQUEST" description="Asks a member how it is; answered without a quorum">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
     </sbe:message>
-    <sbe:message name="CancelRequest" id="17" description="Stops a range under way; has no reply of its own">
+    <sbe:message name="CancelRequest" id="17" semanticType="ONE_WAY" description="Stops a range under way; has no reply of its own">
         <field name="correlationId" id="1" type="int64" description="The request to stop"/>
     </sbe:message>
-    <sbe:message name="NoOperation" id="18" description="An operation of a transaction that names none: refused as etcd does">
+    <sbe:message name="NoOperation" id="18" semanticType="OPERATION" description="An operation of a transaction that names none: refused as etcd does">
         <field name="correlationId" id="1" type="int64" description="0"/>
     </sbe:message>
-    <sbe:message name="LeaseGrantRequest" id="20" description="Creates a lease">
+    <sbe:message name="LeaseGrantRequest" id="20" semanticType="REQUEST" description="Creates a lease">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="sessionId" id="2" type="int64" description="Exactly-once session; 0: none"/>
         <field name="sequence" id="3" type="int64" description="Number of the write within its session; 0: none"/>
         <field name="leaseId" id="4" type="int64" description="Wanted id; 0: the server picks one"/>
         <field name="ttl" id="5" type="int64" description="Seconds to live"/>
     </sbe:message>
-    <sbe:message name="LeaseRevokeRequest" id="21" description="Ends a lease and deletes its keys">
+    <sbe:message name="LeaseRevokeRequest" id="21" semanticType="REQUEST" description="Ends a lease and deletes its keys">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="sessionId" id="2" type="int64" description="Exactly-once session; 0: none"/>
         <field name="sequence" id="3" type="int64" description="Number of the write within its session; 0: none"/>
         <field name="leaseId" id="4" type="int64" description="Lease"/>
     </sbe:message>
-    <sbe:message name="LeaseTimeToLiveRequest" id="22" description="Asks how long a lease has to live">
+    <sbe:message name="LeaseTimeToLiveRequest" id="22" semanticType="REQUEST" description="Asks how long a lease has to live">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="leaseId" id="2" type="int64" description="Lease"/>
         <field name="flags" id="3" type="LeaseFlags" description="Options"/>
     </sbe:message>
-    <sbe:message name="LeaseLeasesRequest" id="23" description="Lists all leases">
+    <sbe:message name="LeaseLeasesRequest" id="23" semanticType="REQUEST" description="Lists all leases">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
     </sbe:message>
-    <sbe:message name="LeaseKeepAliveRequest" id="24" description="Renews a lease">
+    <sbe:message name="LeaseKeepAliveRequest" id="24" semanticType="REQUEST" description="Renews a lease">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="leaseId" id="2" type="int64" description="Lease"/>
     </sbe:message>
 
     <!-- What a leader proposes by itself; from a client it is an unknown message -->
 
-    <sbe:message name="LeaseExpireRequest" id="26" description="Ends a lease whose time is up">
+    <sbe:message name="FeatureLevelRequest" id="28" semanticType="INTERNAL" sinceVersion="2" description="Raises the cluster's feature level; never lowers it">
+        <field name="correlationId" id="1" type="int64" description="0"/>
+        <field name="level" id="2" type="uint16" description="Level that every member supports"/>
+    </sbe:message>
+    <sbe:message name="TokenRequest" id="29" semanticType="INTERNAL" sinceVersion="2" description="Changes the replicated table of simple tokens">
+        <field name="correlationId" id="1" type="int64" description="Chosen by the proposing member"/>
+        <field name="logIndex" id="2" type="int64" description="RENEW, EXPIRE: see TokenAction"/>
+        <field name="authRevision" id="3" type="int64" description="ISSUE: auth revision at which the password was checked"/>
+        <field name="action" id="4" type="TokenAction" description="What to do"/>
+        <data name="name" id="5" type="varBytes" description="ISSUE: user"/>
+        <data name="tokenHash" id="6" type="varBytes" description="ISSUE: SHA-256 of the secret part of the token"/>
+    </sbe:message>
+    <sbe:message name="LeaseExpireRequest" id="26" semanticType="INTERNAL" description="Ends a lease whose time is up">
         <field name="correlationId" id="1" type="int64" description="0"/>
         <field name="sessionId" id="2" type="int64" description="0"/>
         <field name="sequence" id="3" type="int64" description="0"/>
@@ -401,7 +441,7 @@
         <field name="leaseId" id="5" type="int64" description="Lease"/>
         <field name="epoch" id="6" type="int64" description="Log index of what was last said of it; void after any later one"/>
     </sbe:message>
-    <sbe:message name="LeaseCheckpointRequest" id="27" description="Says how long leases have to live, for a later leader">
+    <sbe:message name="LeaseCheckpointRequest" id="27" semanticType="INTERNAL" description="Says how long leases have to live, for a later leader">
         <field name="correlationId" id="1" type="int64" description="0"/>
         <field name="sessionId" id="2" type="int64" description="0"/>
         <field name="sequence" id="3" type="int64" description="0"/>
@@ -409,11 +449,11 @@
         <data name="leases" id="5" type="varBytes" description="For each: lease id, log index of its grant, seconds left (0: all of them); int64"/>
     </sbe:message>
 
-    <sbe:message name="MemberListRequest" id="30" description="Asks who the members are">
+    <sbe:message name="MemberListRequest" id="30" semanticType="REQUEST" description="Asks who the members are">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="linearizable" id="2" type="uint8" description="1: as of now; 0: as the member asked knows it"/>
     </sbe:message>
-    <sbe:message name="MemberChangeRequest" id="31" description="Changes who the members are">
+    <sbe:message name="MemberChangeRequest" id="31" semanticType="REQUEST" description="Changes who the members are">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="memberId" id="2" type="int64" description="Member; 0 when it is to be added"/>
         <field name="operation" id="3" type="uint8" description="1 add, 2 add as learner, 3 promote, 4 remove, 5 update its peer URLs, 6 make its name and client URLs known"/>
@@ -421,11 +461,11 @@
         <data name="peerUrls" id="5" type="varText" description="1, 2, 5: comma-separated"/>
         <data name="clientUrls" id="6" type="varText" description="6: comma-separated"/>
     </sbe:message>
-    <sbe:message name="MoveLeaderRequest" id="32" description="Asks the leader to hand over">
+    <sbe:message name="MoveLeaderRequest" id="32" semanticType="REQUEST" description="Asks the leader to hand over">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="targetId" id="2" type="int64" description="Member that is to lead"/>
     </sbe:message>
-    <sbe:message name="AlarmRequest" id="33" description="Asks for alarms, raises one or lifts one; the same for the whole cluster">
+    <sbe:message name="AlarmRequest" id="33" semanticType="REQUEST" description="Asks for alarms, raises one or lifts one; the same for the whole cluster">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="sessionId" id="2" type="int64" description="0"/>
         <field name="sequence" id="3" type="int64" description="0"/>
@@ -434,27 +474,30 @@
         <field name="alarm" id="6" type="uint8" description="1 NOSPACE, 2 CORRUPT; when asking, 0: all"/>
         <field name="cause" id="7" type="uint8" description="0: lifted by operators alone; 1: the leader lifts it when a majority of the members agrees"/>
     </sbe:message>
-    <sbe:message name="SnapshotRequest" id="34" description="Wants the member's state as a file; CancelRequest stops it">
+    <sbe:message name="SnapshotRequest" id="34" semanticType="REQUEST" description="Wants the member's state as a file; CancelRequest stops it">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the replies"/>
     </sbe:message>
-    <sbe:message name="DefragmentRequest" id="36" description="Asks for space to be given back, which it is all the time">
+    <sbe:message name="DefragmentRequest" id="36" semanticType="REQUEST" description="Asks for space to be given back, which it is all the time">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
     </sbe:message>
-    <sbe:message name="DowngradeRequest" id="37" description="Announces that the members are to be of an earlier version, or takes it back">
+    <sbe:message name="DowngradeRequest" id="37" semanticType="REQUEST" description="Announces that the members are to be of an earlier version, or takes it back">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="sessionId" id="2" type="int64" description="0"/>
         <field name="sequence" id="3" type="int64" description="0"/>
         <field name="action" id="4" type="uint8" description="0 only asks whether it may be, 1 announces it, 2 takes it back"/>
         <data name="targetVersion" id="5" type="varText" description="0, 1: major.minor, with or without a patch"/>
     </sbe:message>
-    <sbe:message name="HashKvRequest" id="38" description="Asks the member for a checksum of its history; CancelRequest stops it">
+    <sbe:message name="HashKvRequest" id="38" semanticType="REQUEST" description="Asks the member for a checksum of its history; CancelRequest stops it">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="atRevision" id="2" type="int64" description="Last revision that is in it; 0: the newest"/>
     </sbe:message>
-    <sbe:message name="MetricsRequest" id="35" description="Asks for all that the member counts and measures">
+    <sbe:message name="MetricsRequest" id="35" semanticType="REQUEST" description="Asks for all that the member counts and measures">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
     </sbe:message>
-    <sbe:message name="WatchCreateRequest" id="40" description="Wants to be told of changes">
+    <sbe:message name="DiagnosticsRequest" id="39" semanticType="REQUEST" sinceVersion="2" description="Asks for the data of the status page; needs root">
+        <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
+    </sbe:message>
+    <sbe:message name="WatchCreateRequest" id="40" semanticType="REQUEST" description="Wants to be told of changes">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="watchId" id="2" type="int64" description="Wanted id, unique on the connection; 0: the server counts from 0"/>
         <field name="startRevision" id="3" type="int64" description="First revision to be told of; 0: the next one"/>
@@ -462,18 +505,18 @@
         <data name="key" id="5" type="varBytes" description="First key; empty: from the very first"/>
         <data name="rangeEnd" id="6" type="varBytes" description="As in RangeRequest"/>
     </sbe:message>
-    <sbe:message name="WatchCancelRequest" id="41" description="Ends a watch">
+    <sbe:message name="WatchCancelRequest" id="41" semanticType="REQUEST" description="Ends a watch">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="watchId" id="2" type="int64" description="Watch"/>
     </sbe:message>
-    <sbe:message name="WatchProgressRequest" id="42" description="Asks up to which revision all events were delivered">
+    <sbe:message name="WatchProgressRequest" id="42" semanticType="REQUEST" description="Asks up to which revision all events were delivered">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <data name="watchIds" id="2" type="varBytes" description="int64 each; empty: all watches of the connection"/>
     </sbe:message>
 
     <!-- Users and roles. A password never crosses the wire in a change: who asks for it has made the bcrypt hash. -->
 
-    <sbe:message name="AuthChangeRequest" id="60" description="Changes users, roles and what they may do">
+    <sbe:message name="AuthChangeRequest" id="60" semanticType="REQUEST" description="Changes users, roles and what they may do">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client, unique among what is in flight"/>
         <field name="sessionId" id="2" type="int64" description="Session for exactly-once; 0: none"/>
         <field name="sequence" id="3" type="int64" description="Number within the session; 0: none"/>
@@ -486,7 +529,18 @@
         <data name="key" id="10" type="varBytes" description="First key of a permission"/>
         <data name="rangeEnd" id="11" type="varBytes" description="As in RangeRequest"/>
     </sbe:message>
-    <sbe:message name="AuthReadRequest" id="61" description="Asks about users and roles, as of now">
+    <sbe:message name="AuthenticateRequest" id="62" semanticType="REQUEST" sinceVersion="2" description="Exchanges a password for a token; never forwarded or logged">
+        <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
+        <data name="name" id="2" type="varText" description="User"/>
+        <data name="password" id="3" type="varText" description="Password"/>
+    </sbe:message>
+    <sbe:message name="AccessCheckRequest" id="63" semanticType="REQUEST" sinceVersion="2" description="Tests a permission of the caller against the member's state; AuthReply if it is held or authentication is disabled">
+        <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
+        <field name="access" id="2" type="Access" description="Permission to test"/>
+        <data name="key" id="3" type="varBytes" description="First key, for READ, WRITE and READWRITE"/>
+        <data name="rangeEnd" id="4" type="varBytes" description="As in RangeRequest"/>
+    </sbe:message>
+    <sbe:message name="AuthReadRequest" id="61" semanticType="REQUEST" description="Asks about users and roles, as of now">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client, unique among what is in flight"/>
         <field name="question" id="2" type="AuthQuestion" description="What is asked"/>
         <data name="name" id="3" type="varBytes" description="The user or role, for USER and ROLE"/>
@@ -494,7 +548,7 @@
 
     <!-- Parts of replies -->
 
-    <sbe:message name="KeyValue" id="50" description="One pair, as part of a reply">
+    <sbe:message name="KeyValue" id="50" semanticType="REPLY_PART" description="One pair, as part of a reply">
         <field name="createRevision" id="1" type="int64" description="Revision of the key's creation"/>
         <field name="modRevision" id="2" type="int64" description="Revision of its last change"/>
         <field name="version" id="3" type="int64" description="Puts since its creation, which is the first"/>
@@ -502,23 +556,23 @@
         <data name="key" id="5" type="varBytes" description="Key"/>
         <data name="value" id="6" type="varBytes" description="Value"/>
     </sbe:message>
-    <sbe:message name="LeaseItem" id="51" description="One lease of a LeaseLeasesReply">
+    <sbe:message name="LeaseItem" id="51" semanticType="REPLY_PART" description="One lease of a LeaseLeasesReply">
         <field name="leaseId" id="1" type="int64" description="Lease"/>
     </sbe:message>
-    <sbe:message name="MemberItem" id="53" description="One member of a MemberListReply">
+    <sbe:message name="MemberItem" id="53" semanticType="REPLY_PART" description="One member of a MemberListReply">
         <field name="memberId" id="1" type="int64" description="Member"/>
         <field name="learner" id="2" type="uint8" description="1: it has no vote"/>
         <data name="name" id="3" type="varText" description="Empty: it has not started yet"/>
         <data name="peerUrls" id="4" type="varText" description="Comma-separated"/>
         <data name="clientUrls" id="5" type="varText" description="Comma-separated"/>
     </sbe:message>
-    <sbe:message name="Timings" id="52" description="Where the time of a request went; last message of its reply">
+    <sbe:message name="Timings" id="52" semanticType="REPLY_PART" description="Where the time of a request went; last message of its reply">
         <field name="queuedNs" id="1" type="int64" description="ns from received to taken up by the node"/>
         <field name="durableNs" id="2" type="int64" description="ns from taken up to committed (reads: to confirmed)"/>
         <field name="appliedNs" id="3" type="int64" description="ns from committed to executed"/>
         <field name="repliedNs" id="4" type="int64" description="ns from executed to handed to the network"/>
     </sbe:message>
-    <sbe:message name="AlarmItem" id="54" description="One alarm of an AlarmReply">
+    <sbe:message name="AlarmItem" id="54" semanticType="REPLY_PART" description="One alarm of an AlarmReply">
         <field name="memberId" id="1" type="int64" description="Member that it is about"/>
         <field name="alarm" id="2" type="uint8" description="1 NOSPACE, 2 CORRUPT"/>
         <field name="cause" id="3" type="uint8" description="As in AlarmRequest"/>
@@ -526,13 +580,13 @@
 
     <!-- Replies: id = request's id + 100 -->
 
-    <sbe:message name="PingReply" id="104" description="The connection lives">
+    <sbe:message name="PingReply" id="104" semanticType="REPLY" description="The connection lives">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="0"/>
         <field name="raftTerm" id="3" type="int64" description="0"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
     </sbe:message>
-    <sbe:message name="OpenSessionReply" id="106" description="The session is open">
+    <sbe:message name="OpenSessionReply" id="106" semanticType="REPLY" description="The session is open">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
@@ -540,19 +594,19 @@
         <field name="sessionId" id="5" type="int64" description="Session"/>
         <field name="slotCount" id="6" type="int32" description="Writes that may be under way at once"/>
     </sbe:message>
-    <sbe:message name="CloseSessionReply" id="107" description="The session is forgotten">
+    <sbe:message name="CloseSessionReply" id="107" semanticType="REPLY" description="The session is forgotten">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
     </sbe:message>
-    <sbe:message name="PutReply" id="110" description="The key is set; KeyValue follows when `previous` is flagged">
+    <sbe:message name="PutReply" id="110" semanticType="REPLY" description="The key is set; KeyValue follows when `previous` is flagged">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Revision of this change"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="previous"/>
     </sbe:message>
-    <sbe:message name="RangeReply" id="111" description="A chunk of a range's result; kvCount KeyValue messages follow">
+    <sbe:message name="RangeReply" id="111" semanticType="REPLY" description="A chunk of a range's result; kvCount KeyValue messages follow">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision when the range was read"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
@@ -560,7 +614,7 @@
         <field name="kvCount" id="5" type="uint32" description="KeyValue messages that follow in this frame (in a transaction: in all)"/>
         <field name="count" id="6" type="int64" description="Last chunk: keys in the range, whatever limit and filters left out"/>
     </sbe:message>
-    <sbe:message name="DeleteRangeReply" id="112" description="The keys are gone; kvCount KeyValue messages follow">
+    <sbe:message name="DeleteRangeReply" id="112" semanticType="REPLY" description="The keys are gone; kvCount KeyValue messages follow">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Revision of this change; the current one if nothing was deleted"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
@@ -568,20 +622,20 @@
         <field name="kvCount" id="5" type="uint32" description="Pairs deleted that follow, when asked for"/>
         <field name="deleted" id="6" type="int64" description="Keys deleted"/>
     </sbe:message>
-    <sbe:message name="TxnReply" id="113" description="Outcome of a transaction; replyCount replies follow, each with its parts">
+    <sbe:message name="TxnReply" id="113" semanticType="REPLY" description="Outcome of a transaction; replyCount replies follow, each with its parts">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Revision of this change; the current one if nothing changed"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="succeeded, partial"/>
         <field name="replyCount" id="5" type="uint32" description="Replies that follow, one for each operation done"/>
     </sbe:message>
-    <sbe:message name="CompactReply" id="115" description="The compaction was accepted (physical: is done)">
+    <sbe:message name="CompactReply" id="115" semanticType="REPLY" description="The compaction was accepted (physical: is done)">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
     </sbe:message>
-    <sbe:message name="StatusReply" id="116" description="State of a member">
+    <sbe:message name="StatusReply" id="116" semanticType="REPLY" description="State of a member">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term"/>
@@ -596,11 +650,13 @@
         <field name="keyCount" id="12" type="int64" description="Live keys"/>
         <field name="downgradeMajor" id="16" type="uint8" description="Version that the members are to go back to; 0: none"/>
         <field name="downgradeMinor" id="17" type="uint8" description="Likewise"/>
+        <field name="memberFeatureLevel" id="18" type="uint16" sinceVersion="2" description="Highest feature level of this member; absent: 1"/>
+        <field name="clusterFeatureLevel" id="19" type="uint16" sinceVersion="2" description="Feature level of the cluster; absent: 1"/>
         <data name="serverVersion" id="13" type="varText" description="Version of the server"/>
         <data name="storageVersion" id="14" type="varText" description="Version of the data directory's layout"/>
         <data name="errors" id="15" type="varText" description="What is wrong, one line each; empty: nothing"/>
     </sbe:message>
-    <sbe:message name="LeaseGrantReply" id="120" description="The lease exists">
+    <sbe:message name="LeaseGrantReply" id="120" semanticType="REPLY" description="The lease exists">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
@@ -608,13 +664,13 @@
         <field name="leaseId" id="5" type="int64" description="Lease"/>
         <field name="ttl" id="6" type="int64" description="Seconds to live, as raised to the minimum"/>
     </sbe:message>
-    <sbe:message name="LeaseRevokeReply" id="121" description="The lease and its keys are gone">
+    <sbe:message name="LeaseRevokeReply" id="121" semanticType="REPLY" description="The lease and its keys are gone">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
     </sbe:message>
-    <sbe:message name="LeaseTimeToLiveReply" id="122" description="Time left; kvCount KeyValue messages follow, their keys only">
+    <sbe:message name="LeaseTimeToLiveReply" id="122" semanticType="REPLY" description="Time left; kvCount KeyValue messages follow, their keys only">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
@@ -624,14 +680,14 @@
         <field name="ttl" id="7" type="int64" description="Seconds left; -1: no such lease"/>
         <field name="grantedTtl" id="8" type="int64" description="Seconds granted; 0: no such lease"/>
     </sbe:message>
-    <sbe:message name="LeaseLeasesReply" id="123" description="All leases; leaseCount LeaseItem messages follow">
+    <sbe:message name="LeaseLeasesReply" id="123" semanticType="REPLY" description="All leases; leaseCount LeaseItem messages follow">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="partial"/>
         <field name="leaseCount" id="5" type="uint32" description="Leases that follow"/>
     </sbe:message>
-    <sbe:message name="LeaseKeepAliveReply" id="124" description="The lease's time starts anew">
+    <sbe:message name="LeaseKeepAliveReply" id="124" semanticType="REPLY" description="The lease's time starts anew">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
@@ -639,7 +695,7 @@
         <field name="leaseId" id="5" type="int64" description="Lease"/>
         <field name="ttl" id="6" type="int64" description="Seconds to live; 0: no such lease"/>
     </sbe:message>
-    <sbe:message name="MemberListReply" id="130" description="Who the members are, after a change too; memberCount MemberItem messages follow">
+    <sbe:message name="MemberListReply" id="130" semanticType="REPLY" description="Who the members are, after a change too; memberCount MemberItem messages follow">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="0"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
@@ -648,20 +704,20 @@
         <field name="memberId" id="6" type="int64" description="The member that was changed; 0: none"/>
         <field name="leaderId" id="7" type="int64" description="The member that leads, as far as this one knows; 0: none"/>
     </sbe:message>
-    <sbe:message name="MoveLeaderReply" id="132" description="The other member leads now">
+    <sbe:message name="MoveLeaderReply" id="132" semanticType="REPLY" description="The other member leads now">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="0"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
     </sbe:message>
-    <sbe:message name="AlarmReply" id="133" description="Alarms: those asked for, or the one that was raised or lifted; alarmCount AlarmItem messages follow">
+    <sbe:message name="AlarmReply" id="133" semanticType="REPLY" description="Alarms: those asked for, or the one that was raised or lifted; alarmCount AlarmItem messages follow">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="partial"/>
         <field name="alarmCount" id="5" type="uint32" description="Alarms that follow"/>
     </sbe:message>
-    <sbe:message name="SnapshotReply" id="134" description="A piece of the snapshot's file, which io.stele.transport.snapshot describes">
+    <sbe:message name="SnapshotReply" id="134" semanticType="REPLY" description="A piece of the snapshot's file, which io.stele.transport.snapshot describes">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
@@ -669,20 +725,20 @@
         <field name="remainingBytes" id="5" type="int64" description="Bytes still to come, estimated; 0 with the last piece"/>
         <data name="data" id="6" type="varBytes" description="Piece"/>
     </sbe:message>
-    <sbe:message name="DefragmentReply" id="136" description="It is, all the time">
+    <sbe:message name="DefragmentReply" id="136" semanticType="REPLY" description="It is, all the time">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
     </sbe:message>
-    <sbe:message name="DowngradeReply" id="137" description="It may be, or is announced, or taken back">
+    <sbe:message name="DowngradeReply" id="137" semanticType="REPLY" description="It may be, or is announced, or taken back">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
         <data name="clusterVersion" id="5" type="varText" description="Version that the cluster speaks"/>
     </sbe:message>
-    <sbe:message name="HashKvReply" id="138" description="The checksum: members of equal histories and equal compactRevision have the same">
+    <sbe:message name="HashKvReply" id="138" semanticType="REPLY" description="The checksum: members of equal histories and equal compactRevision have the same">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
@@ -691,21 +747,28 @@
         <field name="compactRevision" id="6" type="int64" description="Revision up to which history is compacted; -1: never was"/>
         <field name="hashRevision" id="7" type="int64" description="Last revision that is in it"/>
     </sbe:message>
-    <sbe:message name="MetricsReply" id="135" description="What the member counts and measures">
+    <sbe:message name="MetricsReply" id="135" semanticType="REPLY" description="What the member counts and measures">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
         <data name="page" id="5" type="varText" description="In the text form of Prometheus, version 0.0.4"/>
     </sbe:message>
-    <sbe:message name="WatchCreatedReply" id="140" description="The watch exists">
+    <sbe:message name="DiagnosticsReply" id="139" semanticType="REPLY" sinceVersion="2" description="Data of the status page">
+        <field name="correlationId" id="1" type="int64" description="The request's"/>
+        <field name="revision" id="2" type="int64" description="Newest revision"/>
+        <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
+        <field name="flags" id="4" type="ReplyFlags" description="None"/>
+        <data name="json" id="5" type="varText" description="One JSON object"/>
+    </sbe:message>
+    <sbe:message name="WatchCreatedReply" id="140" semanticType="REPLY" description="The watch exists">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision of the member: without a startRevision, those after it are told of"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
         <field name="watchId" id="5" type="int64" description="Watch"/>
     </sbe:message>
-    <sbe:message name="WatchCanceledReply" id="141" description="The watch has ended, or never was">
+    <sbe:message name="WatchCanceledReply" id="141" semanticType="REPLY" description="The watch has ended, or never was">
         <field name="correlationId" id="1" type="int64" description="The request's; 0: pushed"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
@@ -714,7 +777,7 @@
         <field name="compactRevision" id="6" type="int64" description="Above 0: events before it are compacted; watch from it on"/>
         <data name="reason" id="7" type="varText" description="One line, etcd's where etcd has the case; empty: as asked, or compacted"/>
     </sbe:message>
-    <sbe:message name="WatchProgressReply" id="142" description="Events up to this revision were delivered, or are not for these watches">
+    <sbe:message name="WatchProgressReply" id="142" semanticType="REPLY" description="Events up to this revision were delivered, or are not for these watches">
         <field name="correlationId" id="1" type="int64" description="The request's; 0: pushed"/>
         <field name="revision" id="2" type="int64" description="No event up to it is still to come"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
@@ -722,7 +785,7 @@
         <field name="watchId" id="5" type="int64" description="Watch; -1: those that were asked for"/>
         <field name="synced" id="6" type="uint8" description="1: they are up to date, and past the start revisions they asked for"/>
     </sbe:message>
-    <sbe:message name="WatchEvents" id="143" description="Pushed: events for one or more watches; eventCount WatchEvent messages follow">
+    <sbe:message name="WatchEvents" id="143" semanticType="REPLY" description="Pushed: events for one or more watches; eventCount WatchEvent messages follow">
         <field name="correlationId" id="1" type="int64" description="0"/>
         <field name="revision" id="2" type="int64" description="Revision of the last event"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that sends"/>
@@ -731,7 +794,7 @@
         <field name="fragment" id="6" type="uint8" description="1: more events of the last revision follow for these watches"/>
         <data name="watchIds" id="7" type="varBytes" description="int64 each: the watches that these events are for"/>
     </sbe:message>
-    <sbe:message name="WatchEvent" id="144" description="One change, as part of WatchEvents">
+    <sbe:message name="WatchEvent" id="144" semanticType="REPLY_PART" description="One change, as part of WatchEvents">
         <field name="createRevision" id="1" type="int64" description="Revision of the key's creation; 0 for a deletion"/>
         <field name="modRevision" id="2" type="int64" description="Revision of this change"/>
         <field name="version" id="3" type="int64" description="Puts since the creation; 0 for a deletion"/>
@@ -740,7 +803,7 @@
         <data name="key" id="6" type="varBytes" description="Key"/>
         <data name="value" id="7" type="varBytes" description="Value; empty for a deletion"/>
     </sbe:message>
-    <sbe:message name="AuthReply" id="160" description="Changed, or what was asked; itemCount AuthName or AuthPermission messages follow">
+    <sbe:message name="AuthReply" id="160" semanticType="REPLY" description="Changed, or what was asked; itemCount AuthName or AuthPermission messages follow">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
@@ -749,21 +812,28 @@
         <field name="enabled" id="6" type="uint8" description="1: requests are checked"/>
         <field name="itemCount" id="7" type="uint32" description="Messages that follow"/>
     </sbe:message>
-    <sbe:message name="AuthName" id="161" description="A user or a role, as part of AuthReply">
+    <sbe:message name="AuthName" id="161" semanticType="REPLY_PART" description="A user or a role, as part of AuthReply">
         <data name="name" id="1" type="varBytes" description="Its name"/>
     </sbe:message>
-    <sbe:message name="AuthPermission" id="162" description="What a role may do, as part of AuthReply">
+    <sbe:message name="AuthPermission" id="162" semanticType="REPLY_PART" description="What a role may do, as part of AuthReply">
         <field name="permission" id="1" type="PermissionType" description="What"/>
         <data name="key" id="2" type="varBytes" description="First key"/>
         <data name="rangeEnd" id="3" type="varBytes" description="As in RangeRequest"/>
     </sbe:message>
-    <sbe:message name="Continuation" id="198" description="Further parts of a long reply follow">
+    <sbe:message name="AuthenticateReply" id="163" semanticType="REPLY" sinceVersion="2" description="The password is correct">
+        <field name="correlationId" id="1" type="int64" description="The request's"/>
+        <field name="revision" id="2" type="int64" description="Newest revision"/>
+        <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
+        <field name="flags" id="4" type="ReplyFlags" description="None"/>
+        <data name="token" id="5" type="varText" description="For ClientHello.credentials and SetCredentials"/>
+    </sbe:message>
+    <sbe:message name="Continuation" id="198" semanticType="REPLY" description="Further parts of a long reply follow">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="0"/>
         <field name="raftTerm" id="3" type="int64" description="0"/>
         <field name="flags" id="4" type="ReplyFlags" description="partial"/>
     </sbe:message>
-    <sbe:message name="ErrorReply" id="199" description="The request failed">
+    <sbe:message name="ErrorReply" id="199" semanticType="REPLY" description="The request failed">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>

@@ -46,14 +46,14 @@ public enum ApiError {
     ROOT_USER_MISSING(ErrorCode.FAILED_PRECONDITION, "root user does not exist"),
     ROOT_ROLE_MISSING(ErrorCode.FAILED_PRECONDITION, "root user does not have root role"),
     AUTH_NOT_ENABLED(ErrorCode.FAILED_PRECONDITION, "authentication is not enabled"),
-    /** Stele's own: what would not be enforced is not said to be enabled. */
+    /** The result of an {@code auth enable} log entry at feature level 1. Sessions store this text: keep it. */
     AUTH_NOT_ENFORCED(
             ErrorCode.UNIMPLEMENTED,
             "authentication cannot be enabled: users and roles are kept, but this version does not check requests"),
     /** Stele's own: etcd always listens for peers. */
     NO_PEER_PORT(
             ErrorCode.FAILED_PRECONDITION,
-            "this member listens for no others: start it with --listen-peer-urls, and tell its URL by member update"),
+            "this member has no peer listener: restart it with --listen-peer-urls, then run member update"),
     PERMISSION_DENIED(ErrorCode.PERMISSION_DENIED, "permission denied"),
     INVALID_AUTH_TOKEN(ErrorCode.UNAUTHENTICATED, "invalid auth token"),
     NO_LEADER(ErrorCode.UNAVAILABLE, "no leader"),
@@ -72,14 +72,32 @@ public enum ApiError {
     SEQUENCE_OVERTAKEN(ErrorCode.ABORTED, "sequence of the session is over"),
     REPLY_LOST(ErrorCode.ABORTED, "carried out before, but the reply was too long to be remembered"),
     CANCELLED(ErrorCode.CANCELLED, "request canceled"),
-    UNIMPLEMENTED(ErrorCode.UNIMPLEMENTED, "unknown method");
+    UNIMPLEMENTED(ErrorCode.UNIMPLEMENTED, "unknown method"),
+    AUTH_FAILED(ErrorCode.INVALID_ARGUMENT, "authentication failed, invalid user ID or password"),
+    AUTH_OLD_REVISION(ErrorCode.INVALID_ARGUMENT, "revision of auth store is old"),
+    NO_PASSWORD_USER(ErrorCode.UNKNOWN, "auth: ", "authentication failed, password was given for no password user"),
+    JWT_VERIFY_ONLY(ErrorCode.UNKNOWN, "auth: ", "token signing attempted with verify-only key"),
+    NO_DOWNGRADE_IN_PROGRESS(ErrorCode.FAILED_PRECONDITION, "no inflight downgrade job"),
+    LOGIN_THROTTLED(ErrorCode.RESOURCE_EXHAUSTED, "stele: ", "too many failed logins from this address; retry later"),
+    /** Sent with a detail that names the members to upgrade. */
+    FEATURE_LEVEL_TOO_LOW(
+            ErrorCode.FAILED_PRECONDITION, "stele: ", "the cluster's feature level is too low for this request"),
+    NOT_ON_PEER_PORT(ErrorCode.PERMISSION_DENIED, "stele: ", "this is a peer port; send requests to a client URL"),
+    DOWNGRADE_UNSUPPORTED(
+            ErrorCode.UNIMPLEMENTED,
+            "stele: ",
+            "downgrade is not supported; to keep a rollback possible, upgrade with --feature-level-max");
 
     private final ErrorCode code;
     private final String text;
 
     ApiError(ErrorCode code, String text) {
+        this(code, "etcdserver: ", text);
+    }
+
+    ApiError(ErrorCode code, String prefix, String text) {
         this.code = code;
-        this.text = "etcdserver: " + text;
+        this.text = prefix + text;
     }
 
     public ErrorCode code() {
@@ -90,7 +108,19 @@ public enum ApiError {
         return text;
     }
 
-    /** Whether the request may have been carried out, or still may be: whoever says this does not know. */
+    /** The text followed by the particulars. Not for etcd's errors, which clients compare literally. */
+    public String text(String detail) {
+        return text + ": " + detail;
+    }
+
+    /** Whether a client that has a password should authenticate again and retry after an error with this text. */
+    public static boolean needsNewToken(String errorText) {
+        return INVALID_AUTH_TOKEN.text.equals(errorText)
+                || AUTH_OLD_REVISION.text.equals(errorText)
+                || USER_NAME_EMPTY.text.equals(errorText);
+    }
+
+    /** Whether the request may have been applied, or may still be. */
     public boolean leavesOutcomeOpen() {
         return this == TIMEOUT
                 || this == TIMEOUT_LEADER_LOST

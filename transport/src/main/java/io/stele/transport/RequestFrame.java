@@ -2,7 +2,6 @@ package io.stele.transport;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.transport.codec.CancelRequestDecoder;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.TxnRequestDecoder;
@@ -25,8 +24,7 @@ public final class RequestFrame {
             return GoodbyeReason.MALFORMED;
         }
         int templateId = templateId(buffer, offset);
-        MessageTable.Kind kind = MessageTable.kind(templateId);
-        if (kind != MessageTable.Kind.REQUEST && kind != MessageTable.Kind.OPERATION) {
+        if (!MessageTable.kind(templateId).isClientRequest()) {
             return GoodbyeReason.UNKNOWN_MESSAGE;
         }
         int limit = offset + length;
@@ -40,7 +38,7 @@ public final class RequestFrame {
 
     /** Whether the request gets a reply of its own: one that stops another does not. */
     public static boolean isAnswered(DirectBuffer buffer, int offset) {
-        return templateId(buffer, offset) != CancelRequestDecoder.TEMPLATE_ID;
+        return MessageTable.kind(templateId(buffer, offset)) != MessageTable.Kind.ONE_WAY;
     }
 
     /** Template of the message at {@code offset}. */

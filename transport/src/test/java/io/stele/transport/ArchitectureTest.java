@@ -19,7 +19,7 @@ class ArchitectureTest {
     void shouldKeepNettyBehindTheClientPort() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.stele.transport.client")
+                .resideOutsideOfPackages("io.stele.transport.client", "io.stele.transport.tls")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.netty..")

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.transport.codec.CompactRequestDecoder;
+import io.stele.transport.codec.PutRequestDecoder;
+import io.stele.transport.codec.RangeRequestDecoder;
 import io.stele.transport.codec.ReplyFlagsDecoder;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -14,7 +17,7 @@ import org.w3c.dom.Element;
 import org.w3c.dom.Node;
 import org.w3c.dom.NodeList;
 
-/** The hand-written table against the schema itself. */
+/** The table against an XML parser and the generated codecs. */
 class MessageTableTest {
 
     @Test
@@ -26,7 +29,8 @@ class MessageTableTest {
             int templateId = Integer.parseInt(message.getAttribute("id"));
             Class<?> decoder = Class.forName("io.stele.transport.codec." + name + "Decoder");
             assertNotEquals(MessageTable.Kind.UNKNOWN, MessageTable.kind(templateId), name);
-            assertEquals(decoder.getField("BLOCK_LENGTH").getInt(null), MessageTable.blockLengthMin(templateId), name);
+            assertEquals(name, MessageTable.name(templateId));
+            assertEquals(firstBlockLength(message, decoder), MessageTable.blockLengthMin(templateId), name);
             assertEquals(children(message, "data").size(), MessageTable.variableCount(templateId), name);
             assertEquals(0, children(message, "group").size(), name);
         }
@@ -47,13 +51,33 @@ class MessageTableTest {
                 assertEquals(common, fields.subList(0, 4), name);
                 assertEquals(1, ReplyFlagsDecoder.ENCODED_LENGTH);
             }
-            if (kind == MessageTable.Kind.REQUEST || kind == MessageTable.Kind.OPERATION) {
+            if (kind.isClientRequest() || kind == MessageTable.Kind.INTERNAL) {
                 assertEquals("correlationId:int64", fields.get(0), name);
                 if (fields.contains("sessionId:int64")) { // a write: what makes it happen once is read without decoding
                     assertEquals(List.of("sessionId:int64", "sequence:int64"), fields.subList(1, 3), name);
                 }
             }
         }
+    }
+
+    @Test
+    void shouldFindTheTimingsFlag() {
+        assertEquals(
+                PutRequestDecoder.flagsEncodingOffset(), MessageTable.timingsOffset(PutRequestDecoder.TEMPLATE_ID));
+        assertEquals(
+                RangeRequestDecoder.flagsEncodingOffset(), MessageTable.timingsOffset(RangeRequestDecoder.TEMPLATE_ID));
+        assertEquals(-1, MessageTable.timingsOffset(CompactRequestDecoder.TEMPLATE_ID));
+    }
+
+    /** Older peers send blocks that end before the first field that was added later. */
+    private static int firstBlockLength(Element message, Class<?> decoder) throws Exception {
+        for (Element field : children(message, "field")) {
+            if (field.hasAttribute("sinceVersion")) {
+                return (int) decoder.getMethod(field.getAttribute("name") + "EncodingOffset")
+                        .invoke(null);
+            }
+        }
+        return decoder.getField("BLOCK_LENGTH").getInt(null);
     }
 
     private static List<Element> messages() throws Exception {

@@ -126,6 +126,12 @@ public final class ReplyEncoder {
         error(error.code(), text, correlationId, revision, !error.leavesOutcomeOpen());
     }
 
+    /** Replaces what was written by an error whose text ends with the particulars. */
+    public void error(ApiError error, String detail, long correlationId, long revision) {
+        byte[] text = error.text(detail).getBytes(StandardCharsets.UTF_8);
+        error(error.code(), text, correlationId, revision, !error.leavesOutcomeOpen());
+    }
+
     /** Says that a write was carried out, once, and that its reply is not known any more. */
     public void replyLost(long correlationId, long revision) {
         error(ApiError.REPLY_LOST, correlationId, revision);

@@ -1,15 +1,19 @@
 package io.stele.server.machine.request;
 
 import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.AccessCheckRequestDecoder;
 import io.stele.transport.codec.AlarmRequestDecoder;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
 import io.stele.transport.codec.AuthReadRequestDecoder;
+import io.stele.transport.codec.AuthenticateRequestDecoder;
 import io.stele.transport.codec.CancelRequestDecoder;
 import io.stele.transport.codec.CloseSessionRequestDecoder;
 import io.stele.transport.codec.CompactRequestDecoder;
 import io.stele.transport.codec.DefragmentRequestDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
+import io.stele.transport.codec.DiagnosticsRequestDecoder;
 import io.stele.transport.codec.DowngradeRequestDecoder;
+import io.stele.transport.codec.FeatureLevelRequestDecoder;
 import io.stele.transport.codec.HashKvRequestDecoder;
 import io.stele.transport.codec.LeaseCheckpointRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
@@ -27,6 +31,7 @@ import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
 import io.stele.transport.codec.SnapshotRequestDecoder;
 import io.stele.transport.codec.StatusRequestDecoder;
+import io.stele.transport.codec.TokenRequestDecoder;
 import io.stele.transport.codec.TxnRequestDecoder;
 import io.stele.transport.codec.WatchCancelRequestDecoder;
 import io.stele.transport.codec.WatchCreateRequestDecoder;
@@ -67,7 +72,12 @@ public enum RequestType {
     SNAPSHOT(SnapshotRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.MEMBERS),
     HASH_KV(HashKvRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.VOTERS),
     DEFRAGMENT(DefragmentRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.VOTERS),
-    DOWNGRADE(DowngradeRequestDecoder.TEMPLATE_ID, 1, RouteRule.BY_DOWNGRADE_ACTION, Availability.VOTERS);
+    DOWNGRADE(DowngradeRequestDecoder.TEMPLATE_ID, 1, RouteRule.BY_DOWNGRADE_ACTION, Availability.VOTERS),
+    AUTHENTICATE(AuthenticateRequestDecoder.TEMPLATE_ID, 1, RouteRule.READ_INDEX, Availability.VOTERS),
+    ACCESS_CHECK(AccessCheckRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.MEMBERS),
+    TOKEN(TokenRequestDecoder.TEMPLATE_ID, 2, RouteRule.PROPOSE, Availability.INTERNAL),
+    FEATURE_LEVEL(FeatureLevelRequestDecoder.TEMPLATE_ID, 1, RouteRule.PROPOSE, Availability.INTERNAL),
+    DIAGNOSTICS(DiagnosticsRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.ALWAYS);
 
     /** Template IDs from 100 on are replies. */
     private static final RequestType[] BY_TEMPLATE = new RequestType[100];

@@ -1,0 +1,18 @@
+package io.stele.server.machine;
+
+/**
+ * Versions of what is replicated: log entries, state and digest rules. The cluster's level is part of the state, only
+ * rises, and never exceeds the level of the oldest member.
+ */
+public final class FeatureLevel {
+    /** The first release. A member that reports no level has this one. */
+    public static final int BASE = 1;
+
+    /** Enforced authentication: entries with a principal, simple tokens, session owners. */
+    public static final int AUTH = 2;
+
+    /** The highest level that this build supports. */
+    public static final int CURRENT = AUTH;
+
+    private FeatureLevel() {}
+}

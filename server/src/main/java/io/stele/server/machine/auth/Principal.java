@@ -1,0 +1,33 @@
+package io.stele.server.machine.auth;
+
+/**
+ * The authenticated identity behind a request. It travels with the request to the leader and into the log.
+ *
+ * @param user the user's name; empty unless {@link #isUser}
+ * @param authRevision the auth revision at which the credentials were known to be valid
+ */
+public record Principal(Kind kind, String user, long authRevision) {
+    /** A caller without credentials, and every caller while authentication is disabled. */
+    public static final Principal ANONYMOUS = new Principal(Kind.ANONYMOUS, "", 0);
+
+    /** A member acting on its own behalf. It has every permission. */
+    public static final Principal INTERNAL = new Principal(Kind.INTERNAL, "", 0);
+
+    /** How the identity was established. */
+    public enum Kind {
+        ANONYMOUS,
+        INTERNAL,
+        /** By simple token or client certificate. */
+        USER,
+        /** By JWT. As in etcd, its access to keys ends with the next change of any user or role. */
+        JWT_USER
+    }
+
+    public static Principal user(String name, long authRevision) {
+        return new Principal(Kind.USER, name, authRevision);
+    }
+
+    public boolean isUser() {
+        return kind == Kind.USER || kind == Kind.JWT_USER;
+    }
+}
