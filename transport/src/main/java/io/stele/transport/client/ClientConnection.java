@@ -16,6 +16,7 @@ import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.ClientHelloDecoder;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.PingRequestDecoder;
+import io.stele.transport.codec.SetCredentialsDecoder;
 import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 import org.agrona.collections.IntArrayQueue;
@@ -69,6 +70,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
     private State state = State.SNIFFING;
     private InetAddress address;
     private long id;
+private Caller caller;
+private boolean isCallerQueued;
     private int clientFrameLengthMax;
     private ByteBuf collected;
     private long requestCount;
@@ -209,7 +212,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
     }
 
     private boolean sniff(ByteBuf in) {
-        if (!point.isNative()) {
+        if (!point.use().isNative()) {
             return sniffOthers(in, 0);
         }
         int length = Math.min(in.readableBytes(), PREFACE_LENGTH);
@@ -296,7 +299,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
             return true;
         }
         clientFrameLengthMax = (int) Math.min(hello.frameLengthMax(), FrameDescriptor.FRAME_LENGTH_CEILING);
-        long newId = link.table().add(this);
+        hello.skipClientName();
+caller = ChannelCaller.of(channel, point.use() == PortUse.MEMBERS).withToken(Handshakes.token(hello));
+long newId = link.table().add(this);
         assert newId != 0 : "admitted, and there is no place";
         if (!link.ingress().offer(Ingress.CONNECTED, id)) {
             link.table().remove(this);
@@ -317,7 +322,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         if (length <= 0) {
             return length < 0;
         }
-        GoodbyeReason verdict = RequestFrame.check(view, 0, length);
+        if (RequestFrame.templateId(view, 0) == SetCredentialsDecoder.TEMPLATE_ID) {
+replaceToken(length);
+in.skipBytes(LENGTH_LENGTH + length);
+return true;
+}
+GoodbyeReason verdict = RequestFrame.check(view, 0, length);
         if (verdict != GoodbyeReason.CLOSING) {
             goodbye(verdict, "a frame of " + length + " bytes is no request");
             return true;
@@ -335,7 +345,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         } else if (requestCount - egress.replyCount() >= context.inFlightMax) {
             pause();
             return false;
-        } else if (!link.ingress().offerRequest(id, view, 0, length)) {
+        } else if (!offer(length)) {
             pause();
             loop.block(this);
             return false;
@@ -349,7 +359,23 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         return true;
     }
 
-    // ---- frames in pieces
+    private boolean offer(int length) {
+boolean isQueued = link.ingress().offerRequest(id, isCallerQueued ? null : caller, lastReadNs, view, 0, length);
+isCallerQueued |= isQueued;
+return isQueued;
+}
+
+private void replaceToken(int length) {
+String token = loop.handshakes().newToken(view, length);
+if (token == null) {
+goodbye(GoodbyeReason.MALFORMED, "SetCredentials is malformed or longer than " + HANDSHAKE_FRAME_LENGTH_MAX + " bytes");
+} else if (!token.equals(caller.token())) {
+caller = caller.withToken(token);
+isCallerQueued = false;
+}
+}
+
+// ---- frames in pieces
 
     /** Keeps what was not consumed, in a buffer of its own if it is little: the one read into may be large. */
     private void keep(ByteBuf received) {

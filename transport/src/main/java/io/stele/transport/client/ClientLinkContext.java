@@ -43,13 +43,13 @@ public final class ClientLinkContext {
 
     /** Listens there for everything; port 0: any free one, see {@link NettyClientLink#ports}. */
     public ClientLinkContext address(InetSocketAddress value) {
-        listenPoints.add(new ListenPoint(value, true, protocols));
+        listenPoints.add(new ListenPoint(value, PortUse.CLIENTS, protocols));
         return this;
     }
 
     /** Listens there for what the use of the port allows, and for these protocols. */
     public ClientLinkContext address(InetSocketAddress value, PortUse use, List<PortProtocol> spoken) {
-        listenPoints.add(new ListenPoint(value, use.isNative(), List.copyOf(spoken)));
+        listenPoints.add(new ListenPoint(value, use, List.copyOf(spoken)));
         return this;
     }
 

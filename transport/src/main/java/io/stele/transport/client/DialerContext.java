@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /** How a client's connections are to be. */
 public final class DialerContext {
@@ -16,7 +17,8 @@ public final class DialerContext {
     /** Memory that its owner never frees. */
     IntFunction<ByteBuffer> allocator = ByteBuffer::allocateDirect;
 
-    String clientName = "stele-java";
+    Supplier<String> credentials = () -> "";
+String clientName = "stele-java";
     BiFunction<String, Integer, InetSocketAddress> resolver = InetSocketAddress::new;
     long replyWaitNs = Runtime.getRuntime().availableProcessors() > 1 ? TimeUnit.MICROSECONDS.toNanos(500) : 0;
 
@@ -60,4 +62,10 @@ public final class DialerContext {
         clientName = value;
         return this;
     }
+
+/** Supplies the token for each new connection, on its network thread; an empty string for none. */
+public DialerContext credentials(Supplier<String> value) {
+credentials = value;
+return this;
+}
 }

@@ -1,6 +1,9 @@
 package io.stele.transport.client;
 
+import io.stele.transport.tls.CertificateExpiry;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * What a {@link ClientFace} knows of its node.
@@ -14,6 +17,7 @@ import java.util.function.Consumer;
  * @param electionTimeoutMs how long a follower waits for its leader
  * @param settings what an operator decides
  * @param log one line for people
+ * @param certificates the TLS certificates that are in use now
  */
 public record FaceContext(
         LocalLink link,
@@ -24,4 +28,11 @@ public record FaceContext(
         int requestBytesMax,
         int electionTimeoutMs,
         FaceSettings settings,
-        Consumer<String> log) {}
+        Consumer<String> log, Supplier<List<CertificateExpiry>> certificates) {
+
+/** For a node without TLS. */
+@SuppressWarnings("checkstyle:ParameterNumber")
+public FaceContext(LocalLink link, long clusterId, long memberId, String memberName, String serverVersion, int requestBytesMax, int electionTimeoutMs, FaceSettings settings, Consumer<String> log) {
+this(link, clusterId, memberId, memberName, serverVersion, requestBytesMax, electionTimeoutMs, settings, log, List::of);
+}
+}

@@ -2,40 +2,57 @@ package io.stele.transport.client;
 
 import io.stele.transport.TimingsFlag;
 import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.MessageHandler;
-import org.agrona.concurrent.NanoClock;
-import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * Events of all connections on their way from the network threads to the node's: one off-heap ring. Full is a value;
- * whoever offers keeps the event and comes back.
+ * Carries the events of all connections from the network threads to the node thread in one off-heap ring. When the
+ * ring is full, the producer keeps the event and offers it again later.
  *
  * <pre>
  *   ring message:   type = CONNECTED | REQUEST | DISCONNECTED
- *    0                  8              16
- *   +------------------+--------------+--------------------------+
- *   |  connectionId    |  receivedNs  |  REQUEST: the frame      |
- *   +------------------+--------------+--------------------------+
+ *    0                8              16               24
+ *   +----------------+--------------+----------------+-------------+
+ *   |  connectionId  |  receivedNs  |  attachmentId  |  the frame  |     all but connectionId: REQUEST only
+ *   +----------------+--------------+----------------+-------------+
  * </pre>
  *
- * {@code receivedNs}: only of requests that ask for timings, else 0.
+ * <p>Two rare things travel beside the ring, as an attachment: a change of the connection's {@link Caller}, and a
+ * frame that is too long for the ring. At most one such frame is queued at a time.
  */
 final class Ingress implements MessageHandler {
-    static final int RECORD_HEADER_LENGTH = 2 * Long.BYTES;
+    static final int RECORD_HEADER_LENGTH = 3 * Long.BYTES;
     static final int CONNECTED = 1;
     static final int REQUEST = 2;
     static final int DISCONNECTED = 3;
 
-    private final ByteBuffer memory;
+    private static final int RECEIVED_OFFSET = Long.BYTES;
+private static final int ATTACHMENT_OFFSET = 2 * Long.BYTES;
+private static final long NO_ATTACHMENT = 0;
+
+/** Either part may be null. */
+private record Attachment(Caller caller, DirectBuffer frame) {}
+
+private final ByteBuffer memory;
     private final RingBuffer ring;
-    private final NanoClock clock = SystemNanoClock.INSTANCE;
+    private final Map<Long, Attachment> attachments = new ConcurrentHashMap<>();
+private final AtomicLong lastAttachmentId = new AtomicLong();
+private final AtomicBoolean hasLongFrame = new AtomicBoolean();
+
+// The polling thread owns the rest.
+private final Long2ObjectHashMap<Caller> callers = new Long2ObjectHashMap<>();
+private Caller caller = Caller.ANONYMOUS;
     private ClientHandler handler;
     private long receivedNs;
 
@@ -44,7 +61,12 @@ final class Ingress implements MessageHandler {
         ring = new ManyToOneRingBuffer(new UnsafeBuffer(memory));
     }
 
-    /** When the request came that is being delivered, if it asks for timings; else 0. Polling thread. */
+    /** The sender of the request that is being delivered. Polling thread. */
+Caller caller() {
+return caller;
+}
+
+/** When the request that is being delivered arrived. Polling thread. */
     long receivedNs() {
         return receivedNs;
     }
@@ -64,35 +86,76 @@ final class Ingress implements MessageHandler {
         return true;
     }
 
-    boolean offerRequest(long connectionId, DirectBuffer frame, int offset, int length) {
-        int index = ring.tryClaim(REQUEST, RECORD_HEADER_LENGTH + length);
-        if (index < 0) {
-            return false;
-        }
-        ring.buffer().putLong(index, connectionId);
-        ring.buffer().putLong(index + Long.BYTES, TimingsFlag.isSet(frame, offset) ? clock.nanoTime() : 0);
-        ring.buffer().putBytes(index + RECORD_HEADER_LENGTH, frame, offset, length);
-        ring.commit(index);
-        return true;
-    }
+    /** {@code newCaller}: the sender of this and all later requests of the connection; null if unchanged. */
+boolean offerRequest(long connectionId, Caller newCaller, long nowNs, DirectBuffer frame, int offset, int length) {
+if (RECORD_HEADER_LENGTH + length <= ring.maxMsgLength()) {
+Attachment attachment = newCaller == null ? null : new Attachment(newCaller, null);
+return write(connectionId, attachment, nowNs, frame, offset, length);
+}
+if (!hasLongFrame.compareAndSet(false, true)) {
+return false;
+}
+UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
+copy.putBytes(0, frame, offset, length);
+boolean isQueued = write(connectionId, new Attachment(newCaller, copy), nowNs, frame, offset, 0);
+if (!isQueued) {
+hasLongFrame.set(false);
+}
+return isQueued;
+}
+
+private boolean write(long connectionId, Attachment attachment, long nowNs, DirectBuffer frame, int offset, int length) {
+int index = ring.tryClaim(REQUEST, RECORD_HEADER_LENGTH + length);
+if (index < 0) {
+return false;
+}
+long attachmentId = NO_ATTACHMENT;
+if (attachment != null) {
+attachmentId = lastAttachmentId.incrementAndGet();
+attachments.put(attachmentId, attachment);
+}
+ring.buffer().putLong(index, connectionId);
+ring.buffer().putLong(index + RECEIVED_OFFSET, TimingsFlag.isSet(frame, offset) ? nowNs : 0);
+ring.buffer().putLong(index + ATTACHMENT_OFFSET, attachmentId);
+ring.buffer().putBytes(index + RECORD_HEADER_LENGTH, frame, offset, length);
+ring.commit(index);
+return true;
+}
 
     int poll(ClientHandler receiver, int limit) {
         handler = receiver;
-        int count = RingReader.read(ring, this, limit);
-        receivedNs = 0;
-        return count;
+        return RingReader.read(ring, this, limit);
     }
 
     @Override
     public void onMessage(int type, MutableDirectBuffer buffer, int index, int length) {
         long connectionId = buffer.getLong(index);
-        receivedNs = type == REQUEST ? buffer.getLong(index + Long.BYTES) : 0;
         switch (type) {
             case CONNECTED -> handler.onConnected(connectionId);
-            case REQUEST ->
-                handler.onRequest(connectionId, buffer, index + RECORD_HEADER_LENGTH, length - RECORD_HEADER_LENGTH);
-            case DISCONNECTED -> handler.onDisconnected(connectionId);
+            case REQUEST -> deliver(connectionId, buffer, index, length);
+case DISCONNECTED -> {
+callers.remove(connectionId);
+handler.onDisconnected(connectionId);
+}
             default -> throw new AssertionError("event " + type);
         }
     }
+
+private void deliver(long connectionId, DirectBuffer buffer, int index, int length) {
+long attachmentId = buffer.getLong(index + ATTACHMENT_OFFSET);
+Attachment attachment = attachmentId == NO_ATTACHMENT ? null : attachments.remove(attachmentId);
+if (attachment != null && attachment.caller() != null) {
+callers.put(connectionId, attachment.caller());
+}
+caller = callers.getOrDefault(connectionId, Caller.ANONYMOUS);
+receivedNs = buffer.getLong(index + RECEIVED_OFFSET);
+if (attachment != null && attachment.frame() != null) {
+hasLongFrame.set(false);
+handler.onRequest(connectionId, attachment.frame(), 0, attachment.frame().capacity());
+} else {
+handler.onRequest(connectionId, buffer, index + RECORD_HEADER_LENGTH, length - RECORD_HEADER_LENGTH);
+}
+caller = Caller.ANONYMOUS;
+receivedNs = 0;
+}
 }

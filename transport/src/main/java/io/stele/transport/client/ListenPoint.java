@@ -7,7 +7,7 @@ import java.util.List;
  * Where a link listens, and what is spoken there.
  *
  * @param address port 0: any free one
- * @param isNative whether Stele's own protocol is
- * @param protocols what else is
+ * @param use what the port is for
+ * @param protocols the protocols served beside the native one
  */
-record ListenPoint(InetSocketAddress address, boolean isNative, List<PortProtocol> protocols) {}
+record ListenPoint(InetSocketAddress address, PortUse use, List<PortProtocol> protocols) {}

@@ -27,6 +27,7 @@ public final class LocalConnection implements Recipient {
     private final ArrayDeque<ByteBuf> received = new ArrayDeque<>();
 
     private long id;
+private Caller lastCaller = Caller.ANONYMOUS;
     private boolean isPaused;
     private boolean isDelivering;
     private boolean isClosed;
@@ -39,16 +40,22 @@ public final class LocalConnection implements Recipient {
         egress = new Egress(this, link.context().localAllocator);
     }
 
-    /**
+    /** Sends one request frame as {@link Caller#ANONYMOUS}. */
+public int send(DirectBuffer request, int offset, int length, Runnable whenRoom) {
+return send(Caller.ANONYMOUS, request, offset, length, whenRoom);
+}
+
+/**
      * Sends one request frame to the node. {@code BACK_PRESSURED}: nothing was sent; {@code onRoom} is called once when
      * it may be tried again.
      */
-    public int send(DirectBuffer request, int offset, int length, Runnable whenRoom) {
+    public int send(Caller caller, DirectBuffer request, int offset, int length, Runnable whenRoom) {
         if (isClosed) {
             return SendResult.CLOSED;
         }
         assert RequestFrame.check(request, offset, length) == GoodbyeReason.CLOSING : "not a request";
-        if (!link.ingress().offerRequest(id, request, offset, length)) {
+        Caller newCaller = caller.equals(lastCaller) ? null : caller;
+if (!link.ingress().offerRequest(id, newCaller, loop.nowNs(), request, offset, length)) {
             if (onRoom == null) {
                 loop.block(this);
                 loop.announce();
@@ -56,7 +63,8 @@ public final class LocalConnection implements Recipient {
             onRoom = whenRoom;
             return SendResult.BACK_PRESSURED;
         }
-        if (RequestFrame.isAnswered(request, offset)) {
+        lastCaller = caller;
+if (RequestFrame.isAnswered(request, offset)) {
             loop.enqueuedRequest();
         } else {
             loop.enqueued();

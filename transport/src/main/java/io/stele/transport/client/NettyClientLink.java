@@ -242,6 +242,11 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return ingress.receivedNs();
     }
 
+@Override
+public Caller caller() {
+return ingress.caller();
+}
+
     @Override
     public int send(long connectionId, DirectBuffer buffer, int offset, int length) {
         Recipient connection = table.find(connectionId);

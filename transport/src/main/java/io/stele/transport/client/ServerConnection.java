@@ -31,6 +31,7 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 public final class ServerConnection implements MessageHandler, Runnable {
     private static final int FRAME = 1;
     private static final int LARGE = 2;
+private static final int CREDENTIALS = 3;
     private static final int CORRELATION_OFFSET = FrameDescriptor.FRAME_LENGTH_MIN;
     private static final int BUFFER_LENGTH_MIN = 512;
     private static final int BUFFER_LENGTH_MAX = 64 * 1024;
@@ -108,7 +109,20 @@ public final class ServerConnection implements MessageHandler, Runnable {
         return SendResult.QUEUED;
     }
 
-    private int sendLarge(DirectBuffer request, int offset, int length, long correlationId) {
+    /** Replaces the token for the requests that are sent after this call. Returns a SendResult. */
+public int setCredentials(String token) {
+if (isClosed) {
+return SendResult.CLOSED;
+}
+DirectBuffer message = Handshakes.setCredentials(token);
+if (!ring.write(CREDENTIALS, message, 0, message.capacity())) {
+return SendResult.BACK_PRESSURED;
+}
+wake();
+return SendResult.QUEUED;
+}
+
+private int sendLarge(DirectBuffer request, int offset, int length, long correlationId) {
         Channel current = channel;
         if (current == null) {
             return SendResult.BACK_PRESSURED;
@@ -212,7 +226,13 @@ public final class ServerConnection implements MessageHandler, Runnable {
 
     @Override
     public void onMessage(int type, MutableDirectBuffer buffer, int index, int length) {
-        if (type == LARGE) {
+        if (type == CREDENTIALS) {
+if (!isEnded) {
+append(buffer, index, length);
+}
+return;
+}
+if (type == LARGE) {
             long correlationId = buffer.getLong(index);
             ByteBuf frame = large.remove(correlationId);
             if (isEnded) {
@@ -230,7 +250,12 @@ public final class ServerConnection implements MessageHandler, Runnable {
             handler.onUnsent(correlationId);
             return;
         }
-        int framed = FrameDescriptor.LENGTH_LENGTH + length;
+        append(buffer, index, length);
+handler.onSent(correlationId);
+}
+
+private void append(DirectBuffer buffer, int index, int length) {
+int framed = FrameDescriptor.LENGTH_LENGTH + length;
         if (out != null && out.writableBytes() < framed) {
             write();
             bufferLength = Math.min(BUFFER_LENGTH_MAX, 2 * bufferLength);
@@ -242,7 +267,6 @@ public final class ServerConnection implements MessageHandler, Runnable {
         view.putInt(0, length, LITTLE_ENDIAN);
         view.putBytes(FrameDescriptor.LENGTH_LENGTH, buffer, index, length);
         out.writerIndex(out.writerIndex() + framed);
-        handler.onSent(correlationId);
     }
 
     private void write() {

@@ -39,7 +39,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext channelContext) {
         channelContext.writeAndFlush(
-                Handshakes.clientHello(channelContext.alloc(), context.frameLengthMax, context.clientName));
+                Handshakes.clientHello(channelContext.alloc(), context.frameLengthMax, context.clientName, context.credentials.get()));
         channelContext
                 .executor()
                 .schedule(

@@ -29,7 +29,7 @@ class IngressTest {
             // Mostly one event alone: then the ring's end often holds nothing but padding.
             for (int i = random.nextInt(4) == 0 ? 3 : 1; i > 0; i--) {
                 int length = Requests.put(buffer, 0, offered, "key", new byte[random.nextInt(900)]);
-                offered += ingress.offerRequest(1, buffer, 0, length) ? 1 : 0;
+                offered += ingress.offerRequest(1, null, 0, buffer, 0, length) ? 1 : 0;
             }
             while (ingress.poll(recorder, 10) > 0) {
                 assertTrue(recorder.correlationIds.size() <= offered);
@@ -43,7 +43,7 @@ class IngressTest {
         int length = Requests.put(buffer, 0, 1, "key", new byte[500]);
         recorder.connected.add(1L);
         int offered = 0;
-        while (ingress.offerRequest(1, buffer, 0, length)) {
+        while (ingress.offerRequest(1, null, 0, buffer, 0, length)) {
             offered++;
             assertTrue(offered < 100);
         }

@@ -1,0 +1,39 @@
+package io.stele.transport.client;
+
+import java.util.Objects;
+
+/**
+ * What the transport knows about the sender of a request. Absent values are empty strings.
+ *
+ * @param token the authentication token as the client sent it, not yet verified
+ * @param certificateName the common name of a client certificate that was verified under {@code --client-cert-auth}
+ * @param address the client's {@code host:port}, or {@code unix} for a Unix domain socket
+ * @param isPeerPort whether the request arrived on the peer port
+ */
+public record Caller(String token, String certificateName, String address, boolean isPeerPort) {
+    public static final Caller ANONYMOUS = new Caller("", "", "", false);
+
+    /** The member's own health and metrics endpoints. No connection has this address. */
+public static final Caller PROBE = new Caller("", "", "probe", false);
+
+public Caller {
+        Objects.requireNonNull(token, "token");
+        Objects.requireNonNull(certificateName, "certificateName");
+        Objects.requireNonNull(address, "address");
+    }
+
+    public boolean isProbe() {
+return equals(PROBE);
+}
+
+/** This caller with another token; this instance if the token is the same. */
+    public Caller withToken(String value) {
+        return token.equals(value) ? this : new Caller(value, certificateName, address, isPeerPort);
+    }
+
+    /** Omits the token, which must not reach a log. */
+    @Override
+    public String toString() {
+        return certificateName.isEmpty() ? address : address + " (CN " + certificateName + ")";
+    }
+}

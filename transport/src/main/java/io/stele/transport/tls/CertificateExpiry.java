@@ -1,0 +1,14 @@
+package io.stele.transport.tls;
+
+import java.time.Instant;
+
+/**
+ * When a certificate that is in use expires.
+ *
+ * @param use {@code server}, {@code client} or {@code ca}, with the prefix {@code peer-} for peer traffic
+ * @param file the file that holds it
+ * @param subject its distinguished name
+ * @param serial its serial number in hexadecimal
+ * @param notAfter the end of its validity
+ */
+public record CertificateExpiry(String use, String file, String subject, String serial, Instant notAfter) {}
