@@ -10,7 +10,9 @@ import io.stele.server.config.ServerOptions;
 import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.member.WentBackException;
 import io.stele.storage.file.StorageException;
+import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.snapshot.SnapshotException;
+import io.stele.transport.tls.TlsException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -42,6 +44,9 @@ public final class Main implements Callable<Integer> {
      * Java ends a process with that when it has run out of memory, and such a one is to come back.
      */
     static final int NO_PLACE = 4;
+
+    /** The data or the cluster is newer than this release. Restarting does not help: run a newer release. */
+    static final int UNSUPPORTED_VERSION = 5;
 
     /** What the log says when the node serves; others wait for it. */
     static final String READY = "ready to serve client requests";
@@ -113,11 +118,15 @@ public final class Main implements Callable<Integer> {
     }
 
     private static int exitCode(CommandLine commandLine, Exception e) {
-        commandLine.getErr().println("stele: " + firstLine(e));
+        UnsupportedVersionException unsupported = unsupportedVersion(e);
+        commandLine.getErr().println("stele: " + firstLine(unsupported == null ? e : unsupported));
+        if (unsupported != null) {
+            return UNSUPPORTED_VERSION;
+        }
         if (e instanceof SnapshotException) {
             return FAILED;
         }
-        if (e instanceof ConfigException) {
+        if (e instanceof ConfigException || e instanceof TlsException) {
             return USAGE;
         }
         if (e instanceof NoPlaceException) {
@@ -126,6 +135,16 @@ public final class Main implements Callable<Integer> {
         return e instanceof StorageException storage && storage.kind() != StorageException.Kind.FOREIGN
                 ? FailStop.STORAGE_FAILURE
                 : FAILED;
+    }
+
+    /** The version error among the causes of a failure, or null. */
+    private static UnsupportedVersionException unsupportedVersion(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof UnsupportedVersionException unsupported) {
+                return unsupported;
+            }
+        }
+        return null;
     }
 
     private static String firstLine(Exception e) {
@@ -205,12 +224,20 @@ public final class Main implements Callable<Integer> {
 
     /** Supervisors do not start a member again whose storage has failed. */
     static int exitCode(Throwable cause) {
+        if (unsupportedVersion(cause) != null) {
+            return UNSUPPORTED_VERSION;
+        }
         return cause instanceof WentBackException ? FAILED : FailStop.STORAGE_FAILURE;
     }
 
     /** Rule R2: after a failed force nothing may run that could acknowledge, write or tidy up. */
     private static void halt(String agent, Throwable cause) {
-        LOG.error("{} failed, the node stops: {}", agent, cause.toString(), cause);
+        UnsupportedVersionException unsupported = unsupportedVersion(cause);
+        if (unsupported == null) {
+            LOG.error("{} failed, the node stops: {}", agent, cause.toString(), cause);
+        } else {
+            LOG.error("stopping: {}", unsupported.getMessage());
+        }
         LogSetup.close(); // meanwhile others run: what has failed fails them as well
         Runtime.getRuntime().halt(exitCode(cause));
     }

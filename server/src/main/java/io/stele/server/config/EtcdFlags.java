@@ -80,8 +80,6 @@ public final class EtcdFlags {
             "auth-token-ttl",
             "logger",
             "log-rotation-config-json",
-            "warning-unary-request-duration",
-            "warning-apply-duration",
             "distributed-tracing-address",
             "distributed-tracing-service-name",
             "distributed-tracing-instance-id",

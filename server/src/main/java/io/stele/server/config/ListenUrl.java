@@ -1,19 +1,35 @@
 package io.stele.server.config;
 
 import io.stele.transport.HostAndPort;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
- * {@code http://host:port}, as the command line names addresses.
+ * A URL to listen on or to advertise: {@code http://host:port}, {@code https://host:port}, {@code unix://path} or
+ * {@code unixs://path}.
  *
- * @param host name or address, IPv6 without brackets
+ * @param host name or address, IPv6 without brackets; the path of a Unix domain socket
  * @param port 0 takes a free one
+ * @param scheme the kind of socket, and whether it uses TLS
  */
-public record ListenUrl(String host, int port) {
+public record ListenUrl(String host, int port, Scheme scheme) {
+    /** The URL schemes that etcd accepts. */
+    public enum Scheme {
+        HTTP,
+        HTTPS,
+        UNIX,
+        UNIXS
+    }
+
+    /** An {@code http://} URL. */
+    public ListenUrl(String host, int port) {
+        this(host, port, Scheme.HTTP);
+    }
 
     public static ListenUrl parse(String flag, String text) {
         URI uri;
@@ -22,8 +38,9 @@ public record ListenUrl(String host, int port) {
         } catch (URISyntaxException e) {
             throw new ConfigException(flag + ": '" + text + "' is not a URL of the form http://host:port");
         }
-        if (!"http".equals(uri.getScheme())) {
-            throw new ConfigException(flag + ": '" + text + "' must start with http://");
+        boolean isTls = "https".equalsIgnoreCase(uri.getScheme());
+        if (!isTls && !"http".equalsIgnoreCase(uri.getScheme())) {
+            throw new ConfigException(flag + ": '" + text + "' must start with http:// or https://");
         }
         HostAndPort named = HostAndPort.of(uri);
         if (named == null || named.port() < 0) {
@@ -33,7 +50,7 @@ public record ListenUrl(String host, int port) {
         if (uri.getPath() != null && !uri.getPath().isEmpty()) {
             throw new ConfigException(flag + ": '" + text + "' must not contain a path");
         }
-        return new ListenUrl(named.host(), named.port());
+        return new ListenUrl(named.host(), named.port(), isTls ? Scheme.HTTPS : Scheme.HTTP);
     }
 
     /** Parses a comma-separated list. */
@@ -45,12 +62,34 @@ public record ListenUrl(String host, int port) {
         return urls;
     }
 
+    public boolean isTls() {
+        return scheme == Scheme.HTTPS || scheme == Scheme.UNIXS;
+    }
+
+    public boolean isUnix() {
+        return scheme == Scheme.UNIX || scheme == Scheme.UNIXS;
+    }
+
+    /** Whether only this machine can connect. Resolves a host name. */
+    public boolean isLoopback() {
+        if (isUnix()) {
+            return true;
+        }
+        InetAddress resolved = address().getAddress();
+        return resolved != null && resolved.isLoopbackAddress();
+    }
+
+    public ListenUrl withPort(int value) {
+        return new ListenUrl(host, value, scheme);
+    }
+
     public InetSocketAddress address() {
         return new InetSocketAddress(host, port);
     }
 
     @Override
     public String toString() {
-        return "http://" + (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+        String prefix = scheme.name().toLowerCase(Locale.ROOT) + "://";
+        return isUnix() ? prefix + host : prefix + (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }
 }

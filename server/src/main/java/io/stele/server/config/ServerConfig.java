@@ -1,7 +1,9 @@
 package io.stele.server.config;
 
+import io.stele.transport.tls.TlsSettings;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * What an operator may decide about a node, checked: a value of this type is usable as it is.
@@ -24,6 +26,7 @@ import java.util.List;
  * @param watchProgressNotifyMs a watch that wants it is told how far it is after so long without an event
  * @param faces what the faces of other protocols need to know
  * @param logLevel least severe level that is logged
+ * @param optional the settings that have defaults
  */
 public record ServerConfig(
         String name,
@@ -43,7 +46,8 @@ public record ServerConfig(
         AutoCompaction autoCompaction,
         long watchProgressNotifyMs,
         FaceConfig faces,
-        String logLevel) {
+        String logLevel,
+        OptionalSettings optional) {
 
     public static final int MAX_REQUEST_BYTES_DEFAULT = 1536 * 1024;
     public static final int MAX_REQUEST_BYTES_MAX = 8 * 1024 * 1024;
@@ -98,9 +102,115 @@ public record ServerConfig(
         require(ioThreads >= 0 && ioThreads <= 64, "--io-threads must be between 0 and 64, got " + ioThreads);
     }
 
+    /** With the default {@link OptionalSettings}. */
+    @SuppressWarnings("checkstyle:ParameterNumber")
+    public ServerConfig(
+            String name,
+            Path dataDirectory,
+            List<ListenUrl> listenClientUrls,
+            List<ListenUrl> advertiseClientUrls,
+            ClusterConfig cluster,
+            int heartbeatIntervalMs,
+            int electionTimeoutMs,
+            int maxRequestBytes,
+            int maxTxnOps,
+            long checkpointBytes,
+            int walSegmentBytes,
+            long quotaBackendBytes,
+            int ioThreads,
+            ThreadingMode threadingMode,
+            AutoCompaction autoCompaction,
+            long watchProgressNotifyMs,
+            FaceConfig faces,
+            String logLevel) {
+        this(
+                name,
+                dataDirectory,
+                listenClientUrls,
+                advertiseClientUrls,
+                cluster,
+                heartbeatIntervalMs,
+                electionTimeoutMs,
+                maxRequestBytes,
+                maxTxnOps,
+                checkpointBytes,
+                walSegmentBytes,
+                quotaBackendBytes,
+                ioThreads,
+                threadingMode,
+                autoCompaction,
+                watchProgressNotifyMs,
+                faces,
+                logLevel,
+                OptionalSettings.DEFAULT);
+    }
+
+    /** A copy with other optional settings: {@code config.with(settings -> settings.clientTls(tls))}. */
+    public ServerConfig with(Consumer<OptionalSettings.Builder> change) {
+        OptionalSettings.Builder builder = optional.toBuilder();
+        change.accept(builder);
+        return new ServerConfig(
+                name,
+                dataDirectory,
+                listenClientUrls,
+                advertiseClientUrls,
+                cluster,
+                heartbeatIntervalMs,
+                electionTimeoutMs,
+                maxRequestBytes,
+                maxTxnOps,
+                checkpointBytes,
+                walSegmentBytes,
+                quotaBackendBytes,
+                ioThreads,
+                threadingMode,
+                autoCompaction,
+                watchProgressNotifyMs,
+                faces,
+                logLevel,
+                builder.build());
+    }
+
+    public TlsSettings clientTls() {
+        return optional.clientTls();
+    }
+
+    public TlsSettings peerTls() {
+        return optional.peerTls();
+    }
+
+    public int featureLevelMax() {
+        return optional.featureLevelMax();
+    }
+
+    public long warningApplyDurationNs() {
+        return optional.warningApplyDurationNs();
+    }
+
+    public long warningUnaryRequestDurationNs() {
+        return optional.warningUnaryRequestDurationNs();
+    }
+
     private static void require(boolean condition, String message) {
         if (!condition) {
             throw new ConfigException(message);
+        }
+    }
+
+    /** Throws {@link ConfigException} if a listener uses TLS and has no certificate. */
+    public void requireCertificates() {
+        requireCertificate("--listen-client-urls", listenClientUrls, clientTls(), "--");
+        requireCertificate("--listen-client-http-urls", faces.listenHttpUrls(), clientTls(), "--");
+        requireCertificate("--listen-metrics-urls", faces.listenMetricsUrls(), clientTls(), "--");
+        requireCertificate("--listen-peer-urls", cluster.listenPeerUrls(), peerTls(), "--peer-");
+    }
+
+    private static void requireCertificate(String flag, List<ListenUrl> urls, TlsSettings tls, String prefix) {
+        for (ListenUrl url : urls) {
+            if (url.isTls() && !tls.hasCertificate()) {
+                throw new ConfigException(flag + ": " + url + " needs a certificate: set " + prefix + "cert-file and "
+                        + prefix + "key-file, or " + prefix + "auto-tls");
+            }
         }
     }
 }

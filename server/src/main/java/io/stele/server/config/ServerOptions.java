@@ -125,6 +125,27 @@ public final class ServerOptions {
             description = "One of debug, info, warn, error (default: ${DEFAULT-VALUE}).")
     private String logLevel;
 
+    @Option(
+            names = "--feature-level-max",
+            paramLabel = "LEVEL",
+            description = "Highest feature level that this member offers. Set it during an upgrade to keep rollback"
+                    + " possible (default: the highest that this release supports).")
+    private Integer featureLevelMax;
+
+    @Option(
+            names = "--warning-apply-duration",
+            paramLabel = "DURATION",
+            defaultValue = "100ms",
+            description = "Log a warning when applying a request takes longer (default: ${DEFAULT-VALUE}).")
+    private String warningApplyDuration;
+
+    @Option(
+            names = "--warning-unary-request-duration",
+            paramLabel = "DURATION",
+            defaultValue = "300ms",
+            description = "Log a warning when a request takes longer in total (default: ${DEFAULT-VALUE}).")
+    private String warningUnaryRequestDuration;
+
     @Option(names = "--config-file", description = "YAML file with any of these flags as keys, without the dashes.")
     @SuppressWarnings("UnusedVariable") // here for the help and for unknown-flag checks; read before parsing
     private Path configFile;
@@ -142,7 +163,7 @@ public final class ServerOptions {
         var advertise = advertiseClientUrls == null
                 ? listen
                 : ListenUrl.parseList("--advertise-client-urls", advertiseClientUrls);
-        return new ServerConfig(
+        ServerConfig config = new ServerConfig(
                 name,
                 dataDirectory,
                 listen,
@@ -160,18 +181,40 @@ public final class ServerOptions {
                 AutoCompaction.parse(autoCompactionMode, autoCompactionRetention),
                 watchProgressNotifyMs(),
                 faces.toConfig(),
-                level);
+                level,
+                optionalSettings());
+        config.requireCertificates();
+        return config;
+    }
+
+    private OptionalSettings optionalSettings() {
+        OptionalSettings defaults = OptionalSettings.DEFAULT;
+        return defaults.toBuilder()
+                .featureLevelMax(featureLevelMax == null ? defaults.featureLevelMax() : featureLevelMax)
+                .warningApplyDurationNs(
+                        durationNs("--warning-apply-duration", warningApplyDuration, defaults.warningApplyDurationNs()))
+                .warningUnaryRequestDurationNs(durationNs(
+                        "--warning-unary-request-duration",
+                        warningUnaryRequestDuration,
+                        defaults.warningUnaryRequestDurationNs()))
+                .build();
+    }
+
+    /** As in etcd, 0 selects the default. */
+    private static long durationNs(String flag, String text, long defaultNs) {
+        long ns = GoDuration.parseNs(text);
+        if (ns < 0) {
+            throw new ConfigException(flag + " must be a time such as 10m or 5s, got '" + text + "'");
+        }
+        return ns == 0 ? defaultNs : ns;
     }
 
     private long watchProgressNotifyMs() {
-        long ns = GoDuration.parseNs(watchProgressNotifyInterval);
-        if (ns < 0) {
-            throw new ConfigException("--watch-progress-notify-interval must be a time such as 10m or 5s, got '"
-                    + watchProgressNotifyInterval + "'");
-        }
-        return ns == 0
-                ? ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT
-                : Math.max(TimeUnit.NANOSECONDS.toMillis(ns), ServerConfig.WATCH_PROGRESS_NOTIFY_MS_MIN);
+        long ns = durationNs(
+                "--watch-progress-notify-interval",
+                watchProgressNotifyInterval,
+                TimeUnit.MILLISECONDS.toNanos(ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT));
+        return Math.max(TimeUnit.NANOSECONDS.toMillis(ns), ServerConfig.WATCH_PROGRESS_NOTIFY_MS_MIN);
     }
 
     /** Where picocli finds values that are not on the command line. */

@@ -242,7 +242,7 @@ final class ServerOptionsTest {
                 "--wal-segment-bytes=70000000 | --wal-segment-bytes must be a multiple of 4096",
                 "--heartbeat-interval=500000000 | --election-timeout",
                 "--listen-client-urls=127.0.0.1:2379 | --listen-client-urls",
-                "--listen-client-urls=https://127.0.0.1:2379 | must start with http://",
+                "--listen-client-urls=https://127.0.0.1:2379 | needs a certificate",
                 "--listen-client-urls=http://127.0.0.1 | must name a host and a port",
                 "--listen-client-urls=http://127.0.0.1:99999 | must name a host and a port",
                 "--listen-client-urls=http://127.0.0.1:1/x | must not contain a path",
@@ -260,7 +260,7 @@ final class ServerOptionsTest {
                 "--max-concurrent-streams=0 | --max-concurrent-streams must be positive",
                 "--grpc-keepalive-interval=often | must be a time such as 2h or 20s",
                 "--listen-metrics-urls=127.0.0.1:2379 | --listen-metrics-urls",
-                "--listen-client-http-urls=https://127.0.0.1:2379 | must start with http://",
+                "--listen-client-http-urls=https://127.0.0.1:2379 | needs a certificate",
                 "--bcrypt-cost=3 | --bcrypt-cost must be between",
             })
     void shouldSayInOneLineWhatIsWrong(String flag, String expected) {

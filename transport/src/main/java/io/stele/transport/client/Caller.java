@@ -14,19 +14,19 @@ public record Caller(String token, String certificateName, String address, boole
     public static final Caller ANONYMOUS = new Caller("", "", "", false);
 
     /** The member's own health and metrics endpoints. No connection has this address. */
-public static final Caller PROBE = new Caller("", "", "probe", false);
+    public static final Caller PROBE = new Caller("", "", "probe", false);
 
-public Caller {
+    public Caller {
         Objects.requireNonNull(token, "token");
         Objects.requireNonNull(certificateName, "certificateName");
         Objects.requireNonNull(address, "address");
     }
 
     public boolean isProbe() {
-return equals(PROBE);
-}
+        return equals(PROBE);
+    }
 
-/** This caller with another token; this instance if the token is the same. */
+    /** This caller with another token; this instance if the token is the same. */
     public Caller withToken(String value) {
         return token.equals(value) ? this : new Caller(value, certificateName, address, isPeerPort);
     }

@@ -70,8 +70,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
     private State state = State.SNIFFING;
     private InetAddress address;
     private long id;
-private Caller caller;
-private boolean isCallerQueued;
+    private Caller caller;
+    private boolean isCallerQueued;
     private int clientFrameLengthMax;
     private ByteBuf collected;
     private long requestCount;
@@ -300,8 +300,8 @@ private boolean isCallerQueued;
         }
         clientFrameLengthMax = (int) Math.min(hello.frameLengthMax(), FrameDescriptor.FRAME_LENGTH_CEILING);
         hello.skipClientName();
-caller = ChannelCaller.of(channel, point.use() == PortUse.MEMBERS).withToken(Handshakes.token(hello));
-long newId = link.table().add(this);
+        caller = ChannelCaller.of(channel, point.use() == PortUse.MEMBERS).withToken(Handshakes.token(hello));
+        long newId = link.table().add(this);
         assert newId != 0 : "admitted, and there is no place";
         if (!link.ingress().offer(Ingress.CONNECTED, id)) {
             link.table().remove(this);
@@ -323,11 +323,11 @@ long newId = link.table().add(this);
             return length < 0;
         }
         if (RequestFrame.templateId(view, 0) == SetCredentialsDecoder.TEMPLATE_ID) {
-replaceToken(length);
-in.skipBytes(LENGTH_LENGTH + length);
-return true;
-}
-GoodbyeReason verdict = RequestFrame.check(view, 0, length);
+            replaceToken(length);
+            in.skipBytes(LENGTH_LENGTH + length);
+            return true;
+        }
+        GoodbyeReason verdict = RequestFrame.check(view, 0, length);
         if (verdict != GoodbyeReason.CLOSING) {
             goodbye(verdict, "a frame of " + length + " bytes is no request");
             return true;
@@ -360,22 +360,24 @@ GoodbyeReason verdict = RequestFrame.check(view, 0, length);
     }
 
     private boolean offer(int length) {
-boolean isQueued = link.ingress().offerRequest(id, isCallerQueued ? null : caller, lastReadNs, view, 0, length);
-isCallerQueued |= isQueued;
-return isQueued;
-}
+        boolean isQueued = link.ingress().offerRequest(id, isCallerQueued ? null : caller, lastReadNs, view, 0, length);
+        isCallerQueued |= isQueued;
+        return isQueued;
+    }
 
-private void replaceToken(int length) {
-String token = loop.handshakes().newToken(view, length);
-if (token == null) {
-goodbye(GoodbyeReason.MALFORMED, "SetCredentials is malformed or longer than " + HANDSHAKE_FRAME_LENGTH_MAX + " bytes");
-} else if (!token.equals(caller.token())) {
-caller = caller.withToken(token);
-isCallerQueued = false;
-}
-}
+    private void replaceToken(int length) {
+        String token = loop.handshakes().newToken(view, length);
+        if (token == null) {
+            goodbye(
+                    GoodbyeReason.MALFORMED,
+                    "SetCredentials is malformed or longer than " + HANDSHAKE_FRAME_LENGTH_MAX + " bytes");
+        } else if (!token.equals(caller.token())) {
+            caller = caller.withToken(token);
+            isCallerQueued = false;
+        }
+    }
 
-// ---- frames in pieces
+    // ---- frames in pieces
 
     /** Keeps what was not consumed, in a buffer of its own if it is little: the one read into may be large. */
     private void keep(ByteBuf received) {

@@ -22,10 +22,10 @@ public interface ClientLink extends AutoCloseable {
         return 0;
     }
 
-/** The sender of the request that {@link #poll} is delivering: the same instance while it is unchanged. */
-default Caller caller() {
-return Caller.ANONYMOUS;
-}
+    /** The sender of the request that {@link #poll} is delivering: the same instance while it is unchanged. */
+    default Caller caller() {
+        return Caller.ANONYMOUS;
+    }
 
     /**
      * Queues one reply frame (SBE header first). Returns a {@link io.stele.transport.SendResult}: 1 if queued,

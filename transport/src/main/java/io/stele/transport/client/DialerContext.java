@@ -18,7 +18,7 @@ public final class DialerContext {
     IntFunction<ByteBuffer> allocator = ByteBuffer::allocateDirect;
 
     Supplier<String> credentials = () -> "";
-String clientName = "stele-java";
+    String clientName = "stele-java";
     BiFunction<String, Integer, InetSocketAddress> resolver = InetSocketAddress::new;
     long replyWaitNs = Runtime.getRuntime().availableProcessors() > 1 ? TimeUnit.MICROSECONDS.toNanos(500) : 0;
 
@@ -63,9 +63,9 @@ String clientName = "stele-java";
         return this;
     }
 
-/** Supplies the token for each new connection, on its network thread; an empty string for none. */
-public DialerContext credentials(Supplier<String> value) {
-credentials = value;
-return this;
-}
+    /** Supplies the token for each new connection, on its network thread; an empty string for none. */
+    public DialerContext credentials(Supplier<String> value) {
+        credentials = value;
+        return this;
+    }
 }

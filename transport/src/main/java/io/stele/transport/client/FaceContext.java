@@ -28,11 +28,31 @@ public record FaceContext(
         int requestBytesMax,
         int electionTimeoutMs,
         FaceSettings settings,
-        Consumer<String> log, Supplier<List<CertificateExpiry>> certificates) {
+        Consumer<String> log,
+        Supplier<List<CertificateExpiry>> certificates) {
 
-/** For a node without TLS. */
-@SuppressWarnings("checkstyle:ParameterNumber")
-public FaceContext(LocalLink link, long clusterId, long memberId, String memberName, String serverVersion, int requestBytesMax, int electionTimeoutMs, FaceSettings settings, Consumer<String> log) {
-this(link, clusterId, memberId, memberName, serverVersion, requestBytesMax, electionTimeoutMs, settings, log, List::of);
-}
+    /** For a node without TLS. */
+    @SuppressWarnings("checkstyle:ParameterNumber")
+    public FaceContext(
+            LocalLink link,
+            long clusterId,
+            long memberId,
+            String memberName,
+            String serverVersion,
+            int requestBytesMax,
+            int electionTimeoutMs,
+            FaceSettings settings,
+            Consumer<String> log) {
+        this(
+                link,
+                clusterId,
+                memberId,
+                memberName,
+                serverVersion,
+                requestBytesMax,
+                electionTimeoutMs,
+                settings,
+                log,
+                List::of);
+    }
 }

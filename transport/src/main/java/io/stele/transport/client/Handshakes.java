@@ -45,38 +45,40 @@ final class Handshakes {
     }
 
     /** The token of a hello whose client name has been read or skipped. */
-static String token(ClientHelloDecoder hello) {
-byte[] token = new byte[hello.credentialsLength()];
-hello.getCredentials(token, 0, token.length);
-return new String(token, UTF_8);
-}
+    static String token(ClientHelloDecoder hello) {
+        byte[] token = new byte[hello.credentialsLength()];
+        hello.getCredentials(token, 0, token.length);
+        return new String(token, UTF_8);
+    }
 
-/** The token of a SetCredentials frame; null if the frame is malformed or too long. */
-String newToken(DirectBuffer frame, int length) {
-if (length > FrameDescriptor.HANDSHAKE_FRAME_LENGTH_MAX || MessageSequence.measure(frame, 0, length) != length) {
-return null;
-}
-SetCredentialsDecoder decoder = new SetCredentialsDecoder().wrapAndApplyHeader(frame, 0, headerDecoder);
-byte[] token = new byte[decoder.credentialsLength()];
-decoder.getCredentials(token, 0, token.length);
-return new String(token, UTF_8);
-}
+    /** The token of a SetCredentials frame; null if the frame is malformed or too long. */
+    String newToken(DirectBuffer frame, int length) {
+        if (length > FrameDescriptor.HANDSHAKE_FRAME_LENGTH_MAX
+                || MessageSequence.measure(frame, 0, length) != length) {
+            return null;
+        }
+        SetCredentialsDecoder decoder = new SetCredentialsDecoder().wrapAndApplyHeader(frame, 0, headerDecoder);
+        byte[] token = new byte[decoder.credentialsLength()];
+        decoder.getCredentials(token, 0, token.length);
+        return new String(token, UTF_8);
+    }
 
-static DirectBuffer setCredentials(String token) {
-MutableDirectBuffer message = new ExpandableArrayBuffer();
-byte[] bytes = token.getBytes(UTF_8);
-SetCredentialsEncoder encoder = new SetCredentialsEncoder().wrapAndApplyHeader(message, 0, new MessageHeaderEncoder());
-encoder.putCredentials(bytes, 0, bytes.length);
-return new UnsafeBuffer(message, 0, encoder.limit());
-}
+    static DirectBuffer setCredentials(String token) {
+        MutableDirectBuffer message = new ExpandableArrayBuffer();
+        byte[] bytes = token.getBytes(UTF_8);
+        SetCredentialsEncoder encoder =
+                new SetCredentialsEncoder().wrapAndApplyHeader(message, 0, new MessageHeaderEncoder());
+        encoder.putCredentials(bytes, 0, bytes.length);
+        return new UnsafeBuffer(message, 0, encoder.limit());
+    }
 
-static ByteBuf clientHello(ByteBufAllocator allocator, int frameLengthMax, String clientName, String token) {
+    static ByteBuf clientHello(ByteBufAllocator allocator, int frameLengthMax, String clientName, String token) {
         MutableDirectBuffer message = new ExpandableArrayBuffer();
         ClientHelloEncoder encoder =
                 new ClientHelloEncoder().wrapAndApplyHeader(message, 0, new MessageHeaderEncoder());
         encoder.wireVersion(FrameDescriptor.WIRE_VERSION).frameLengthMax(frameLengthMax);
         byte[] credentials = token.getBytes(UTF_8);
-encoder.clientName(clientName).putCredentials(credentials, 0, credentials.length);
+        encoder.clientName(clientName).putCredentials(credentials, 0, credentials.length);
         ByteBuf bytes = allocator.directBuffer();
         bytes.writeBytes(FrameDescriptor.preface().byteArray());
         return frame(bytes, message, encoder.limit());

@@ -38,21 +38,21 @@ final class Ingress implements MessageHandler {
     static final int DISCONNECTED = 3;
 
     private static final int RECEIVED_OFFSET = Long.BYTES;
-private static final int ATTACHMENT_OFFSET = 2 * Long.BYTES;
-private static final long NO_ATTACHMENT = 0;
+    private static final int ATTACHMENT_OFFSET = 2 * Long.BYTES;
+    private static final long NO_ATTACHMENT = 0;
 
-/** Either part may be null. */
-private record Attachment(Caller caller, DirectBuffer frame) {}
+    /** Either part may be null. */
+    private record Attachment(Caller caller, DirectBuffer frame) {}
 
-private final ByteBuffer memory;
+    private final ByteBuffer memory;
     private final RingBuffer ring;
     private final Map<Long, Attachment> attachments = new ConcurrentHashMap<>();
-private final AtomicLong lastAttachmentId = new AtomicLong();
-private final AtomicBoolean hasLongFrame = new AtomicBoolean();
+    private final AtomicLong lastAttachmentId = new AtomicLong();
+    private final AtomicBoolean hasLongFrame = new AtomicBoolean();
 
-// The polling thread owns the rest.
-private final Long2ObjectHashMap<Caller> callers = new Long2ObjectHashMap<>();
-private Caller caller = Caller.ANONYMOUS;
+    // The polling thread owns the rest.
+    private final Long2ObjectHashMap<Caller> callers = new Long2ObjectHashMap<>();
+    private Caller caller = Caller.ANONYMOUS;
     private ClientHandler handler;
     private long receivedNs;
 
@@ -62,11 +62,11 @@ private Caller caller = Caller.ANONYMOUS;
     }
 
     /** The sender of the request that is being delivered. Polling thread. */
-Caller caller() {
-return caller;
-}
+    Caller caller() {
+        return caller;
+    }
 
-/** When the request that is being delivered arrived. Polling thread. */
+    /** When the request that is being delivered arrived. Polling thread. */
     long receivedNs() {
         return receivedNs;
     }
@@ -87,40 +87,41 @@ return caller;
     }
 
     /** {@code newCaller}: the sender of this and all later requests of the connection; null if unchanged. */
-boolean offerRequest(long connectionId, Caller newCaller, long nowNs, DirectBuffer frame, int offset, int length) {
-if (RECORD_HEADER_LENGTH + length <= ring.maxMsgLength()) {
-Attachment attachment = newCaller == null ? null : new Attachment(newCaller, null);
-return write(connectionId, attachment, nowNs, frame, offset, length);
-}
-if (!hasLongFrame.compareAndSet(false, true)) {
-return false;
-}
-UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
-copy.putBytes(0, frame, offset, length);
-boolean isQueued = write(connectionId, new Attachment(newCaller, copy), nowNs, frame, offset, 0);
-if (!isQueued) {
-hasLongFrame.set(false);
-}
-return isQueued;
-}
+    boolean offerRequest(long connectionId, Caller newCaller, long nowNs, DirectBuffer frame, int offset, int length) {
+        if (RECORD_HEADER_LENGTH + length <= ring.maxMsgLength()) {
+            Attachment attachment = newCaller == null ? null : new Attachment(newCaller, null);
+            return write(connectionId, attachment, nowNs, frame, offset, length);
+        }
+        if (!hasLongFrame.compareAndSet(false, true)) {
+            return false;
+        }
+        UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
+        copy.putBytes(0, frame, offset, length);
+        boolean isQueued = write(connectionId, new Attachment(newCaller, copy), nowNs, frame, offset, 0);
+        if (!isQueued) {
+            hasLongFrame.set(false);
+        }
+        return isQueued;
+    }
 
-private boolean write(long connectionId, Attachment attachment, long nowNs, DirectBuffer frame, int offset, int length) {
-int index = ring.tryClaim(REQUEST, RECORD_HEADER_LENGTH + length);
-if (index < 0) {
-return false;
-}
-long attachmentId = NO_ATTACHMENT;
-if (attachment != null) {
-attachmentId = lastAttachmentId.incrementAndGet();
-attachments.put(attachmentId, attachment);
-}
-ring.buffer().putLong(index, connectionId);
-ring.buffer().putLong(index + RECEIVED_OFFSET, TimingsFlag.isSet(frame, offset) ? nowNs : 0);
-ring.buffer().putLong(index + ATTACHMENT_OFFSET, attachmentId);
-ring.buffer().putBytes(index + RECORD_HEADER_LENGTH, frame, offset, length);
-ring.commit(index);
-return true;
-}
+    private boolean write(
+            long connectionId, Attachment attachment, long nowNs, DirectBuffer frame, int offset, int length) {
+        int index = ring.tryClaim(REQUEST, RECORD_HEADER_LENGTH + length);
+        if (index < 0) {
+            return false;
+        }
+        long attachmentId = NO_ATTACHMENT;
+        if (attachment != null) {
+            attachmentId = lastAttachmentId.incrementAndGet();
+            attachments.put(attachmentId, attachment);
+        }
+        ring.buffer().putLong(index, connectionId);
+        ring.buffer().putLong(index + RECEIVED_OFFSET, TimingsFlag.isSet(frame, offset) ? nowNs : 0);
+        ring.buffer().putLong(index + ATTACHMENT_OFFSET, attachmentId);
+        ring.buffer().putBytes(index + RECORD_HEADER_LENGTH, frame, offset, length);
+        ring.commit(index);
+        return true;
+    }
 
     int poll(ClientHandler receiver, int limit) {
         handler = receiver;
@@ -133,29 +134,30 @@ return true;
         switch (type) {
             case CONNECTED -> handler.onConnected(connectionId);
             case REQUEST -> deliver(connectionId, buffer, index, length);
-case DISCONNECTED -> {
-callers.remove(connectionId);
-handler.onDisconnected(connectionId);
-}
+            case DISCONNECTED -> {
+                callers.remove(connectionId);
+                handler.onDisconnected(connectionId);
+            }
             default -> throw new AssertionError("event " + type);
         }
     }
 
-private void deliver(long connectionId, DirectBuffer buffer, int index, int length) {
-long attachmentId = buffer.getLong(index + ATTACHMENT_OFFSET);
-Attachment attachment = attachmentId == NO_ATTACHMENT ? null : attachments.remove(attachmentId);
-if (attachment != null && attachment.caller() != null) {
-callers.put(connectionId, attachment.caller());
-}
-caller = callers.getOrDefault(connectionId, Caller.ANONYMOUS);
-receivedNs = buffer.getLong(index + RECEIVED_OFFSET);
-if (attachment != null && attachment.frame() != null) {
-hasLongFrame.set(false);
-handler.onRequest(connectionId, attachment.frame(), 0, attachment.frame().capacity());
-} else {
-handler.onRequest(connectionId, buffer, index + RECORD_HEADER_LENGTH, length - RECORD_HEADER_LENGTH);
-}
-caller = Caller.ANONYMOUS;
-receivedNs = 0;
-}
+    private void deliver(long connectionId, DirectBuffer buffer, int index, int length) {
+        long attachmentId = buffer.getLong(index + ATTACHMENT_OFFSET);
+        Attachment attachment = attachmentId == NO_ATTACHMENT ? null : attachments.remove(attachmentId);
+        if (attachment != null && attachment.caller() != null) {
+            callers.put(connectionId, attachment.caller());
+        }
+        caller = callers.getOrDefault(connectionId, Caller.ANONYMOUS);
+        receivedNs = buffer.getLong(index + RECEIVED_OFFSET);
+        if (attachment != null && attachment.frame() != null) {
+            hasLongFrame.set(false);
+            handler.onRequest(
+                    connectionId, attachment.frame(), 0, attachment.frame().capacity());
+        } else {
+            handler.onRequest(connectionId, buffer, index + RECORD_HEADER_LENGTH, length - RECORD_HEADER_LENGTH);
+        }
+        caller = Caller.ANONYMOUS;
+        receivedNs = 0;
+    }
 }

@@ -27,7 +27,7 @@ public final class LocalConnection implements Recipient {
     private final ArrayDeque<ByteBuf> received = new ArrayDeque<>();
 
     private long id;
-private Caller lastCaller = Caller.ANONYMOUS;
+    private Caller lastCaller = Caller.ANONYMOUS;
     private boolean isPaused;
     private boolean isDelivering;
     private boolean isClosed;
@@ -41,11 +41,11 @@ private Caller lastCaller = Caller.ANONYMOUS;
     }
 
     /** Sends one request frame as {@link Caller#ANONYMOUS}. */
-public int send(DirectBuffer request, int offset, int length, Runnable whenRoom) {
-return send(Caller.ANONYMOUS, request, offset, length, whenRoom);
-}
+    public int send(DirectBuffer request, int offset, int length, Runnable whenRoom) {
+        return send(Caller.ANONYMOUS, request, offset, length, whenRoom);
+    }
 
-/**
+    /**
      * Sends one request frame to the node. {@code BACK_PRESSURED}: nothing was sent; {@code onRoom} is called once when
      * it may be tried again.
      */
@@ -55,7 +55,7 @@ return send(Caller.ANONYMOUS, request, offset, length, whenRoom);
         }
         assert RequestFrame.check(request, offset, length) == GoodbyeReason.CLOSING : "not a request";
         Caller newCaller = caller.equals(lastCaller) ? null : caller;
-if (!link.ingress().offerRequest(id, newCaller, loop.nowNs(), request, offset, length)) {
+        if (!link.ingress().offerRequest(id, newCaller, loop.nowNs(), request, offset, length)) {
             if (onRoom == null) {
                 loop.block(this);
                 loop.announce();
@@ -64,7 +64,7 @@ if (!link.ingress().offerRequest(id, newCaller, loop.nowNs(), request, offset, l
             return SendResult.BACK_PRESSURED;
         }
         lastCaller = caller;
-if (RequestFrame.isAnswered(request, offset)) {
+        if (RequestFrame.isAnswered(request, offset)) {
             loop.enqueuedRequest();
         } else {
             loop.enqueued();

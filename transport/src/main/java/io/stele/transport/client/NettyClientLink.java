@@ -242,10 +242,10 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return ingress.receivedNs();
     }
 
-@Override
-public Caller caller() {
-return ingress.caller();
-}
+    @Override
+    public Caller caller() {
+        return ingress.caller();
+    }
 
     @Override
     public int send(long connectionId, DirectBuffer buffer, int offset, int length) {

@@ -31,7 +31,7 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 public final class ServerConnection implements MessageHandler, Runnable {
     private static final int FRAME = 1;
     private static final int LARGE = 2;
-private static final int CREDENTIALS = 3;
+    private static final int CREDENTIALS = 3;
     private static final int CORRELATION_OFFSET = FrameDescriptor.FRAME_LENGTH_MIN;
     private static final int BUFFER_LENGTH_MIN = 512;
     private static final int BUFFER_LENGTH_MAX = 64 * 1024;
@@ -110,19 +110,19 @@ private static final int CREDENTIALS = 3;
     }
 
     /** Replaces the token for the requests that are sent after this call. Returns a SendResult. */
-public int setCredentials(String token) {
-if (isClosed) {
-return SendResult.CLOSED;
-}
-DirectBuffer message = Handshakes.setCredentials(token);
-if (!ring.write(CREDENTIALS, message, 0, message.capacity())) {
-return SendResult.BACK_PRESSURED;
-}
-wake();
-return SendResult.QUEUED;
-}
+    public int setCredentials(String token) {
+        if (isClosed) {
+            return SendResult.CLOSED;
+        }
+        DirectBuffer message = Handshakes.setCredentials(token);
+        if (!ring.write(CREDENTIALS, message, 0, message.capacity())) {
+            return SendResult.BACK_PRESSURED;
+        }
+        wake();
+        return SendResult.QUEUED;
+    }
 
-private int sendLarge(DirectBuffer request, int offset, int length, long correlationId) {
+    private int sendLarge(DirectBuffer request, int offset, int length, long correlationId) {
         Channel current = channel;
         if (current == null) {
             return SendResult.BACK_PRESSURED;
@@ -227,12 +227,12 @@ private int sendLarge(DirectBuffer request, int offset, int length, long correla
     @Override
     public void onMessage(int type, MutableDirectBuffer buffer, int index, int length) {
         if (type == CREDENTIALS) {
-if (!isEnded) {
-append(buffer, index, length);
-}
-return;
-}
-if (type == LARGE) {
+            if (!isEnded) {
+                append(buffer, index, length);
+            }
+            return;
+        }
+        if (type == LARGE) {
             long correlationId = buffer.getLong(index);
             ByteBuf frame = large.remove(correlationId);
             if (isEnded) {
@@ -251,11 +251,11 @@ if (type == LARGE) {
             return;
         }
         append(buffer, index, length);
-handler.onSent(correlationId);
-}
+        handler.onSent(correlationId);
+    }
 
-private void append(DirectBuffer buffer, int index, int length) {
-int framed = FrameDescriptor.LENGTH_LENGTH + length;
+    private void append(DirectBuffer buffer, int index, int length) {
+        int framed = FrameDescriptor.LENGTH_LENGTH + length;
         if (out != null && out.writableBytes() < framed) {
             write();
             bufferLength = Math.min(BUFFER_LENGTH_MAX, 2 * bufferLength);

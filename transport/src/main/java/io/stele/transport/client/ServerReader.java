@@ -38,8 +38,8 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext channelContext) {
-        channelContext.writeAndFlush(
-                Handshakes.clientHello(channelContext.alloc(), context.frameLengthMax, context.clientName, context.credentials.get()));
+        channelContext.writeAndFlush(Handshakes.clientHello(
+                channelContext.alloc(), context.frameLengthMax, context.clientName, context.credentials.get()));
         channelContext
                 .executor()
                 .schedule(

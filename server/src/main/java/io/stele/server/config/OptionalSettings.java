@@ -1,0 +1,86 @@
+package io.stele.server.config;
+
+import io.stele.transport.tls.TlsSettings;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The part of a {@link ServerConfig} that has defaults. New settings go here, so that the constructors of
+ * {@code ServerConfig} stay as they are. Set them with {@link ServerConfig#with}: later releases add components.
+ *
+ * @param clientTls TLS of the client and metrics listeners
+ * @param peerTls TLS between members
+ * @param featureLevelMax the highest feature level that this member offers to its cluster
+ * @param warningApplyDurationNs applying a request for longer than this logs a warning
+ * @param warningUnaryRequestDurationNs a request that takes longer than this in total logs a warning
+ */
+public record OptionalSettings(
+        TlsSettings clientTls,
+        TlsSettings peerTls,
+        int featureLevelMax,
+        long warningApplyDurationNs,
+        long warningUnaryRequestDurationNs) {
+    public static final int FEATURE_LEVEL_UNCAPPED = Integer.MAX_VALUE;
+    public static final OptionalSettings DEFAULT = new OptionalSettings(
+            TlsSettings.NONE,
+            TlsSettings.NONE,
+            FEATURE_LEVEL_UNCAPPED,
+            TimeUnit.MILLISECONDS.toNanos(100),
+            TimeUnit.MILLISECONDS.toNanos(300));
+
+    public OptionalSettings {
+        if (featureLevelMax < 1) {
+            throw new ConfigException("--feature-level-max must be at least 1, got " + featureLevelMax);
+        }
+    }
+
+    public Builder toBuilder() {
+        return new Builder(this);
+    }
+
+    /** Collects the values of a {@link OptionalSettings}; see there for their meaning. */
+    public static final class Builder {
+        private TlsSettings clientTls;
+        private TlsSettings peerTls;
+        private int featureLevelMax;
+        private long warningApplyDurationNs;
+        private long warningUnaryRequestDurationNs;
+
+        private Builder(OptionalSettings from) {
+            clientTls = from.clientTls();
+            peerTls = from.peerTls();
+            featureLevelMax = from.featureLevelMax();
+            warningApplyDurationNs = from.warningApplyDurationNs();
+            warningUnaryRequestDurationNs = from.warningUnaryRequestDurationNs();
+        }
+
+        public Builder clientTls(TlsSettings value) {
+            clientTls = value;
+            return this;
+        }
+
+        public Builder peerTls(TlsSettings value) {
+            peerTls = value;
+            return this;
+        }
+
+        public Builder featureLevelMax(int value) {
+            featureLevelMax = value;
+            return this;
+        }
+
+        public Builder warningApplyDurationNs(long value) {
+            warningApplyDurationNs = value;
+            return this;
+        }
+
+        public Builder warningUnaryRequestDurationNs(long value) {
+            warningUnaryRequestDurationNs = value;
+            return this;
+        }
+
+        public OptionalSettings build() {
+            return new OptionalSettings(
+                    clientTls, peerTls, featureLevelMax, warningApplyDurationNs, warningUnaryRequestDurationNs);
+        }
+    }
+}
