@@ -375,6 +375,8 @@ public final class AeronPeerLink implements PeerLink {
             hasUnflushed = true;
         } else if (result == SendResult.BACK_PRESSURED) {
             counters.onBackPressured();
+        } else {
+            counters.onSendFailure(memberId);
         }
         return result;
     }

@@ -78,11 +78,13 @@ public final class FrameGate {
             throw new IllegalArgumentException("a member is not its own peer");
         }
         if (!senders.containsKey(memberId)) {
+            counters.addPeer(memberId);
             senders.put(memberId, new Sender(identity.bootId()));
         }
     }
 
     public void removePeer(long memberId) {
+        counters.removePeer(memberId);
         senders.remove(memberId);
     }
 
@@ -190,7 +192,7 @@ public final class FrameGate {
     }
 
     private boolean refuse(PeerRefusal reason, long claimedSender, long claimedCluster) {
-        counters.onRefused(reason);
+        counters.onRefused(reason, claimedSender);
         refusals.onRefused(reason, claimedSender, claimedCluster);
         return false;
     }

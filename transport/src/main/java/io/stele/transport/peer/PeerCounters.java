@@ -1,11 +1,13 @@
 package io.stele.transport.peer;
 
 import java.util.EnumMap;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.MutableLong;
 
 /** What a link counts, written by the polling thread only. */
 public final class PeerCounters {
     private final EnumMap<PeerRefusal, MutableLong> refused = new EnumMap<>(PeerRefusal.class);
+    private final Long2ObjectHashMap<OfPeer> peers = new Long2ObjectHashMap<>();
     private long framesReceived;
     private long bytesReceived;
     private long framesSent;
@@ -36,6 +38,39 @@ public final class PeerCounters {
         refused.get(reason).increment();
     }
 
+    void addPeer(long memberId) {
+        peers.computeIfAbsent(memberId, (long id) -> new OfPeer());
+    }
+
+    void removePeer(long memberId) {
+        peers.remove(memberId);
+    }
+
+    /** The sender is only claimed, so unknown IDs get no counter of their own. */
+    void onRefused(PeerRefusal reason, long claimedSender) {
+        onRefused(reason);
+        OfPeer peer = peers.get(claimedSender);
+        if (peer != null) {
+            peer.rejectedFrames++;
+        }
+    }
+
+    void onSendFailure(long memberId) {
+        peers.get(memberId).sendFailures++;
+    }
+
+    /** Frames for the member that were dropped because it was not connected. Back pressure is not a failure. */
+    public long sendFailures(long memberId) {
+        OfPeer peer = peers.get(memberId);
+        return peer == null ? 0 : peer.sendFailures;
+    }
+
+    /** Rejected frames that named the member as their sender. */
+    public long rejectedFrames(long memberId) {
+        OfPeer peer = peers.get(memberId);
+        return peer == null ? 0 : peer.rejectedFrames;
+    }
+
     public long refused(PeerRefusal reason) {
         return refused.get(reason).get();
     }
@@ -58,5 +93,10 @@ public final class PeerCounters {
 
     public long backPressured() {
         return backPressured;
+    }
+
+    private static final class OfPeer {
+        private long sendFailures;
+        private long rejectedFrames;
     }
 }

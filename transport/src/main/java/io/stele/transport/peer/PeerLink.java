@@ -1,5 +1,6 @@
 package io.stele.transport.peer;
 
+import java.util.List;
 import org.agrona.DirectBuffer;
 
 /**
@@ -11,10 +12,23 @@ import org.agrona.DirectBuffer;
  */
 public interface PeerLink extends AutoCloseable {
     /** For a node that has no peers. */
+    @SuppressWarnings("ClassInitializationDeadlock") // NoPeers is initialized only from here
     PeerLink NONE = new NoPeers();
 
     /** Makes a member known, or known under another address. Frames to it are refused until the link has found it. */
     void addPeer(long memberId, PeerAddress address);
+
+    /**
+     * Adds or updates a member with all its peer URLs, of which there is at least one.
+     *
+     * @param name for log lines; empty if it is not known
+     */
+    default void addPeer(long memberId, String name, List<PeerAddress> addresses) {
+        addPeer(memberId, addresses.get(0));
+    }
+
+    /** Sets this member's own peer URLs as the member list has them. Called before the peers of that list are added. */
+    default void ownAddresses(List<PeerAddress> addresses) {}
 
     /** Forgets a member: nothing is taken from it any more. */
     void removePeer(long memberId);
