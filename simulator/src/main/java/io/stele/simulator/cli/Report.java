@@ -18,7 +18,7 @@ import java.util.Locale;
 
 /** What the simulator prints at the end. */
 final class Report {
-    private static final String LEDGER = "docs/assurance/ledger.csv";
+    private static final String LEDGER = "simulator/ledger.csv";
     private static final String LEDGER_HEADER = "time,commit,what,options,runs,violations,crashes,faults,port_calls,"
             + "entries_checked,answers_checked,simulated_hours,wall_s,situations_never_met,events_checked";
 

@@ -66,7 +66,7 @@ public final class SimCommand implements Callable<Integer> {
     @Option(names = "--threads", paramLabel = "T", description = "seeds at a time (default: one for each core)")
     private int threads = Runtime.getRuntime().availableProcessors();
 
-    @Option(names = "--ledger", description = "append a line to docs/assurance/ledger.csv")
+    @Option(names = "--ledger", description = "append a line to simulator/ledger.csv")
     private boolean ledger;
 
     @CommandLine.Spec

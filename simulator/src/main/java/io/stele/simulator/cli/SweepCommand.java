@@ -43,7 +43,7 @@ final class SweepCommand implements Callable<Integer> {
     @Option(names = "--threads", paramLabel = "T", description = "tellings at a time (default: one for each core)")
     private int threads = Runtime.getRuntime().availableProcessors();
 
-    @Option(names = "--ledger", description = "append a line to docs/assurance/ledger.csv")
+    @Option(names = "--ledger", description = "append a line to simulator/ledger.csv")
     private boolean ledger;
 
     @Override
