@@ -42,8 +42,10 @@
     <chronicle-map.version>2026.1</chronicle-map.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jmh.version>1.37</jmh.version>
-    <grpc.version>1.77.0</grpc.version>
-    <protobuf.version>3.25.8</protobuf.version><!-- the version that grpc-java brings -->
+    <grpc.version>1.85.1</grpc.version>
+    <protobuf.version>3.25.9</protobuf.version><!-- the version that grpc-java brings -->
+    <gson.version>2.14.0</gson.version><!-- the version that grpc-java brings -->
+    <uplot.version>1.6.30</uplot.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <nimbus.version>10.10</nimbus.version>
@@ -111,6 +113,11 @@
         <version>2026.3</version>
       </dependency>
       <!-- So do grpc-java's. -->
+      <dependency>
+        <groupId>com.google.protobuf</groupId>
+        <artifactId>protobuf-java</artifactId>
+        <version>${protobuf.version}</version>
+      </dependency>
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
