@@ -64,6 +64,8 @@
     <palantir.version>2.103.0</palantir.version>
     <checkstyle.version>12.3.1</checkstyle.version><!-- 13 needs JDK 21 -->
 
+    <compiler.analysis>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FieldCanBeFinal:ERROR</compiler.analysis>
+
     <!-- What the libraries need of the JVM: one list, for tests and for bin/. -->
     <jvm.flags>"@${maven.multiModuleProjectDirectory}/config/jvm.flags" -Dio.netty.leakDetection.level=paranoid</jvm.flags>
   </properties>
@@ -279,7 +281,7 @@
             <arg>-Werror</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FieldCanBeFinal:ERROR</arg>
+            <arg>${compiler.analysis}</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path>
@@ -417,6 +419,17 @@
   </build>
 
   <profiles>
+    <!-- Jars only, without tests or static analysis: what the commands in bin/ build on their first run. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <compiler.analysis>-Xlint:none</compiler.analysis>
+        <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <checkstyle.skip>true</checkstyle.skip>
+        <enforcer.skip>true</enforcer.skip>
+      </properties>
+    </profile>
     <!-- Simulated disks and networks go into a jar of their own (classifier "sim"), never into a production jar. -->
     <profile>
       <id>simulation-jar</id>
