@@ -1,5 +1,6 @@
 package io.stele.simulator;
 
+import io.stele.transport.client.Caller;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientHandler;
@@ -34,6 +35,11 @@ public final class ObservedLink implements ClientLink {
     }
 
     @Override
+public Caller caller() {
+return link.caller();
+}
+
+@Override
     public int send(long connectionId, DirectBuffer buffer, int offset, int length) {
         long correlationId = ReplySplitter.correlationId(buffer, offset);
         if (begun.add(correlationId)) {

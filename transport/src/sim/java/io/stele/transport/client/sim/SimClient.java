@@ -1,5 +1,6 @@
 package io.stele.transport.client.sim;
 
+import io.stele.transport.client.Caller;
 import io.stele.transport.codec.GoodbyeReason;
 import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
@@ -13,6 +14,7 @@ public final class SimClient {
     long queuedBytes;
     int inFlightCount;
     private boolean isClosed;
+private Caller caller = Caller.ANONYMOUS;
     private GoodbyeReason reason;
     private String reasonText;
 
@@ -25,14 +27,20 @@ public final class SimClient {
         return connectionId;
     }
 
-    /** Sends one request frame; false when the connection has ended. */
+    /** Sets the credentials of the requests that are sent from now on. */
+public SimClient caller(Caller newCaller) {
+caller = newCaller;
+return this;
+}
+
+/** Sends one request frame; false when the connection has ended. */
     public boolean send(DirectBuffer buffer, int offset, int length) {
         if (isClosed) {
             return false;
         }
         byte[] frame = new byte[length];
         buffer.getBytes(offset, frame);
-        link.offer(this, frame);
+        link.offer(this, caller, frame);
         return true;
     }
 

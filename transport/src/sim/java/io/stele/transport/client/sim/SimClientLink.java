@@ -1,5 +1,6 @@
 package io.stele.transport.client.sim;
 
+import io.stele.transport.client.Caller;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
@@ -22,7 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class SimClientLink implements ClientLink {
     private static final int FRAME_LENGTH_MAX = 4 * 1024 * 1024;
 
-    private record Event(Kind kind, SimClient client, DirectBuffer frame) {}
+    private record Event(Kind kind, SimClient client, Caller caller, DirectBuffer frame) {}
 
     private enum Kind {
         CONNECTED,
@@ -38,6 +39,7 @@ public final class SimClientLink implements ClientLink {
     private final List<SimClient> connected = new ArrayList<>();
 
     private long lastId;
+private Caller caller = Caller.ANONYMOUS;
 
     /** Limits per connection: unanswered requests and bytes of replies waiting. */
     public SimClientLink(int inFlightMax, long queueBytesMax) {
@@ -50,7 +52,7 @@ public final class SimClientLink implements ClientLink {
         SimClient client = new SimClient(this, ++lastId);
         clients.put(client.connectionId(), client);
         connected.add(client);
-        events.add(new Event(Kind.CONNECTED, client, null));
+        events.add(new Event(Kind.CONNECTED, client, null, null));
         return client;
     }
 
@@ -77,7 +79,8 @@ public final class SimClientLink implements ClientLink {
                         continue;
                     }
                     client.inFlightCount += RequestFrame.isAnswered(event.frame(), 0) ? 1 : 0;
-                    handler.onRequest(id, event.frame(), 0, event.frame().capacity());
+                    caller = event.caller();
+handler.onRequest(id, event.frame(), 0, event.frame().capacity());
                 }
             }
             count++;
@@ -89,6 +92,11 @@ public final class SimClientLink implements ClientLink {
     }
 
     @Override
+public Caller caller() {
+return caller;
+}
+
+@Override
     public int send(long connectionId, DirectBuffer buffer, int offset, int length) {
         SimClient client = clients.get(connectionId);
         if (client == null) {
@@ -143,19 +151,19 @@ public final class SimClientLink implements ClientLink {
         events.clear();
     }
 
-    void offer(SimClient client, byte[] frame) {
+    void offer(SimClient client, Caller sender, byte[] frame) {
         UnsafeBuffer view = new UnsafeBuffer(frame);
         GoodbyeReason verdict = RequestFrame.check(view, 0, frame.length);
         if (verdict != GoodbyeReason.CLOSING) {
             throw new MalformedMessageException("a simulated client sent nonsense: " + verdict);
         }
-        events.add(new Event(Kind.REQUEST, client, view));
+        events.add(new Event(Kind.REQUEST, client, sender, view));
     }
 
     void remove(SimClient client) {
         if (clients.remove(client.connectionId()) != null) {
             connected.remove(client);
-            events.add(new Event(Kind.DISCONNECTED, client, null));
+            events.add(new Event(Kind.DISCONNECTED, client, null, null));
         }
     }
 }
