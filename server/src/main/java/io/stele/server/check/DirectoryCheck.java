@@ -3,9 +3,11 @@ package io.stele.server.check;
 import io.stele.index.ChronicleKeyIndex;
 import io.stele.index.IndexContext;
 import io.stele.index.KeyIndex;
+import io.stele.server.machine.FeatureLevel;
 import io.stele.server.machine.StateCheck;
 import io.stele.server.machine.StateMachine;
 import io.stele.server.machine.record.MachineLimits;
+import io.stele.server.node.DirectoryVersions;
 import io.stele.server.node.state.StateExchange;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
@@ -37,8 +39,9 @@ public final class DirectoryCheck {
         this.progress = progress;
     }
 
-    /** Returns what is wrong, one line each; nothing if all is well. */
+    /** Returns what is wrong, one line each; nothing if all is well. A newer format throws instead. */
     public List<String> run() {
+        part("versions", () -> DirectoryVersions.check(files, FeatureLevel.CURRENT));
         part("superblock", this::checkSuperblock);
         part("log", this::checkLog);
         boolean pagesAreSound = part("pages", this::checkPages);
@@ -68,7 +71,7 @@ public final class DirectoryCheck {
             problems.add("superblock: only " + valid + " of " + Superblock.copyCount() + " copies are valid and agree");
             return;
         }
-        progress.accept("superblock: " + valid + " copies agree");
+        progress.accept("superblock: " + valid + " copies agree, feature level " + Superblock.featureLevel(files));
     }
 
     private void checkLog() {

@@ -18,6 +18,14 @@ public final class UnsupportedVersionException extends RuntimeException {
         this.supported = supported;
     }
 
+    /** Checks the version field of a file header whose checksum is valid. Versions are unsigned and start at 1. */
+    public static void checkFormat(String fileName, int version, int supported) {
+        if (version < 1 || version > supported) {
+            throw new UnsupportedVersionException(
+                    "the format version of file '" + fileName + "'", Integer.toUnsignedLong(version), supported);
+        }
+    }
+
     public long found() {
         return found;
     }

@@ -30,8 +30,8 @@ import static io.stele.storage.page.PageDescriptor.TREE_WEIGHT;
 import static io.stele.storage.page.PageDescriptor.VERSION;
 import static io.stele.storage.page.PageDescriptor.VERSION_WHOLE_REGIONS;
 
-import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StoredFile;
+import io.stele.storage.file.UnsupportedVersionException;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -77,12 +77,7 @@ final class MetaPage {
             if (length == META_BYTES
                     && b.getLong(META_MAGIC) == MAGIC
                     && b.getInt(META_CRC) == checksum.of(b, 0, META_CRC)) {
-                int version = b.getInt(META_VERSION);
-                if (version != VERSION && version != VERSION_WHOLE_REGIONS) {
-                    throw new StorageException(
-                            StorageException.Kind.FOREIGN,
-                            "file '" + file.name() + "' has format " + version + ", not " + VERSION);
-                }
+                UnsupportedVersionException.checkFormat(file.name(), b.getInt(META_VERSION), VERSION);
                 if (newest == null || b.getLong(META_SEQUENCE) > newest.sequence) {
                     newest = decode(b);
                 }

@@ -7,6 +7,8 @@ import static io.stele.storage.page.PageDescriptor.TREE_COUNT;
 
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
+import io.stele.storage.file.StoredFile;
+import io.stele.storage.file.UnsupportedVersionException;
 import java.util.Arrays;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.IntIntConsumer;
@@ -94,6 +96,17 @@ public final class PageStore implements AutoCloseable {
                 file.close();
             }
             throw e;
+        }
+    }
+
+    /**
+     * A copy of the newest durable {@link #stamp}, read without writing; zeros if the file has no valid root. Throws
+     * {@link UnsupportedVersionException} if the file is of a newer format.
+     */
+    public static MutableDirectBuffer readStamp(FileStore files, String fileName) {
+        try (StoredFile file = files.open(fileName)) {
+            MetaPage meta = MetaPage.readNewest(file);
+            return meta == null ? new UnsafeBuffer(new byte[STAMP_BYTES]) : meta.stamp;
         }
     }
 

@@ -4,6 +4,7 @@ import io.stele.storage.file.Checksum;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.MappedRegion;
 import io.stele.storage.file.StoredFile;
+import io.stele.storage.file.UnsupportedVersionException;
 import java.nio.ByteOrder;
 import org.agrona.CloseHelper;
 import org.agrona.MutableDirectBuffer;
@@ -35,7 +36,7 @@ import org.agrona.MutableDirectBuffer;
 final class HeaderRing implements AutoCloseable {
     static final String NAME = "wal.headers";
 
-    private static final int HEADER_LENGTH = 64;
+    static final int HEADER_LENGTH = 64;
     private static final int SLOT_LENGTH = 64;
     private static final int VERSION = 1;
     private static final long MAGIC = 0x53_44_41_45_48_4c_41_57L; // "WALHEADS"
@@ -83,11 +84,14 @@ final class HeaderRing implements AutoCloseable {
         return null;
     }
 
-    private static boolean validHeader(MutableDirectBuffer buffer, Checksum checksum) {
-        return buffer.getLong(0, ORDER) == MAGIC
-                && buffer.getInt(VERSION_OFFSET, ORDER) == VERSION
-                && buffer.getInt(CRC_OFFSET, ORDER) == checksum.compute(buffer, 0, CRC_OFFSET)
-                && length(buffer.getInt(COUNT_OFFSET, ORDER)) == buffer.capacity();
+    /** Whether the file is intact. An unknown version is not damage: it throws. */
+    static boolean validHeader(MutableDirectBuffer buffer, Checksum checksum) {
+        if (buffer.getLong(0, ORDER) != MAGIC
+                || buffer.getInt(CRC_OFFSET, ORDER) != checksum.compute(buffer, 0, CRC_OFFSET)) {
+            return false;
+        }
+        UnsupportedVersionException.checkFormat(NAME, buffer.getInt(VERSION_OFFSET, ORDER), VERSION);
+        return length(buffer.getInt(COUNT_OFFSET, ORDER)) == buffer.capacity();
     }
 
     /** An empty ring in place of whatever there was. */

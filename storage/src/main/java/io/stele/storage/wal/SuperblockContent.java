@@ -153,10 +153,7 @@ final class SuperblockContent {
                 || block.getInt(crcOffset, ORDER) != checksum.compute(block, 0, crcOffset)) {
             return null;
         }
-        if (version < 1 || version > VERSION) {
-            throw new UnsupportedVersionException(
-                    "the format version of the superblock", Integer.toUnsignedLong(version), VERSION);
-        }
+        UnsupportedVersionException.checkFormat(Superblock.NAME, version, VERSION);
         SuperblockContent content = new SuperblockContent();
         content.sequence = block.getLong(SEQUENCE_OFFSET, ORDER);
         content.clusterId = block.getLong(CLUSTER_ID_OFFSET, ORDER);

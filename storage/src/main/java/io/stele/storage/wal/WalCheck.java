@@ -3,9 +3,12 @@ package io.stele.storage.wal;
 import io.stele.storage.file.Checksum;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
+import io.stele.storage.file.StoredFile;
+import io.stele.storage.file.UnsupportedVersionException;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /** Verifies every record of a log that no node has open, without changing anything. */
 public final class WalCheck {
@@ -32,6 +35,32 @@ public final class WalCheck {
         public boolean isSound() {
             return problems.isEmpty();
         }
+    }
+
+    /**
+     * Reads only the file headers, and throws {@link UnsupportedVersionException} if one is of a newer format. Damaged
+     * files are skipped, so that damage in one file cannot hide the version of the next.
+     */
+    public static void checkVersions(FileStore store) {
+        Checksum checksum = new Checksum();
+        for (String name : store.list()) {
+            long generation = WalDescriptor.generation(name);
+            if (generation >= 0) {
+                WalDescriptor.segmentHeaderFault(
+                        header(store, name, WalDescriptor.SEGMENT_HEADER_LENGTH), checksum, generation);
+            } else if (name.equals(HeaderRing.NAME)) {
+                HeaderRing.validHeader(header(store, name, HeaderRing.HEADER_LENGTH), checksum);
+            }
+        }
+    }
+
+    /** The first bytes of a file; zeros where they cannot be read. */
+    private static UnsafeBuffer header(FileStore store, String name, int length) {
+        UnsafeBuffer header = new UnsafeBuffer(new byte[length]);
+        try (StoredFile file = store.open(name)) {
+            file.readIfReadable(0, header, 0, length);
+        }
+        return header;
     }
 
     public static Report run(FileStore store) {

@@ -1,6 +1,7 @@
 package io.stele.storage.wal;
 
 import io.stele.storage.file.Checksum;
+import io.stele.storage.file.UnsupportedVersionException;
 import java.nio.ByteOrder;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -73,6 +74,7 @@ final class WalDescriptor {
     static final byte KIND_TRUNCATE = 3;
     static final byte KIND_RESET = 4;
     static final byte KIND_OPEN = 5;
+    static final byte KIND_MAX = KIND_OPEN;
 
     private static final long MAGIC = 0x4c_41_57_45_4c_45_54_53L; // "STELEWAL"
     private static final int VERSION_OFFSET = 8;
@@ -146,7 +148,7 @@ final class WalDescriptor {
         buffer.putInt(SEGMENT_CRC_OFFSET, checksum.compute(buffer, 0, SEGMENT_CRC_OFFSET), ORDER);
     }
 
-    /** What is wrong with a segment header; null if nothing. */
+    /** How a segment header is damaged; null if it is intact. An unknown version is not damage: it throws. */
     static String segmentHeaderFault(DirectBuffer buffer, Checksum checksum, long generation) {
         if (buffer.getLong(0, ORDER) != MAGIC) {
             return "no segment header";
@@ -154,9 +156,7 @@ final class WalDescriptor {
         if (buffer.getInt(SEGMENT_CRC_OFFSET, ORDER) != checksum.compute(buffer, 0, SEGMENT_CRC_OFFSET)) {
             return "bad checksum of the segment header";
         }
-        if (buffer.getInt(VERSION_OFFSET, ORDER) != VERSION) {
-            return "segment has version " + buffer.getInt(VERSION_OFFSET, ORDER) + ", known is " + VERSION;
-        }
+        UnsupportedVersionException.checkFormat(segmentName(generation), buffer.getInt(VERSION_OFFSET, ORDER), VERSION);
         if (buffer.getLong(GENERATION_OFFSET, ORDER) != generation) {
             return "segment header is that of generation " + buffer.getLong(GENERATION_OFFSET, ORDER);
         }

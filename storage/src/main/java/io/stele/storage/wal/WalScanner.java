@@ -1,6 +1,7 @@
 package io.stele.storage.wal;
 
 import io.stele.storage.file.Checksum;
+import io.stele.storage.file.UnsupportedVersionException;
 import java.util.List;
 
 /**
@@ -115,6 +116,10 @@ final class WalScanner {
 
     private void apply(WalSegment segment) {
         byte kind = WalDescriptor.kind(segment.buffer(), offset);
+        if (Byte.toUnsignedInt(kind) > WalDescriptor.KIND_MAX) {
+            throw new UnsupportedVersionException(
+                    "the record type at " + place(segment, offset), Byte.toUnsignedInt(kind), WalDescriptor.KIND_MAX);
+        }
         long index = WalDescriptor.index(segment.buffer(), offset);
         long term = WalDescriptor.term(segment.buffer(), offset);
         boolean isMark = kind == WalDescriptor.KIND_BASE || kind == WalDescriptor.KIND_OPEN;
