@@ -1,8 +1,8 @@
 package io.stele.simulator;
 
-import io.stele.transport.client.Caller;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
+import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
 import org.agrona.DirectBuffer;
@@ -35,11 +35,11 @@ public final class ObservedLink implements ClientLink {
     }
 
     @Override
-public Caller caller() {
-return link.caller();
-}
+    public Caller caller() {
+        return link.caller();
+    }
 
-@Override
+    @Override
     public int send(long connectionId, DirectBuffer buffer, int offset, int length) {
         long correlationId = ReplySplitter.correlationId(buffer, offset);
         if (begun.add(correlationId)) {

@@ -32,7 +32,8 @@ import org.agrona.MutableDirectBuffer;
  *   ENTRIES: of the state's trees, opaque here; STATE: what else belongs to it; END: entry count (8)
  * </pre>
  *
- * The length modulo 512 is that of a hash, as etcd's tools expect of theirs.
+ * The length modulo 512 is that of a hash, as etcd's tools expect of theirs. The format is the feature level of
+ * the state, so a release refuses a snapshot whose contents it would misread.
  */
 public final class SnapshotDescriptor {
     public static final int HEADER_LENGTH = 512;
@@ -47,8 +48,10 @@ public final class SnapshotDescriptor {
     public static final int STATE = 2;
     public static final int END = 3;
 
+    /** The newest format that this build reads. */
+    public static final int FORMAT_MAX = 2;
+
     static final long MAGIC = 0x504E5345_4C455453L;
-    static final int FORMAT = 1;
 
     static final int FORMAT_OFFSET = 8;
     static final int HEADER_CRC_OFFSET = 12;
@@ -69,7 +72,7 @@ public final class SnapshotDescriptor {
     static void putHeader(MutableDirectBuffer buffer, int offset, SnapshotHeader header) {
         buffer.setMemory(offset, HEADER_LENGTH, (byte) 0);
         buffer.putLong(offset, MAGIC, LITTLE_ENDIAN);
-        buffer.putInt(offset + FORMAT_OFFSET, FORMAT, LITTLE_ENDIAN);
+        buffer.putInt(offset + FORMAT_OFFSET, header.featureLevel(), LITTLE_ENDIAN);
         buffer.putLong(offset + CLUSTER_OFFSET, header.clusterId(), LITTLE_ENDIAN);
         buffer.putLong(offset + MEMBER_OFFSET, header.memberId(), LITTLE_ENDIAN);
         buffer.putLong(offset + INDEX_OFFSET, header.appliedIndex(), LITTLE_ENDIAN);
@@ -90,7 +93,8 @@ public final class SnapshotDescriptor {
                 buffer.getLong(offset + REVISION_OFFSET, LITTLE_ENDIAN),
                 buffer.getLong(offset + COMPACT_OFFSET, LITTLE_ENDIAN),
                 buffer.getLong(offset + KEYS_OFFSET, LITTLE_ENDIAN),
-                buffer.getLong(offset + ENTRIES_OFFSET, LITTLE_ENDIAN));
+                buffer.getLong(offset + ENTRIES_OFFSET, LITTLE_ENDIAN),
+                buffer.getInt(offset + FORMAT_OFFSET, LITTLE_ENDIAN));
     }
 
     static int headerCrc(DirectBuffer buffer, int offset) {

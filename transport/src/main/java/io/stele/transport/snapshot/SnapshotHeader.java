@@ -11,6 +11,7 @@ package io.stele.transport.snapshot;
  * @param compactRevision oldest revision that is readable; -1: nothing was ever compacted
  * @param keyCount live keys
  * @param entryCount entries of all trees
+ * @param featureLevel the feature level of the state
  */
 public record SnapshotHeader(
         long clusterId,
@@ -20,4 +21,18 @@ public record SnapshotHeader(
         long revision,
         long compactRevision,
         long keyCount,
-        long entryCount) {}
+        long entryCount,
+        int featureLevel) {
+    /** The header of a state at feature level 1. */
+    public SnapshotHeader(
+            long clusterId,
+            long memberId,
+            long appliedIndex,
+            long appliedTerm,
+            long revision,
+            long compactRevision,
+            long keyCount,
+            long entryCount) {
+        this(clusterId, memberId, appliedIndex, appliedTerm, revision, compactRevision, keyCount, entryCount, 1);
+    }
+}

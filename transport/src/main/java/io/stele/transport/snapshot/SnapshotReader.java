@@ -48,8 +48,12 @@ public final class SnapshotReader implements AutoCloseable {
             if (begin.length < SnapshotDescriptor.HEADER_LENGTH) {
                 throw new SnapshotException(file + " is cut off");
             }
-            if (buffer.getInt(SnapshotDescriptor.FORMAT_OFFSET, ByteOrder.LITTLE_ENDIAN) != SnapshotDescriptor.FORMAT) {
-                throw new SnapshotException(file + " is a snapshot in a format of another version");
+            long format =
+                    Integer.toUnsignedLong(buffer.getInt(SnapshotDescriptor.FORMAT_OFFSET, ByteOrder.LITTLE_ENDIAN));
+            if (format < 1 || format > SnapshotDescriptor.FORMAT_MAX) {
+                throw new SnapshotException("the format version of snapshot " + file + " is " + format
+                        + ", but this release supports at most " + SnapshotDescriptor.FORMAT_MAX
+                        + "; run a newer release of Stele");
             }
             if (buffer.getInt(SnapshotDescriptor.HEADER_CRC_OFFSET, ByteOrder.LITTLE_ENDIAN)
                     != SnapshotDescriptor.headerCrc(buffer, 0)) {
@@ -67,7 +71,14 @@ public final class SnapshotReader implements AutoCloseable {
 
     /** The hash of the whole content; where the file has none, what its header says. */
     public String fingerprint() {
-        return hash == null ? header.toString() : HexFormat.of().formatHex(hash);
+        if (hash != null) {
+            return HexFormat.of().formatHex(hash);
+        }
+        // The id of a restored cluster is derived from this text, so it must be the same in every release.
+        return "SnapshotHeader[clusterId=" + header.clusterId() + ", memberId=" + header.memberId() + ", appliedIndex="
+                + header.appliedIndex() + ", appliedTerm=" + header.appliedTerm() + ", revision=" + header.revision()
+                + ", compactRevision=" + header.compactRevision() + ", keyCount=" + header.keyCount() + ", entryCount="
+                + header.entryCount() + "]";
     }
 
     private static byte[] begin(Path file) throws IOException {

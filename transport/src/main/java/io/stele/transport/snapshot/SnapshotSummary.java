@@ -28,11 +28,7 @@ public record SnapshotSummary(int hash, long revision, long keyCount, long lengt
             }
             SnapshotHeader header = reader.header();
             return new SnapshotSummary(
-                    reader.shortHash(),
-                    header.revision(),
-                    header.keyCount(),
-                    Files.size(file),
-                    SnapshotDescriptor.FORMAT);
+                    reader.shortHash(), header.revision(), header.keyCount(), Files.size(file), header.featureLevel());
         } catch (IOException e) {
             throw new SnapshotException(file + " cannot be read: " + e.getMessage(), e);
         }

@@ -14,7 +14,7 @@ public final class SimClient {
     long queuedBytes;
     int inFlightCount;
     private boolean isClosed;
-private Caller caller = Caller.ANONYMOUS;
+    private Caller caller = Caller.ANONYMOUS;
     private GoodbyeReason reason;
     private String reasonText;
 
@@ -28,12 +28,12 @@ private Caller caller = Caller.ANONYMOUS;
     }
 
     /** Sets the credentials of the requests that are sent from now on. */
-public SimClient caller(Caller newCaller) {
-caller = newCaller;
-return this;
-}
+    public SimClient caller(Caller newCaller) {
+        caller = newCaller;
+        return this;
+    }
 
-/** Sends one request frame; false when the connection has ended. */
+    /** Sends one request frame; false when the connection has ended. */
     public boolean send(DirectBuffer buffer, int offset, int length) {
         if (isClosed) {
             return false;

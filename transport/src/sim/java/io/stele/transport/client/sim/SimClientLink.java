@@ -1,10 +1,10 @@
 package io.stele.transport.client.sim;
 
-import io.stele.transport.client.Caller;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
+import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.codec.GoodbyeReason;
@@ -39,7 +39,7 @@ public final class SimClientLink implements ClientLink {
     private final List<SimClient> connected = new ArrayList<>();
 
     private long lastId;
-private Caller caller = Caller.ANONYMOUS;
+    private Caller caller = Caller.ANONYMOUS;
 
     /** Limits per connection: unanswered requests and bytes of replies waiting. */
     public SimClientLink(int inFlightMax, long queueBytesMax) {
@@ -80,7 +80,7 @@ private Caller caller = Caller.ANONYMOUS;
                     }
                     client.inFlightCount += RequestFrame.isAnswered(event.frame(), 0) ? 1 : 0;
                     caller = event.caller();
-handler.onRequest(id, event.frame(), 0, event.frame().capacity());
+                    handler.onRequest(id, event.frame(), 0, event.frame().capacity());
                 }
             }
             count++;
@@ -92,11 +92,11 @@ handler.onRequest(id, event.frame(), 0, event.frame().capacity());
     }
 
     @Override
-public Caller caller() {
-return caller;
-}
+    public Caller caller() {
+        return caller;
+    }
 
-@Override
+    @Override
     public int send(long connectionId, DirectBuffer buffer, int offset, int length) {
         SimClient client = clients.get(connectionId);
         if (client == null) {
