@@ -73,6 +73,11 @@ public final class Superblock implements AutoCloseable {
 
     /** The same for one whose log begins in a later term. */
     public static Superblock create(FileStore store, long clusterId, long memberId, long term) {
+        return create(store, clusterId, memberId, term, 1);
+    }
+
+    /** The same for a directory that already holds a state of that feature level. */
+    public static Superblock create(FileStore store, long clusterId, long memberId, long term, int featureLevel) {
         if (exists(store)) {
             throw new StorageException(Kind.FOREIGN, "the data directory has an identity already: " + NAME);
         }
@@ -85,6 +90,7 @@ public final class Superblock implements AutoCloseable {
             first.clusterId = clusterId;
             first.memberId = memberId;
             first.term = term;
+            first.featureLevel = featureLevel;
             superblock.save(first);
             store.rename(NEW_NAME, NAME);
             return superblock;
