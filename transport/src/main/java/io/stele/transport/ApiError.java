@@ -77,7 +77,7 @@ public enum ApiError {
     AUTH_OLD_REVISION(ErrorCode.INVALID_ARGUMENT, "revision of auth store is old"),
     NO_PASSWORD_USER(ErrorCode.UNKNOWN, "auth: ", "authentication failed, password was given for no password user"),
     JWT_VERIFY_ONLY(ErrorCode.UNKNOWN, "auth: ", "token signing attempted with verify-only key"),
-    NO_DOWNGRADE_IN_PROGRESS(ErrorCode.FAILED_PRECONDITION, "no inflight downgrade job"),
+
     LOGIN_THROTTLED(ErrorCode.RESOURCE_EXHAUSTED, "stele: ", "too many failed logins from this address; retry later"),
     /** Sent with a detail that names the members to upgrade. */
     FEATURE_LEVEL_TOO_LOW(

@@ -1,5 +1,7 @@
 package io.stele.server.machine;
 
+import io.stele.server.machine.record.Stamp;
+
 /**
  * Versions of what is replicated: log entries, state and digest rules. The cluster's level is part of the state, only
  * rises, and never exceeds the level of the oldest member.
@@ -12,7 +14,7 @@ public final class FeatureLevel {
     public static final int AUTH = 2;
 
     /** The highest level that this build supports. */
-    public static final int CURRENT = AUTH;
+    public static final int CURRENT = Stamp.FEATURE_LEVEL_MAX;
 
     private FeatureLevel() {}
 }

@@ -1,8 +1,11 @@
 package io.stele.server.machine;
 
+import io.stele.server.machine.auth.AuthTable;
+import io.stele.server.machine.auth.TokenTable;
 import io.stele.server.machine.cluster.MemberTable;
 import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.StateDigest;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.Cursor;
@@ -21,7 +24,7 @@ public final class MachineRestore {
 
     /**
      * Forgets who the members were, their alarms and what was announced to them; begins with others, at the same log
-     * index, with an empty log behind it.
+     * index, with an empty log behind it. The feature level, users and roles stay; simple tokens end.
      *
      * @param revisionBump how much later the newest revision becomes
      * @param marksCompacted whether nothing before it is readable any more
@@ -39,6 +42,10 @@ public final class MachineRestore {
         if (marksCompacted) {
             stamp.compactRevision(stamp.revision());
         }
+        StateDigest digest = new StateDigest();
+        digest.load(stamp.digestLow(), stamp.digestHigh());
+        new TokenTable(new AuthTable(store, digest)).removeAll();
+        stamp.digest(digest.low(), digest.high());
         MemberTable.in(store).begin(members);
         stamp.installed();
     }

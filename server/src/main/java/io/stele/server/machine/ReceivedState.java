@@ -114,32 +114,33 @@ public final class ReceivedState {
 
     private static void check(boolean holds, String what) {
         if (!holds) {
-            throw new IllegalStateException(what + " of another length");
+            throw new IllegalStateException(what + " has a wrong length");
         }
     }
 
     /** All has come, the stamp too: what speaks against its being the state as of this entry; null if nothing does. */
     public String problem(long logIndex, long logTerm) {
-        if (malformed != null) {
-            return malformed;
-        }
+
         Stamp stamp;
         try {
             stamp = new Stamp(store.stamp());
         } catch (IllegalStateException e) {
             return e.getMessage();
         }
+        if (malformed != null) { // after the version check: the records of a newer level may look malformed
+            return malformed;
+        }
         if (stamp.appliedIndex() != logIndex || stamp.appliedTerm() != logTerm) {
-            return "it is the state as of entry " + stamp.appliedIndex() + " of term " + stamp.appliedTerm();
+            return "the state is at log index " + stamp.appliedIndex() + " of term " + stamp.appliedTerm();
         }
         if (stamp.digestLow() != digest.low() || stamp.digestHigh() != digest.high()) {
-            return "its digest is not that of what has come";
+            return "its digest does not match the received data";
         }
         if (keysWithValue != keyCount) {
-            return "of " + keyCount + " keys only " + keysWithValue + " have the value that they should have";
+            return "of " + keyCount + " keys only " + keysWithValue + " have a value that matches its hash";
         }
         if (stamp.leaseCount() != leaseCount) {
-            return leaseCount + " leases have come, not " + stamp.leaseCount();
+            return leaseCount + " leases were received, expected " + stamp.leaseCount();
         }
         return null;
     }

@@ -3,12 +3,13 @@ package io.stele.server.machine;
 import io.stele.server.machine.auth.AuthCheck;
 import io.stele.server.machine.cluster.AlarmTable;
 import io.stele.server.machine.cluster.DowngradeTarget;
+import io.stele.server.machine.kv.LeaseTable;
 import io.stele.server.machine.record.KeyDescriptor;
 import io.stele.server.machine.record.MachineLimits;
+import io.stele.server.machine.request.Validator;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.AlarmRequestDecoder;
-import io.stele.transport.codec.AuthChangeRequestDecoder;
 import io.stele.transport.codec.CompareDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
 import io.stele.transport.codec.DowngradeRequestDecoder;
@@ -30,10 +31,14 @@ import org.agrona.DirectBuffer;
  */
 final class RequestCheck {
     /** Alarms and downgrades: 0 asks, 1 does, 2 takes back. */
-    private static final int ACTION_MAX = 2;
+    static final int ACTION_MAX = 2;
+
+    /** Bounds what an unauthenticated caller can make a member queue. */
+    private static final int LOGIN_LENGTH_MAX = 4096;
 
     private final MachineLimits limits;
     private final int keyLengthMax;
+    private final LeaseTable leases;
     private final MessageSequence sequence = new MessageSequence();
     private final PutRequestDecoder put = new PutRequestDecoder();
     private final RangeRequestDecoder range = new RangeRequestDecoder();
@@ -57,7 +62,8 @@ final class RequestCheck {
         }
     }
 
-    RequestCheck(MachineLimits limits, int keyLengthMax) {
+    RequestCheck(MachineLimits limits, int keyLengthMax, LeaseTable leases) {
+        this.leases = leases;
         this.limits = limits;
         this.keyLengthMax = keyLengthMax;
         authCheck = new AuthCheck(keyLengthMax);
@@ -67,29 +73,31 @@ final class RequestCheck {
     }
 
     /** Returns what is wrong, or null. The request's form has been checked before. */
-    ApiError check(DirectBuffer request, int offset, int length) {
+    ApiError check(Validator validator, DirectBuffer request, int offset, int length) {
         buffer = request;
         keyTooLong = false;
         sequence.wrap(request, offset, length);
         sequence.next();
-        ApiError error = switch (sequence.templateId()) {
-            case TxnRequestDecoder.TEMPLATE_ID -> checkWholeTxn();
-            case LeaseGrantRequestDecoder.TEMPLATE_ID -> checkGrant();
-            case AuthChangeRequestDecoder.TEMPLATE_ID -> authCheck.check(sequence);
-            case AlarmRequestDecoder.TEMPLATE_ID -> checkAlarm();
-            case DowngradeRequestDecoder.TEMPLATE_ID -> checkDowngrade();
-            case PutRequestDecoder.TEMPLATE_ID,
-                    RangeRequestDecoder.TEMPLATE_ID,
-                    DeleteRangeRequestDecoder.TEMPLATE_ID -> checkOperation(0, 0);
-            default -> null;
+        ApiError error = switch (validator) {
+            case NONE, LENGTH_ONLY -> null;
+            case OPERATION -> checkOperation(0, 0);
+            case TXN -> checkWholeTxn();
+            case LEASE_GRANT -> checkGrant();
+            case AUTH_CHANGE -> authCheck.check(sequence);
+            case LOGIN -> length > LOGIN_LENGTH_MAX ? ApiError.AUTH_FAILED : null;
+            case ALARM -> checkAlarm();
+            case DOWNGRADE -> checkDowngrade();
         };
-        if (error != null) {
+        if (error != null || validator == Validator.NONE) {
             return error;
         }
         return keyTooLong || length > limits.requestLengthMax() ? ApiError.REQUEST_TOO_LARGE : null;
     }
 
     private ApiError checkGrant() {
+        if (leases.count() >= limits.leasesMax()) {
+            return ApiError.TOO_MANY_REQUESTS;
+        }
         grant.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
         return grant.ttl() > MachineLimits.LEASE_TTL_MAX ? ApiError.LEASE_TTL_TOO_LARGE : null;
     }
@@ -100,7 +108,7 @@ final class RequestCheck {
         return alarm.action() > ACTION_MAX || alarm.alarm() > AlarmTable.CORRUPT ? ApiError.UNIMPLEMENTED : null;
     }
 
-    /** One minor version back, and no other. */
+    /** Only cancelling passes: it clears a target that the first release let an operator set. */
     private ApiError checkDowngrade() {
         DowngradeRequestDecoder downgrade = new DowngradeRequestDecoder()
                 .wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
@@ -111,7 +119,9 @@ final class RequestCheck {
         if (target < 0) {
             return ApiError.DOWNGRADE_VERSION_FORMAT;
         }
-        return target == DowngradeTarget.parse(limits.clusterVersion()) - 1 ? null : ApiError.DOWNGRADE_VERSION_INVALID;
+        return target == DowngradeTarget.parse(limits.clusterVersion()) - 1
+                ? ApiError.DOWNGRADE_UNSUPPORTED
+                : ApiError.DOWNGRADE_VERSION_INVALID;
     }
 
     private ApiError checkWholeTxn() {

@@ -6,27 +6,24 @@ import static io.stele.server.machine.record.SessionDescriptor.KEY_LENGTH;
 import static io.stele.server.machine.record.SessionDescriptor.NOT_KEPT;
 import static io.stele.server.machine.record.SessionDescriptor.PUT;
 import static io.stele.server.machine.record.SessionDescriptor.TILE_LENGTH;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.server.machine.kv.KeySpace;
 import io.stele.server.machine.kv.ReplyEncoder;
 import io.stele.server.machine.record.SessionDescriptor;
 import io.stele.server.machine.record.StateDigest;
 import io.stele.server.machine.record.TreeIds;
+import io.stele.server.machine.request.RequestType;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.Slice;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.AuthChangeRequestDecoder;
-import io.stele.transport.codec.CompactRequestDecoder;
-import io.stele.transport.codec.DeleteRangeRequestDecoder;
-import io.stele.transport.codec.LeaseGrantRequestDecoder;
-import io.stele.transport.codec.LeaseRevokeRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PutReplyDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
-import io.stele.transport.codec.TxnRequestDecoder;
+import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -72,6 +69,9 @@ final class SessionTable {
     private final UnsafeBuffer reply = KeySpace.scratch(REPLY_LENGTH_MAX);
     private final long[] victims = new long[EVICTED_AT_ONCE];
     private final long[] victimsUsed = new long[EVICTED_AT_ONCE];
+    /** A cache of the tree's owner entries. */
+    private final Long2ObjectHashMap<String> owners = new Long2ObjectHashMap<>();
+
     private int victimCount;
 
     private long sessionId;
@@ -89,23 +89,40 @@ final class SessionTable {
     }
 
     /** Whether the request that the sequence is on is a write that asks to be done exactly once. */
-    static boolean concerns(MessageSequence request) {
-        return switch (request.templateId()) {
-            case PutRequestDecoder.TEMPLATE_ID,
-                    DeleteRangeRequestDecoder.TEMPLATE_ID,
-                    TxnRequestDecoder.TEMPLATE_ID,
-                    CompactRequestDecoder.TEMPLATE_ID,
-                    LeaseGrantRequestDecoder.TEMPLATE_ID,
-                    LeaseRevokeRequestDecoder.TEMPLATE_ID,
-                    AuthChangeRequestDecoder.TEMPLATE_ID ->
-                request.buffer().getLong(request.bodyOffset() + SESSION_OFFSET, PutRequestDecoder.BYTE_ORDER) != 0;
-            default -> false;
-        };
+    static boolean concerns(RequestType type, MessageSequence request) {
+        return type.effect().isDeduplicated() && sessionId(request) != 0;
+    }
+
+    static long sessionId(MessageSequence request) {
+        return request.buffer().getLong(request.bodyOffset() + SESSION_OFFSET, PutRequestDecoder.BYTE_ORDER);
+    }
+
+    /** The user that opened the session; empty if authentication was disabled then, or there is no such session. */
+    String owner(long id) {
+        String owner = owners.get(id);
+        if (owner == null) {
+            SessionDescriptor.encodeKey(key, id, SessionDescriptor.OWNER);
+            if (!tree.get(key, 0, KEY_LENGTH, slice)) {
+                return "";
+            }
+            owner = slice.buffer().getStringWithoutLengthUtf8(slice.offset(), slice.length());
+            owners.put(id, owner);
+        }
+        return owner;
+    }
+
+    /** Gives a session that was just opened its owner. */
+    void owner(long id, String user) {
+        UnsafeBuffer name = new UnsafeBuffer(user.getBytes(UTF_8));
+        SessionDescriptor.encodeKey(key, id, SessionDescriptor.OWNER);
+        tree.put(key, 0, KEY_LENGTH, name, 0, name.capacity(), false);
+        slice.wrap(name, 0, name.capacity());
+        digest.addSession(id, SessionDescriptor.OWNER, slice);
     }
 
     /** Looks a write up. {@link #remember} or {@link #replay} may follow, with nothing else in between. */
     Verdict look(MessageSequence request) {
-        sessionId = request.buffer().getLong(request.bodyOffset() + SESSION_OFFSET, PutRequestDecoder.BYTE_ORDER);
+        sessionId = sessionId(request);
         sequence = request.buffer().getLong(request.bodyOffset() + SEQUENCE_OFFSET, PutRequestDecoder.BYTE_ORDER);
         if (sequence <= 0) {
             return Verdict.OVERTAKEN;
@@ -231,6 +248,9 @@ final class SessionTable {
         Slice value = cursor.value();
         if (kind == HEAD) {
             digest.removeSlot(id, 0, SessionDescriptor.index(value.buffer(), value.offset()));
+        } else if (kind == SessionDescriptor.OWNER) {
+            digest.removeSessionOwner(id, value);
+            owners.remove(id);
         } else if (SessionDescriptor.isTile(kind)) {
             for (int i = 0; i < SessionDescriptor.SLOTS_PER_TILE; i++) {
                 int at = value.offset() + SessionDescriptor.slotAt(i);

@@ -86,7 +86,7 @@ public final class StateCheck {
             if (record.lease != 0) {
                 attached++;
                 boolean known = machine.leases().isAttached(key.buffer(), key.offset(), key.length(), record.lease);
-                expect(known && machine.leaseTtl(record.lease) >= 0, "key's lease does not know it", key);
+                expect(known && machine.leaseTtl(record.lease) >= 0, "key is not attached to its lease", key);
             }
         }
     }
@@ -117,7 +117,10 @@ public final class StateCheck {
             expect(!cursor.counted(), "deleted key is counted", key);
             expect(!space.keys.get(key.buffer(), key.offset(), key.length(), null), "key is live and deleted", key);
             if (contentExists(record.modRevision, record.modSubRevision, key)) {
-                expect(content.isTombstone() && isContentOf(key, key.length()), "grave without a tombstone", key);
+                expect(
+                        content.isTombstone() && isContentOf(key, key.length()),
+                        "tombstone index entry without a tombstone",
+                        key);
                 checkChain(key);
             }
         }
@@ -192,8 +195,11 @@ public final class StateCheck {
             digest.addLease(lease.leaseId(), lease.digest());
             leaseCount++;
             boolean isPast = lease.grantedIndex() <= lease.epoch() && lease.epoch() <= machine.appliedIndex();
-            expect(isPast, "lease " + lease.leaseId() + " is from the future", null);
-            expect(lease.remaining() <= lease.ttl(), "lease " + lease.leaseId() + " has more than all", null);
+            expect(isPast, "lease " + lease.leaseId() + " has a log index beyond the applied index", null);
+            expect(
+                    lease.remaining() <= lease.ttl(),
+                    "lease " + lease.leaseId() + " has more time left than its TTL",
+                    null);
         });
         expect(leaseCount == machine.leaseCount(), leaseCount + " leases, " + machine.leaseCount() + " counted", null);
         long attachments = machine.store().tree(TreeIds.LEASES).countedEntries();
@@ -214,7 +220,7 @@ public final class StateCheck {
                 sessionId = id;
             }
             digest.addSession(id, kind, value);
-            expect(id == sessionId, "what nobody's session remembers", key);
+            expect(id == sessionId, "session entry without a session", key);
             expect(cursor.counted() == (kind == SessionDescriptor.HEAD), "session is counted wrongly", key);
             if (SessionDescriptor.isTile(kind)) {
                 kept += checkTile(kind, value);
@@ -226,6 +232,9 @@ public final class StateCheck {
     }
 
     private void checkAuth() {
+        boolean isEnabled = machine.auth().isEnabled();
+        expect(!isEnabled || machine.featureLevel() >= FeatureLevel.AUTH, "auth is enabled at feature level 1", null);
+        expect(isEnabled || machine.tokens().count() == 0, "tokens exist while auth is disabled", null);
         Cursor cursor = machine.store().tree(TreeIds.AUTH).cursor();
         for (boolean on = cursor.first(); on; on = cursor.next()) {
             UnsafeBuffer key = new UnsafeBuffer(cursor.key().toByteArray());
@@ -246,7 +255,7 @@ public final class StateCheck {
                 int slot = SessionDescriptor.slot(sequence);
                 boolean isHere =
                         SessionDescriptor.tileKind(slot) == kind && slot % SessionDescriptor.SLOTS_PER_TILE == i;
-                expect(isHere, "sequence " + sequence + " is in another's slot", null);
+                expect(isHere, "sequence " + sequence + " is in the wrong slot", null);
             }
         }
         return kept;

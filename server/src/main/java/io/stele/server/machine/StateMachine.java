@@ -3,6 +3,11 @@ package io.stele.server.machine;
 import io.stele.index.KeyIndex;
 import io.stele.index.KeyRecord;
 import io.stele.server.machine.auth.AuthOperations;
+import io.stele.server.machine.auth.AuthTable;
+import io.stele.server.machine.auth.Authorizer;
+import io.stele.server.machine.auth.Principal;
+import io.stele.server.machine.auth.PrincipalEntry;
+import io.stele.server.machine.auth.TokenTable;
 import io.stele.server.machine.cluster.AlarmRules;
 import io.stele.server.machine.cluster.AlarmTable;
 import io.stele.server.machine.cluster.DowngradeTarget;
@@ -35,30 +40,24 @@ import io.stele.server.machine.record.RevisionView;
 import io.stele.server.machine.record.SessionDescriptor;
 import io.stele.server.machine.record.Stamp;
 import io.stele.server.machine.record.StateDigest;
+import io.stele.server.machine.request.Permission;
+import io.stele.server.machine.request.RequestType;
 import io.stele.storage.page.PageStore;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.AlarmRequestDecoder;
+import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
-import io.stele.transport.codec.AuthReadRequestDecoder;
 import io.stele.transport.codec.CloseSessionRequestDecoder;
 import io.stele.transport.codec.CompactRequestDecoder;
-import io.stele.transport.codec.DeleteRangeRequestDecoder;
-import io.stele.transport.codec.DowngradeRequestDecoder;
-import io.stele.transport.codec.LeaseCheckpointRequestDecoder;
+import io.stele.transport.codec.FeatureLevelRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
-import io.stele.transport.codec.LeaseGrantRequestDecoder;
-import io.stele.transport.codec.LeaseLeasesRequestDecoder;
-import io.stele.transport.codec.LeaseRevokeRequestDecoder;
-import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.OpenSessionRequestDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
-import io.stele.transport.codec.RangeRequestDecoder;
-import io.stele.transport.codec.TxnRequestDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 
@@ -71,7 +70,7 @@ import org.agrona.DirectBuffer;
  * but the applied index. An exception out of {@link #apply} means that this member's data cannot be trusted to go on.
  */
 public final class StateMachine {
-    /** Type of the log entries that are requests. Those of unknown types only move the applied index. */
+    /** Type of the log entries that are requests without a principal; see also {@link PrincipalEntry}. */
     public static final byte COMMAND = 1;
 
     /** Type of those that change the membership. */
@@ -89,6 +88,10 @@ public final class StateMachine {
     private final LeaseOperations leaseOperations;
     private final MemberTable members;
     private final AuthOperations auth;
+    private final AuthTable authTable;
+    private final TokenTable tokens;
+    private final Authorizer authorizer;
+    private final PrincipalEntry principals = new PrincipalEntry();
     private final AlarmTable alarms;
     private final AlarmRules alarmRules;
     private final DowngradeTarget downgrade;
@@ -127,6 +130,7 @@ public final class StateMachine {
         this.index = index;
         this.limits = limits;
         stamp = new Stamp(store.stamp());
+        stamp.requireLevelAtMost(limits.featureLevelMax());
         digest.load(stamp.digestLow(), stamp.digestHigh());
         leases = new LeaseTable(store, stamp, digest);
         members = new MemberTable(store);
@@ -136,7 +140,10 @@ public final class StateMachine {
         systemOperations = new SystemOperations(alarms, downgrade);
         sessions = new SessionTable(store, digest);
         space = new KeySpace(store, index, stamp, digest, leases);
-        auth = new AuthOperations(store, digest, space);
+        authTable = new AuthTable(store, digest);
+        tokens = new TokenTable(authTable);
+        authorizer = new Authorizer(authTable, new LeaseTable(store, stamp, digest));
+        auth = new AuthOperations(authTable, tokens, space);
         operations = new Operations(space, leases, counts);
         leaseOperations = new LeaseOperations(leases, space, operations, counts);
         sortRoom = new SortRoom(limits.sortedRowsMax());
@@ -147,7 +154,37 @@ public final class StateMachine {
         warmUp = new IndexWarmUp(space);
         removals = new RemovalCount(space, leases);
         lookups = new LookupCount(space);
-        requestCheck = new RequestCheck(limits, KeyDescriptor.keyLengthMax(store.keyLengthMax()));
+        requestCheck = new RequestCheck(limits, KeyDescriptor.keyLengthMax(store.keyLengthMax()), leases);
+    }
+
+    /** The feature level of the state in a store; throws UnsupportedVersionException if this build cannot read it. */
+    public static int featureLevel(PageStore state) {
+        return new Stamp(state.stamp()).featureLevel();
+    }
+
+    /** The cluster's feature level as of the applied index. */
+    public int featureLevel() {
+        return stamp.featureLevel();
+    }
+
+    /** The lowest cluster feature level at which a valid request may be admitted. */
+    public int requiredLevel(DirectBuffer request, int offset, int length) {
+        RequestType type = RequestType.of(request, offset);
+        int changeAt = offset + MessageHeaderDecoder.ENCODED_LENGTH + AuthChangeRequestDecoder.changeEncodingOffset();
+        boolean enablesAuth = type == RequestType.AUTH_CHANGE && request.getByte(changeAt) == AuthChange.ENABLE.value();
+        return enablesAuth ? FeatureLevel.AUTH : type.featureLevel();
+    }
+
+    public AuthTable auth() {
+        return authTable;
+    }
+
+    public TokenTable tokens() {
+        return tokens;
+    }
+
+    public Authorizer authorizer() {
+        return authorizer;
     }
 
     public long appliedIndex() {
@@ -187,6 +224,7 @@ public final class StateMachine {
         pulse = value;
         operations.pulse(value);
         auth.pulse(value);
+        tokens.pulse(value);
     }
 
     /** For reading changes again. */
@@ -209,7 +247,7 @@ public final class StateMachine {
 
     /** The part of the digest that is summed up anew whenever it changes. */
     long systemDigestLow() {
-        return members.digestLow() + alarms.digestLow() + downgrade.digest();
+        return members.digestLow() + alarms.digestLow() + downgrade.digest() + featureLevel() - FeatureLevel.BASE;
     }
 
     long systemDigestHigh() {
@@ -279,9 +317,8 @@ public final class StateMachine {
 
     /** What must be refused before it is proposed or read, in etcd's order; null if nothing. */
     public ApiError validate(DirectBuffer request, int offset, int length) {
-        boolean isOneTooMany = RequestFrame.templateId(request, offset) == LeaseGrantRequestDecoder.TEMPLATE_ID
-                && leases.count() >= limits.leasesMax();
-        return isOneTooMany ? ApiError.TOO_MANY_REQUESTS : requestCheck.check(request, offset, length);
+        RequestType type = RequestType.of(request, offset);
+        return type == null ? ApiError.UNIMPLEMENTED : requestCheck.check(type.validator(), request, offset, length);
     }
 
     /** Why a request would be refused for an alarm, were it applied now; null if it would not. */
@@ -299,25 +336,23 @@ public final class StateMachine {
         return lookups.of(request, offset, length);
     }
 
-    /** Executes the log entry that follows the last one applied. Without a reply encoder nobody waits for a reply. */
+    /**
+     * Executes the log entry that follows the last one applied. {@code reply} is null if no client waits here. An entry
+     * of an unsupported feature level throws UnsupportedVersionException and changes nothing.
+     */
     public void apply(
             long logIndex, long term, byte entryType, DirectBuffer buffer, int offset, int length, ReplyEncoder reply) {
         if (logIndex != stamp.appliedIndex() + 1) {
             throw new IllegalStateException("entry " + logIndex + " after " + stamp.appliedIndex());
         }
-        if (entryType == COMMAND) {
-            if (reply != null) {
-                reply.lengthMax(limits.replyLengthMax());
-            }
-            sequence.wrap(buffer, offset, length);
-            sequence.next();
-            space.begin();
-            if (SessionTable.concerns(sequence)) {
-                executeOnce(logIndex, term, length, reply);
-            } else {
-                execute(logIndex, term, length, reply);
-            }
-            space.end();
+        EntryLevel.require(entryType, buffer, offset, length, limits.featureLevelMax());
+        if (entryType == COMMAND || entryType == PrincipalEntry.TYPE) {
+            RequestType type = RequestType.of(buffer, offset);
+            Principal principal =
+                    entryType == COMMAND ? impliedPrincipal(type) : principals.principal(buffer, offset, length);
+            int requestLength = PrincipalEntry.requestLength(entryType, buffer, offset, length);
+            sequence.wrap(buffer, offset, requestLength).next();
+            applyCommand(type, principal, logIndex, term, requestLength, reply);
         } else if (entryType == MEMBERSHIP) {
             members.apply(buffer, offset, length);
         }
@@ -329,22 +364,30 @@ public final class StateMachine {
      * be closed by the caller.
      */
     public SlicedRead read(DirectBuffer buffer, int offset, int length, int sliceBytes, ReplyEncoder reply) {
+        return read(Principal.ANONYMOUS, buffer, offset, length, sliceBytes, reply);
+    }
+
+    /** The same for a principal that the {@link #authorizer} has accepted. */
+    public SlicedRead read(
+            Principal principal, DirectBuffer buffer, int offset, int length, int sliceBytes, ReplyEncoder reply) {
         sequence.wrap(buffer, offset, length);
         sequence.next();
         reply.lengthMax(limits.replyLengthMax());
-        switch (sequence.templateId()) {
-            case RangeRequestDecoder.TEMPLATE_ID -> {
+        switch (RequestType.of(sequence.templateId())) {
+            case RANGE -> {
                 return readRange(sliceBytes, reply);
             }
-            case TxnRequestDecoder.TEMPLATE_ID -> executeTxn(offset, length, Pulse.NONE, reply);
-            case LeaseTimeToLiveRequestDecoder.TEMPLATE_ID -> leaseOperations.readTimeToLive(sequence, -1, reply);
-            case LeaseLeasesRequestDecoder.TEMPLATE_ID -> {
-                return begin(leaseOperations.readAll(sequence, sortRoom, limits.scanRowsPerSlice()), sliceBytes, reply);
+            case TXN -> executeTxn(offset, length, Pulse.NONE, reply);
+            case LEASE_TIME_TO_LIVE -> leaseOperations.readTimeToLive(sequence, -1, reply);
+            case LEASE_LEASES -> {
+                LongPredicate isPermitted = leaseId -> authorizer.mayListLease(principal, leaseId);
+                SlicedRead scan = leaseOperations.readAll(sequence, isPermitted, sortRoom, limits.scanRowsPerSlice());
+                return begin(scan, sliceBytes, reply);
             }
-            case AuthReadRequestDecoder.TEMPLATE_ID -> auth.read(sequence, reply);
-            case AlarmRequestDecoder.TEMPLATE_ID -> systemOperations.alarm(sequence, space.revision(), reply);
-            case DowngradeRequestDecoder.TEMPLATE_ID ->
-                systemOperations.askDowngrade(sequence, limits.clusterVersion(), space.revision(), reply);
+            case AUTH_READ -> auth.read(sequence, reply);
+            case ALARM -> systemOperations.alarm(sequence, space.revision(), reply);
+            case ACCESS_CHECK ->
+                reply.auth(correlationId(), space.revision(), authTable.revision(), authTable.isEnabled(), 0);
             default -> throw new IllegalArgumentException("not a read: " + sequence.templateId());
         }
         return null;
@@ -401,8 +444,39 @@ public final class StateMachine {
         }
     }
 
+    /** No client can propose an internal request type. Any other plain command was admitted without credentials. */
+    private static Principal impliedPrincipal(RequestType type) {
+        return type.permission() == Permission.INTERNAL ? Principal.INTERNAL : Principal.ANONYMOUS;
+    }
+
+    private void applyCommand(
+            RequestType type, Principal principal, long logIndex, long term, int length, ReplyEncoder reply) {
+        if (reply != null) {
+            reply.lengthMax(limits.replyLengthMax());
+        }
+        space.begin();
+        // A denial is not remembered by the session: the client retries the same sequence with a new token.
+        ApiError denial = authorizer.check(principal, type, sequence.buffer(), sequence.messageOffset(), length);
+        if (denial != null) {
+            fail(denial, correlationId(), reply);
+        } else if (!SessionTable.concerns(type, sequence)) {
+            execute(type, principal, logIndex, term, length, reply);
+        } else if (mayUseSession(principal, SessionTable.sessionId(sequence))) {
+            executeOnce(type, principal, logIndex, term, length, reply);
+        } else {
+            fail(ApiError.SESSION_NOT_FOUND, correlationId(), reply);
+        }
+        space.end();
+    }
+
+    /** A session's stored replies may hold values, so it is unknown to every user but its owner. */
+    private boolean mayUseSession(Principal principal, long sessionId) {
+        return !authTable.isEnabled() || sessions.owner(sessionId).equals(principal.user());
+    }
+
     /** What a session remembers is answered, not done again; what it does not is done and remembered. */
-    private void executeOnce(long logIndex, long term, int length, ReplyEncoder reply) {
+    private void executeOnce(
+            RequestType type, Principal principal, long logIndex, long term, int length, ReplyEncoder reply) {
         long correlationId = correlationId();
         switch (sessions.look(sequence)) {
             case NEW -> {
@@ -412,7 +486,7 @@ public final class StateMachine {
                     answer.reset();
                     answer.lengthMax(limits.replyLengthMax());
                 }
-                execute(logIndex, term, length, answer);
+                execute(type, principal, logIndex, term, length, answer);
                 sessions.remember(logIndex, answer);
             }
             case REPEATED -> {
@@ -425,35 +499,43 @@ public final class StateMachine {
         }
     }
 
-    private void execute(long logIndex, long term, int length, ReplyEncoder reply) {
+    private void execute(
+            RequestType type, Principal principal, long logIndex, long term, int length, ReplyEncoder reply) {
         ApiError refusal = alarmRules.refusal(sequence.buffer(), sequence.messageOffset(), length);
         if (refusal != null) {
             refuse(refusal, reply);
             return;
         }
-        switch (sequence.templateId()) {
-            case PutRequestDecoder.TEMPLATE_ID -> executePut(reply);
-            case DeleteRangeRequestDecoder.TEMPLATE_ID -> operations.deleteRange(sequence, reply, false);
-            case TxnRequestDecoder.TEMPLATE_ID -> {
+        switch (type) {
+            case PUT -> executePut(reply);
+            case DELETE_RANGE -> operations.deleteRange(sequence, reply, false);
+            case TXN -> {
                 executeTxn(sequence.messageOffset(), length, pulse, reply);
                 return;
             }
-            case CompactRequestDecoder.TEMPLATE_ID -> executeCompact(reply);
-            case LeaseGrantRequestDecoder.TEMPLATE_ID -> leaseOperations.grant(sequence, logIndex, reply);
-            case LeaseRevokeRequestDecoder.TEMPLATE_ID -> leaseOperations.revoke(sequence, reply);
-            case LeaseExpireRequestDecoder.TEMPLATE_ID -> leaseOperations.expire(sequence, term);
-            case LeaseCheckpointRequestDecoder.TEMPLATE_ID -> leaseOperations.checkpoint(sequence, logIndex, term);
-            case AuthChangeRequestDecoder.TEMPLATE_ID -> auth.change(sequence, reply);
-            case OpenSessionRequestDecoder.TEMPLATE_ID -> executeOpenSession(logIndex, reply);
-            case CloseSessionRequestDecoder.TEMPLATE_ID -> executeCloseSession(reply);
-            case AlarmRequestDecoder.TEMPLATE_ID -> systemOperations.alarm(sequence, space.revision(), reply);
-            case DowngradeRequestDecoder.TEMPLATE_ID ->
-                systemOperations.downgrade(sequence, limits.clusterVersion(), space.revision(), reply);
-            default -> fail(ApiError.UNIMPLEMENTED, correlationId(), reply);
+            case COMPACT -> executeCompact(reply);
+            case LEASE_GRANT -> leaseOperations.grant(sequence, logIndex, reply);
+            case LEASE_REVOKE -> leaseOperations.revoke(sequence, reply);
+            case LEASE_EXPIRE -> leaseOperations.expire(sequence, term);
+            case LEASE_CHECKPOINT -> leaseOperations.checkpoint(sequence, logIndex, term);
+            case AUTH_CHANGE -> auth.change(sequence, featureLevel() >= FeatureLevel.AUTH, reply);
+            case TOKEN -> tokens.apply(sequence, logIndex, space.revision(), reply);
+            case FEATURE_LEVEL -> raiseFeatureLevel();
+            case OPEN_SESSION -> executeOpenSession(principal, logIndex, reply);
+            case CLOSE_SESSION -> executeCloseSession(principal, reply);
+            case ALARM -> systemOperations.alarm(sequence, space.revision(), reply);
+            case DOWNGRADE -> systemOperations.downgrade(sequence, limits.clusterVersion(), space.revision(), reply);
+            default -> throw new IllegalStateException("command " + type + " has no handler");
         }
         if (reply != null) {
             reply.finish(correlationId(), space.revision());
         }
+    }
+
+    private void raiseFeatureLevel() {
+        FeatureLevelRequestDecoder request = new FeatureLevelRequestDecoder()
+                .wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        stamp.featureLevel(Math.max(featureLevel(), request.level()));
     }
 
     private void refuse(ApiError error, ReplyEncoder reply) {
@@ -496,17 +578,21 @@ public final class StateMachine {
         }
     }
 
-    private void executeOpenSession(long logIndex, ReplyEncoder reply) {
+    private void executeOpenSession(Principal principal, long logIndex, ReplyEncoder reply) {
         openSession.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
         long sessionId = sessions.open(openSession.nonce(), logIndex, limits.sessionsMax());
+        if (authTable.isEnabled() && principal.isUser()) {
+            sessions.owner(sessionId, principal.user());
+        }
         if (reply != null) {
             reply.openSession(openSession.correlationId(), space.revision(), sessionId, SessionDescriptor.SLOT_COUNT);
         }
     }
 
-    private void executeCloseSession(ReplyEncoder reply) {
+    private void executeCloseSession(Principal principal, ReplyEncoder reply) {
         closeSession.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        if (!sessions.close(closeSession.closedSessionId())) {
+        long sessionId = closeSession.closedSessionId();
+        if (!mayUseSession(principal, sessionId) || !sessions.close(sessionId)) {
             fail(ApiError.SESSION_NOT_FOUND, closeSession.correlationId(), reply);
         } else if (reply != null) {
             reply.closeSession(closeSession.correlationId(), space.revision());

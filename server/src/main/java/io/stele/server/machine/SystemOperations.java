@@ -57,16 +57,7 @@ final class SystemOperations {
         }
     }
 
-    void askDowngrade(MessageSequence request, String clusterVersion, long revision, ReplyEncoder reply) {
-        change.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
-        if (downgrade.isSet()) {
-            reply.error(ApiError.DOWNGRADE_IN_PROGRESS, change.correlationId(), revision);
-        } else {
-            reply.downgrade(change.correlationId(), revision, clusterVersion);
-        }
-    }
-
-    /** Whether it may be was asked before it was proposed; another one may have come in between. */
+    /** Enabling is refused at validation, but logs of the first release may contain it. */
     void downgrade(MessageSequence request, String clusterVersion, long revision, ReplyEncoder reply) {
         change.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
         if (change.action() == ANNOUNCE && downgrade.isSet()) {

@@ -10,6 +10,9 @@ import io.stele.server.machine.kv.ReplyEncoder;
 import io.stele.server.machine.model.Request;
 import io.stele.server.machine.model.RequestCodec;
 import io.stele.server.machine.record.MachineLimits;
+import io.stele.server.machine.request.RequestType;
+import io.stele.server.machine.request.Route;
+import io.stele.server.machine.request.Router;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.page.PageStore;
@@ -65,7 +68,7 @@ class AllocationTest {
         private final ReplyEncoder reply = new ReplyEncoder();
         private final List<MutableDirectBuffer> buffers = new ArrayList<>();
         private final List<Integer> lengths = new ArrayList<>();
-        private final RequestPath.Finder paths = new RequestPath.Finder();
+        private final Router router = new Router();
         private final RequestCodec compact = new RequestCodec();
 
         private long sessionId;
@@ -107,7 +110,7 @@ class AllocationTest {
         private void ask(MutableDirectBuffer buffer, int length) {
             reply.reset();
             assertTrue(machine.validate(buffer, 0, length) == null);
-            if (paths.find(buffer, 0, length) == RequestPath.PROPOSE) {
+            if (router.route(RequestType.of(buffer, 0), buffer, 0, length) == Route.PROPOSE) {
                 int block = MessageHeaderDecoder.ENCODED_LENGTH;
                 buffer.putLong(block + PutRequestDecoder.sessionIdEncodingOffset(), sessionId);
                 buffer.putLong(block + PutRequestDecoder.sequenceEncodingOffset(), sessionId == 0 ? 0 : ++sequence);

@@ -9,6 +9,7 @@ import io.stele.server.machine.model.Reply;
 import io.stele.server.machine.model.Request;
 import io.stele.server.machine.record.RevisionView;
 import io.stele.server.machine.record.TreeIds;
+import io.stele.server.machine.request.Route;
 import io.stele.transport.ApiError;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -161,11 +162,11 @@ class KvSemanticsTest {
 
     @Test
     void kv10ShouldSendSerializableReadsTheLocalWay() {
-        assertEquals(RequestPath.READ_LINEARIZABLE, fixture.path(Request.get("a")));
+        assertEquals(Route.READ_INDEX, fixture.path(Request.get("a")));
         assertEquals(
-                RequestPath.READ_LOCAL,
+                Route.LOCAL,
                 fixture.path(new Request.Range("a", "", 0, 0, 0, 0, 0, 0, NONE, BY_KEY, false, false, true)));
-        assertEquals(RequestPath.PROPOSE, fixture.path(Request.put("a", "")));
+        assertEquals(Route.PROPOSE, fixture.path(Request.put("a", "")));
     }
 
     @Test

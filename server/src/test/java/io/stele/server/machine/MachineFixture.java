@@ -11,6 +11,9 @@ import io.stele.server.machine.model.ReplyCodec;
 import io.stele.server.machine.model.Request;
 import io.stele.server.machine.model.RequestCodec;
 import io.stele.server.machine.record.MachineLimits;
+import io.stele.server.machine.request.RequestType;
+import io.stele.server.machine.request.Route;
+import io.stele.server.machine.request.Router;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.page.PageStore;
@@ -32,7 +35,7 @@ public final class MachineFixture implements AutoCloseable {
     private final Supplier<KeyIndex> indexes;
     private final RequestCodec requests = new RequestCodec();
     private final ReplyCodec replies = new ReplyCodec();
-    private final RequestPath.Finder paths = new RequestPath.Finder();
+    private final Router router = new Router();
     private FileStore files;
     private PageStore store;
     private KeyIndex index;
@@ -66,7 +69,7 @@ public final class MachineFixture implements AutoCloseable {
         if (error != null) {
             return new Reply.Refusal(error.code().value(), error.text(), machine.revision());
         }
-        if (paths.find(requests.buffer(), 0, length) == RequestPath.PROPOSE) {
+        if (route(length) == Route.PROPOSE) {
             return apply(length);
         }
         encoder.reset();
@@ -92,8 +95,12 @@ public final class MachineFixture implements AutoCloseable {
         return machine.lookupCount(requests.buffer(), 0, requests.encode(request, ++correlationId));
     }
 
-    RequestPath path(Request request) {
-        return paths.find(requests.buffer(), 0, requests.encode(request, 1));
+    Route path(Request request) {
+        return route(requests.encode(request, 1));
+    }
+
+    private Route route(int length) {
+        return router.route(RequestType.of(requests.buffer(), 0), requests.buffer(), 0, length);
     }
 
     /** Starts a read; its first slice is in {@link #encoder}. */

@@ -10,6 +10,7 @@ import io.stele.server.machine.model.Reply;
 import io.stele.server.machine.model.Request;
 import io.stele.server.machine.record.MachineLimits;
 import io.stele.server.machine.record.RevisionView;
+import io.stele.server.machine.request.Route;
 import io.stele.transport.ApiError;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -275,14 +276,13 @@ class TxnSemanticsTest {
     @Test
     void kv33ShouldTellReadOnlyTransactionsFromOthers() {
         Request.Range local = new Request.Range("a", "", 0, 0, 0, 0, 0, 0, 0, 0, false, false, true);
-        assertEquals(RequestPath.READ_LINEARIZABLE, fixture.path(txn(List.of(), List.of(Request.get("a")))));
-        assertEquals(RequestPath.READ_LINEARIZABLE, fixture.path(txn(List.of(), List.of(local, Request.get("a")))));
-        assertEquals(RequestPath.READ_LOCAL, fixture.path(txn(List.of(), List.of(local))));
-        assertEquals(RequestPath.READ_LOCAL, fixture.path(txn(List.of(compare("a", MOD, EQUAL, 0)), List.of())));
+        assertEquals(Route.READ_INDEX, fixture.path(txn(List.of(), List.of(Request.get("a")))));
+        assertEquals(Route.READ_INDEX, fixture.path(txn(List.of(), List.of(local, Request.get("a")))));
+        assertEquals(Route.LOCAL, fixture.path(txn(List.of(), List.of(local))));
+        assertEquals(Route.LOCAL, fixture.path(txn(List.of(compare("a", MOD, EQUAL, 0)), List.of())));
         assertEquals(
-                RequestPath.PROPOSE,
-                fixture.path(new Request.Txn(List.of(), List.of(local), List.of(Request.put("a", "")))));
-        assertEquals(RequestPath.PROPOSE, fixture.path(txn(List.of(), List.of(txn(List.of(), List.of(local))))));
+                Route.PROPOSE, fixture.path(new Request.Txn(List.of(), List.of(local), List.of(Request.put("a", "")))));
+        assertEquals(Route.PROPOSE, fixture.path(txn(List.of(), List.of(txn(List.of(), List.of(local))))));
     }
 
     @Test

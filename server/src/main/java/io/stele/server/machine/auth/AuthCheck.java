@@ -51,7 +51,7 @@ public final class AuthCheck {
                 }
                 yield isRange(buffer, keyAt, keyLength, endAt, endLength) ? null : ApiError.INVALID_AUTH_MANAGEMENT;
             }
-            default -> null;
+            case ENABLE, DISABLE, USER_DELETE, USER_PASSWORD, USER_GRANT, USER_REVOKE, ROLE_DELETE, ROLE_REVOKE -> null;
         };
     }
 

@@ -4,32 +4,25 @@ import io.stele.server.machine.kv.KeySpace;
 import io.stele.server.machine.kv.Pulse;
 import io.stele.server.machine.kv.ReplyEncoder;
 import io.stele.server.machine.record.AuthRecord;
-import io.stele.server.machine.record.StateDigest;
-import io.stele.storage.page.PageStore;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
 import io.stele.transport.codec.AuthReadRequestDecoder;
 import io.stele.transport.codec.PermissionType;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 
-/**
- * Users and roles: decoded, done, answered, with etcd's order of checks.
- *
- * <p>They are kept, not enforced: nothing here is asked before a request is carried out, and so nothing here says that
- * it is. What may be asked of a store without enforcement is answered as etcd does while authentication is off.
- */
+/** Executes changes and reads of users and roles, with etcd's order of checks. The caller is already authorized. */
 public final class AuthOperations {
-    private static final byte[] ROOT = "root".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] ROOT = AuthTable.ROOT;
     private static final AuthRecord.Permission EVERYTHING =
             new AuthRecord.Permission((byte) PermissionType.READWRITE.value(), new byte[0], new byte[] {0});
     private static final byte[] NOTHING = {};
 
     private final AuthTable table;
+    private final TokenTable tokens;
     private final KeySpace space;
     private Pulse pulse = Pulse.NONE;
     private final AuthChangeRequestDecoder change = new AuthChangeRequestDecoder();
@@ -41,8 +34,9 @@ public final class AuthOperations {
     private byte[] key;
     private byte[] rangeEnd;
 
-    public AuthOperations(PageStore store, StateDigest digest, KeySpace space) {
-        table = new AuthTable(store, digest);
+    public AuthOperations(AuthTable table, TokenTable tokens, KeySpace space) {
+        this.table = table;
+        this.tokens = tokens;
         this.space = space;
     }
 
@@ -50,13 +44,14 @@ public final class AuthOperations {
         pulse = value;
     }
 
-    public void change(MessageSequence request, ReplyEncoder reply) {
+    /** {@code canEnforce}: whether the cluster's feature level allows enabling authentication. */
+    public void change(MessageSequence request, boolean canEnforce, ReplyEncoder reply) {
         decode(request);
         ApiError error = switch (change.change()) {
-            case ENABLE -> enable();
-            case DISABLE -> null; // it is
+            case ENABLE -> enable(canEnforce);
+            case DISABLE -> disable();
             case USER_ADD -> addUser();
-            case USER_DELETE -> table.removeUser(name) ? done() : ApiError.USER_NOT_FOUND;
+            case USER_DELETE -> deleteUser();
             case USER_PASSWORD -> changePassword();
             case USER_GRANT -> grantRole();
             case USER_REVOKE -> revokeRole();
@@ -72,7 +67,7 @@ public final class AuthOperations {
         if (error != null) {
             reply.error(error, change.correlationId(), space.revision());
         } else {
-            reply.auth(change.correlationId(), space.revision(), table.revision(), 0);
+            reply.auth(change.correlationId(), space.revision(), table.revision(), table.isEnabled(), 0);
         }
     }
 
@@ -103,12 +98,51 @@ public final class AuthOperations {
         return null;
     }
 
-    private ApiError enable() {
+    private ApiError enable(boolean canEnforce) {
         AuthRecord.User root = table.user(ROOT);
         if (root == null) {
             return ApiError.ROOT_USER_MISSING;
         }
-        return root.hasRole(ROOT) ? ApiError.AUTH_NOT_ENFORCED : ApiError.ROOT_ROLE_MISSING;
+        if (!root.hasRole(ROOT)) {
+            return ApiError.ROOT_ROLE_MISSING;
+        }
+        if (!canEnforce) {
+            return ApiError.AUTH_NOT_ENFORCED;
+        }
+        if (!table.isEnabled()) {
+            table.enable();
+        }
+        return null;
+    }
+
+    private ApiError disable() {
+        if (table.isEnabled()) {
+            tokens.removeAll();
+            table.disable();
+        }
+        return null;
+    }
+
+    /** While authentication is enabled, the root user and its root role cannot be taken away. */
+    private boolean isProtected(byte[] userOrRole) {
+        return table.isEnabled() && Arrays.equals(userOrRole, ROOT);
+    }
+
+    private ApiError deleteUser() {
+        if (isProtected(name)) {
+            return ApiError.INVALID_AUTH_MANAGEMENT;
+        }
+        if (!table.removeUser(name)) {
+            return ApiError.USER_NOT_FOUND;
+        }
+        tokens.removeOf(name);
+        return done();
+    }
+
+    /** Stores a user so that credentials checked before this change are invalid. */
+    private boolean putWithNewCredentials(AuthRecord.User user) {
+        user.credentialRevision = table.isEnabled() ? table.revision() + 1 : 0;
+        return table.putUser(name, user);
     }
 
     private ApiError addUser() {
@@ -116,7 +150,8 @@ public final class AuthOperations {
             return ApiError.USER_EXISTS;
         }
         boolean hasNoPassword = change.flags().noPassword();
-        boolean fits = table.putUser(name, new AuthRecord.User(hasNoPassword, hasNoPassword ? NOTHING : passwordHash));
+        boolean fits =
+                putWithNewCredentials(new AuthRecord.User(hasNoPassword, hasNoPassword ? NOTHING : passwordHash));
         return fits ? done() : ApiError.REQUEST_TOO_LARGE;
     }
 
@@ -125,10 +160,14 @@ public final class AuthOperations {
         if (user == null) {
             return ApiError.USER_NOT_FOUND;
         }
-        if (!user.hasNoPassword) { // who has none gets none
+        if (!user.hasNoPassword) { // as in etcd, such a user stays without one
             user.passwordHash = passwordHash;
         }
-        return table.putUser(name, user) ? done() : ApiError.REQUEST_TOO_LARGE;
+        if (!putWithNewCredentials(user)) {
+            return ApiError.REQUEST_TOO_LARGE;
+        }
+        tokens.removeOf(name);
+        return done();
     }
 
     private ApiError grantRole() {
@@ -147,6 +186,9 @@ public final class AuthOperations {
     }
 
     private ApiError revokeRole() {
+        if (isProtected(name) && isProtected(role)) {
+            return ApiError.INVALID_AUTH_MANAGEMENT;
+        }
         AuthRecord.User user = table.user(name);
         if (user == null) {
             return ApiError.USER_NOT_FOUND;
@@ -167,6 +209,9 @@ public final class AuthOperations {
     }
 
     private ApiError deleteRole() {
+        if (isProtected(name)) {
+            return ApiError.INVALID_AUTH_MANAGEMENT;
+        }
         if (!table.removeRole(name)) {
             return ApiError.ROLE_NOT_FOUND;
         }
@@ -206,7 +251,7 @@ public final class AuthOperations {
         byte[] asked =
                 text(request.buffer(), read.limit() + AuthReadRequestDecoder.nameHeaderLength(), read.nameLength());
         switch (read.question()) {
-            case STATUS -> reply.auth(read.correlationId(), space.revision(), table.revision(), 0);
+            case STATUS -> reply.auth(read.correlationId(), space.revision(), table.revision(), table.isEnabled(), 0);
             case USER -> {
                 AuthRecord.User user = table.user(asked);
                 if (user == null) {
@@ -245,7 +290,7 @@ public final class AuthOperations {
     }
 
     private void begin(int itemCount, ReplyEncoder reply) {
-        reply.auth(read.correlationId(), space.revision(), table.revision(), itemCount);
+        reply.auth(read.correlationId(), space.revision(), table.revision(), table.isEnabled(), itemCount);
     }
 
     private void fail(ApiError error, ReplyEncoder reply) {

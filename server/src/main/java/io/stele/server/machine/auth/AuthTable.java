@@ -1,6 +1,7 @@
 package io.stele.server.machine.auth;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.server.machine.kv.KeySpace;
 import io.stele.server.machine.record.AuthDescriptor;
@@ -13,17 +14,20 @@ import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.Slice;
 import java.util.Arrays;
+import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Users and roles, and how often they have changed. */
+/** The auth tree: users, roles, the auth revision and whether authentication is enabled. */
 public final class AuthTable {
-    /** Longest record of a user or role; who wants more roles or permissions in it is refused. */
+    /** Longest record of a user or role; a grant that would exceed it is refused. */
     static final int RECORD_LENGTH_MAX = 1024 * 1024;
 
     /** Under this kind entries are in the digest. */
     public static final long DIGEST_KIND = 0x3F84D5B5B5470917L;
+
+    static final byte[] ROOT = "root".getBytes(UTF_8);
 
     private static final long FIRST_REVISION = 1;
     private static final byte[] NO_NAME = {};
@@ -35,28 +39,70 @@ public final class AuthTable {
     private final UnsafeBuffer key = KeySpace.scratch(PageStoreContext.KEY_LENGTH_MAX);
     private final MutableDirectBuffer value = new ExpandableArrayBuffer(512);
 
-    AuthTable(PageStore store, StateDigest digest) {
+    private long revision = FIRST_REVISION;
+    private long enabledRevision;
+    private long changeCount;
+
+    public AuthTable(PageStore store, StateDigest digest) {
         tree = store.tree(TreeIds.AUTH);
         cursor = tree.cursor();
         this.digest = digest;
+        if (find(AuthDescriptor.STATE, NO_NAME)) {
+            revision = slice.buffer().getLong(slice.offset(), LITTLE_ENDIAN);
+            if (slice.length() >= AuthDescriptor.ENABLED_STATE_LENGTH) {
+                enabledRevision = slice.buffer().getLong(slice.offset() + Long.BYTES, LITTLE_ENDIAN);
+            }
+        }
     }
 
-    /** Counts changes; 1 when there was none. */
-    long revision() {
-        return find(AuthDescriptor.STATE, NO_NAME)
-                ? slice.buffer().getLong(slice.offset(), LITTLE_ENDIAN)
-                : FIRST_REVISION;
+    /** Counts changes of users and roles; 1 when there was none. */
+    public long revision() {
+        return revision;
+    }
+
+    public boolean isEnabled() {
+        return enabledRevision != 0;
+    }
+
+    /** Rises whenever a permission may have changed; unlike the revision, also on enabling. Not replicated. */
+    public long changeCount() {
+        return changeCount;
+    }
+
+    /** The oldest auth revision at which credentials of this user can have been checked and still be valid. */
+    public long validSince(AuthRecord.User user) {
+        return Math.max(enabledRevision, user.credentialRevision);
+    }
+
+    /** As in etcd, enabling keeps the revision. The state must be at feature level 2. */
+    void enable() {
+        enabledRevision = revision;
+        putState();
+    }
+
+    void disable() {
+        enabledRevision = 0;
+        commit();
     }
 
     /** Counts one more change. */
     void commit() {
-        long next = revision() + 1;
-        value.putLong(0, next, LITTLE_ENDIAN);
-        put(AuthDescriptor.STATE, NO_NAME, AuthDescriptor.STATE_LENGTH);
+        revision++;
+        putState();
+    }
+
+    private void putState() {
+        changeCount++;
+        value.putLong(0, revision, LITTLE_ENDIAN);
+        value.putLong(Long.BYTES, enabledRevision, LITTLE_ENDIAN);
+        put(
+                AuthDescriptor.STATE,
+                NO_NAME,
+                isEnabled() ? AuthDescriptor.ENABLED_STATE_LENGTH : AuthDescriptor.STATE_LENGTH);
     }
 
     /** Null if there is no such user. */
-    AuthRecord.User user(byte[] name) {
+    public AuthRecord.User user(byte[] name) {
         return find(AuthDescriptor.USER, name) ? AuthRecord.User.decode(slice) : null;
     }
 
@@ -109,7 +155,7 @@ public final class AuthTable {
     }
 
     /** One at a time: together they may be longer than the heap, and each member has to get through them. */
-    private byte[] nameAfter(byte kind, byte[] name) {
+    byte[] nameAfter(byte kind, byte[] name) {
         boolean on = seek(kind, name == null ? NO_NAME : name);
         if (on && name != null && isAt(kind) && Arrays.equals(name, nameAtCursor())) {
             on = cursor.next();
@@ -132,12 +178,25 @@ public final class AuthTable {
         return name;
     }
 
+    long tokenCount() {
+        return tree.countedEntries();
+    }
+
+    /** An entry's value, valid until the next call; null if there is none. */
+    Slice get(byte kind, byte[] name) {
+        return find(kind, name) ? slice : null;
+    }
+
     private boolean find(byte kind, byte[] name) {
         boolean mayExist = name.length <= key.capacity() - AuthDescriptor.NAME_OFFSET;
         return mayExist && tree.get(key, 0, encodeKey(kind, name), slice);
     }
 
     private boolean put(byte kind, byte[] name, int length) {
+        return put(kind, name, value, length);
+    }
+
+    boolean put(byte kind, byte[] name, DirectBuffer record, int length) {
         if (length > RECORD_LENGTH_MAX) {
             return false;
         }
@@ -145,12 +204,12 @@ public final class AuthTable {
         if (tree.get(key, 0, keyLength, slice)) {
             digest.removeEntry(DIGEST_KIND, key, keyLength, slice.buffer(), slice.offset(), slice.length());
         }
-        tree.put(key, 0, keyLength, value, 0, length, false);
-        digest.addEntry(DIGEST_KIND, key, keyLength, value, 0, length);
+        tree.put(key, 0, keyLength, record, 0, length, kind == AuthDescriptor.TOKEN);
+        digest.addEntry(DIGEST_KIND, key, keyLength, record, 0, length);
         return true;
     }
 
-    private boolean remove(byte kind, byte[] name) {
+    boolean remove(byte kind, byte[] name) {
         int keyLength = encodeKey(kind, name);
         if (!tree.get(key, 0, keyLength, slice)) {
             return false;

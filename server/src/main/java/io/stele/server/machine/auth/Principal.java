@@ -13,6 +13,12 @@ public record Principal(Kind kind, String user, long authRevision) {
     /** A member acting on its own behalf. It has every permission. */
     public static final Principal INTERNAL = new Principal(Kind.INTERNAL, "", 0);
 
+    /** A health check, or a member on the peer port. It may read the status and the member list, and count keys. */
+    public static final Principal PROBE = new Principal(Kind.PROBE, "", 0);
+
+    /** Bytes of the longest user name that can authenticate. */
+    public static final int USER_LENGTH_MAX = 1024;
+
     /** How the identity was established. */
     public enum Kind {
         ANONYMOUS,
@@ -20,7 +26,8 @@ public record Principal(Kind kind, String user, long authRevision) {
         /** By simple token or client certificate. */
         USER,
         /** By JWT. As in etcd, its access to keys ends with the next change of any user or role. */
-        JWT_USER
+        JWT_USER,
+        PROBE
     }
 
     public static Principal user(String name, long authRevision) {

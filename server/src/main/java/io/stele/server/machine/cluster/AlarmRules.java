@@ -1,15 +1,9 @@
 package io.stele.server.machine.cluster;
 
+import io.stele.server.machine.request.Effect;
+import io.stele.server.machine.request.RequestType;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.CompactRequestDecoder;
-import io.stele.transport.codec.DeleteRangeRequestDecoder;
-import io.stele.transport.codec.LeaseExpireRequestDecoder;
-import io.stele.transport.codec.LeaseGrantRequestDecoder;
-import io.stele.transport.codec.LeaseRevokeRequestDecoder;
-import io.stele.transport.codec.PutRequestDecoder;
-import io.stele.transport.codec.TxnRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /**
@@ -33,40 +27,18 @@ public final class AlarmRules {
         if (alarms.alarms().isEmpty()) {
             return null;
         }
-        int templateId = RequestFrame.templateId(request, offset);
-        if (alarms.isRaised(AlarmTable.CORRUPT) && changes(templateId)) {
+        Effect effect = RequestType.of(request, offset).effect();
+        if (alarms.isRaised(AlarmTable.CORRUPT) && effect.changesKeySpace()) {
             return ApiError.CORRUPT;
         }
-        return alarms.isRaised(AlarmTable.NO_SPACE) && adds(templateId, request, offset, length)
-                ? ApiError.NO_SPACE
-                : null;
+        return alarms.isRaised(AlarmTable.NO_SPACE) && adds(request, offset, length) ? ApiError.NO_SPACE : null;
     }
 
-    private static boolean changes(int templateId) {
-        return switch (templateId) {
-            case PutRequestDecoder.TEMPLATE_ID,
-                    DeleteRangeRequestDecoder.TEMPLATE_ID,
-                    TxnRequestDecoder.TEMPLATE_ID,
-                    CompactRequestDecoder.TEMPLATE_ID,
-                    LeaseGrantRequestDecoder.TEMPLATE_ID,
-                    LeaseRevokeRequestDecoder.TEMPLATE_ID,
-                    LeaseExpireRequestDecoder.TEMPLATE_ID -> true;
-            default -> false;
-        };
-    }
-
-    private boolean adds(int templateId, DirectBuffer request, int offset, int length) {
-        return switch (templateId) {
-            case PutRequestDecoder.TEMPLATE_ID, LeaseGrantRequestDecoder.TEMPLATE_ID -> true;
-            case TxnRequestDecoder.TEMPLATE_ID -> hasPut(request, offset, length);
-            default -> false;
-        };
-    }
-
-    private boolean hasPut(DirectBuffer request, int offset, int length) {
+    private boolean adds(DirectBuffer request, int offset, int length) {
         parts.wrap(request, offset, length);
         while (parts.next()) {
-            if (parts.templateId() == PutRequestDecoder.TEMPLATE_ID) {
+            RequestType type = RequestType.of(parts.templateId()); // null for a comparison
+            if (type != null && type.effect() == Effect.ADDS) {
                 return true;
             }
         }

@@ -128,6 +128,21 @@ public final class LeaseTable {
         return into.count() > 0;
     }
 
+    /** Finds the lease's first key at or after {@code from}; false if there is none. Valid until the next call. */
+    public boolean ceilingKey(long leaseId, DirectBuffer from, Slice into) {
+        LeaseDescriptor.encodePrefix(keyScratch, LeaseDescriptor.ATTACHMENT, leaseId);
+        keyScratch.putBytes(LeaseDescriptor.PREFIX_LENGTH, from, 0, from.capacity());
+        if (!cursor.seek(keyScratch, 0, LeaseDescriptor.PREFIX_LENGTH + from.capacity()) || !onPrefix()) {
+            return false;
+        }
+        Slice key = cursor.key();
+        into.wrap(
+                key.buffer(),
+                key.offset() + LeaseDescriptor.PREFIX_LENGTH,
+                key.length() - LeaseDescriptor.PREFIX_LENGTH);
+        return true;
+    }
+
     /** Keys attached to a lease. */
     long keyCount(long leaseId) {
         LeaseDescriptor.encodePrefix(keyScratch, LeaseDescriptor.ATTACHMENT, leaseId);

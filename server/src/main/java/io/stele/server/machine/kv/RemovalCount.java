@@ -1,15 +1,12 @@
 package io.stele.server.machine.kv;
 
+import io.stele.server.machine.request.Effect;
+import io.stele.server.machine.request.RequestType;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.AlarmRequestDecoder;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
-import io.stele.transport.codec.DowngradeRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
-import io.stele.transport.codec.LeaseGrantRequestDecoder;
 import io.stele.transport.codec.LeaseRevokeRequestDecoder;
-import io.stele.transport.codec.OpenSessionRequestDecoder;
-import io.stele.transport.codec.PutRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /** Tells, before it is proposed, what a request would do to the space: add data, or remove so many keys. */
@@ -33,34 +30,35 @@ public final class RemovalCount {
         parts.wrap(request, offset, length);
         long count = 0;
         while (parts.next()) {
-            switch (parts.templateId()) {
-                case PutRequestDecoder.TEMPLATE_ID, LeaseGrantRequestDecoder.TEMPLATE_ID -> {
-                    return -1;
-                }
-                case AuthChangeRequestDecoder.TEMPLATE_ID -> {
-                    if (writesUsers(request)) {
-                        return -1;
-                    }
-                }
-                case DeleteRangeRequestDecoder.TEMPLATE_ID -> count += deleted(request);
-                case LeaseRevokeRequestDecoder.TEMPLATE_ID -> {
-                    revoke.wrap(request, parts.bodyOffset(), parts.blockLength(), parts.version());
-                    count += leases.keyCount(revoke.leaseId());
-                }
-                case LeaseExpireRequestDecoder.TEMPLATE_ID -> {
-                    expire.wrap(request, parts.bodyOffset(), parts.blockLength(), parts.version());
-                    count += leases.keyCount(expire.leaseId());
-                }
-                case AlarmRequestDecoder.TEMPLATE_ID,
-                        DowngradeRequestDecoder.TEMPLATE_ID,
-                        OpenSessionRequestDecoder.TEMPLATE_ID -> count++; // a page or two; who removes wants a session
-                default -> {} // removes nothing at once
+            RequestType type = RequestType.of(parts.templateId()); // null for a comparison
+            long removed = type == null ? 0 : removedBy(type.effect(), request);
+            if (removed < 0) {
+                return -1;
             }
+            count += removed;
         }
         return count;
     }
 
-    /** Whoever loses something is written anew, up to a megabyte of each: the end of a role may concern them all. */
+    private long removedBy(Effect effect, DirectBuffer request) {
+        return switch (effect) {
+            case ADDS -> -1;
+            case CHANGES_AUTH -> writesUsers(request) ? -1 : 0;
+            case DELETES_RANGE -> deleted(request);
+            case REVOKES_LEASE -> {
+                revoke.wrap(request, parts.bodyOffset(), parts.blockLength(), parts.version());
+                yield leases.keyCount(revoke.leaseId());
+            }
+            case EXPIRES_LEASE -> {
+                expire.wrap(request, parts.bodyOffset(), parts.blockLength(), parts.version());
+                yield leases.keyCount(expire.leaseId());
+            }
+            case SMALL_RECORD -> 1;
+            case NONE, BY_OPERATIONS, COMPACTS, BOOKKEEPING -> 0;
+        };
+    }
+
+    /** Even a revocation rewrites records of up to a megabyte, and deleting a role may rewrite every user. */
     private boolean writesUsers(DirectBuffer request) {
         auth.wrap(request, parts.bodyOffset(), parts.blockLength(), parts.version());
         return switch (auth.change()) {

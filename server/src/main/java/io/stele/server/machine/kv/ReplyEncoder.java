@@ -10,6 +10,7 @@ import io.stele.transport.codec.AlarmReplyEncoder;
 import io.stele.transport.codec.AuthNameEncoder;
 import io.stele.transport.codec.AuthPermissionEncoder;
 import io.stele.transport.codec.AuthReplyEncoder;
+import io.stele.transport.codec.AuthenticateReplyEncoder;
 import io.stele.transport.codec.CloseSessionReplyEncoder;
 import io.stele.transport.codec.CompactReplyEncoder;
 import io.stele.transport.codec.ContinuationEncoder;
@@ -340,12 +341,22 @@ public final class ReplyEncoder {
     }
 
     /** Of users and roles; so many items follow. */
-    public void auth(long correlationId, long revision, long authRevision, long itemCount) {
+    public void auth(long correlationId, long revision, long authRevision, boolean isEnabled, long itemCount) {
         authReply.wrapAndApplyHeader(buffer, position, header);
         authReply.correlationId(correlationId).revision(revision).raftTerm(raftTerm);
-        authReply.authRevision(authRevision).enabled((short) 0).itemCount(itemCount);
+        authReply
+                .authRevision(authRevision)
+                .enabled((short) (isEnabled ? 1 : 0))
+                .itemCount(itemCount);
         authReply.flags().clear();
         position = authReply.limit();
+    }
+
+    public void authenticate(long correlationId, long revision, String token) {
+        AuthenticateReplyEncoder encoder = new AuthenticateReplyEncoder().wrapAndApplyHeader(buffer, position, header);
+        encoder.correlationId(correlationId).revision(revision).raftTerm(raftTerm);
+        encoder.flags().clear();
+        position = encoder.token(token).limit();
     }
 
     public void authName(byte[] name) {

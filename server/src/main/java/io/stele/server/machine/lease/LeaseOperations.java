@@ -20,6 +20,7 @@ import io.stele.transport.codec.LeaseGrantRequestDecoder;
 import io.stele.transport.codec.LeaseLeasesRequestDecoder;
 import io.stele.transport.codec.LeaseRevokeRequestDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
+import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 
 /**
@@ -172,11 +173,18 @@ public final class LeaseOperations {
     }
 
     /** All leases; nothing is looked at yet. */
-    public SlicedRead readAll(MessageSequence request, SortRoom sortRoom, int stepsPerSlice) {
+    public SlicedRead readAll(
+            MessageSequence request, LongPredicate isPermitted, SortRoom sortRoom, int stepsPerSlice) {
         list.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
         // Who observes may change before the scan is over: another member leads then.
         return new LeaseScan(
-                leases, lease -> observer.msLeft(lease), space, sortRoom, list.correlationId(), stepsPerSlice);
+                leases,
+                lease -> observer.msLeft(lease),
+                isPermitted,
+                space,
+                sortRoom,
+                list.correlationId(),
+                stepsPerSlice);
     }
 
     private void fail(ApiError error, long correlationId, ReplyEncoder reply) {

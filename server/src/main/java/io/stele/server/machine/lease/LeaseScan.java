@@ -8,6 +8,7 @@ import io.stele.server.machine.kv.SortRoom;
 import io.stele.server.machine.kv.SortedRows;
 import io.stele.server.machine.record.LeaseRecord;
 import io.stele.transport.ApiError;
+import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -24,6 +25,7 @@ final class LeaseScan implements SlicedRead {
 
     private final LeaseTable leases;
     private final ToLongFunction<LeaseRecord> msLeft;
+    private final LongPredicate isPermitted;
     private final SortRoom sortRoom;
     private final SortedRows rows;
     private final long correlationId;
@@ -31,18 +33,20 @@ final class LeaseScan implements SlicedRead {
     private final int stepsPerSlice;
     private State state = State.COLLECTING;
     private long nextId;
-    private boolean lacksRoom;
+    private ApiError refusal;
     private int deliveredCount;
 
     LeaseScan(
             LeaseTable leases,
             ToLongFunction<LeaseRecord> msLeft,
+            LongPredicate isPermitted,
             KeySpace space,
             SortRoom sortRoom,
             long correlationId,
             int stepsPerSlice) {
         this.leases = leases;
         this.msLeft = msLeft;
+        this.isPermitted = isPermitted;
         this.sortRoom = sortRoom;
         this.correlationId = correlationId;
         this.stepsPerSlice = stepsPerSlice;
@@ -55,8 +59,8 @@ final class LeaseScan implements SlicedRead {
         if (state == State.COLLECTING) {
             collect();
         }
-        if (lacksRoom) {
-            reply.error(ApiError.TOO_MANY_REQUESTS, correlationId, revision);
+        if (refusal != null) {
+            reply.error(refusal, correlationId, revision);
             state = State.DONE;
         }
         if (state == State.SORTING && rows.sort(stepsPerSlice)) {
@@ -78,8 +82,14 @@ final class LeaseScan implements SlicedRead {
 
     private void add(LeaseRecord lease) {
         nextId = lease.leaseId + 1;
-        lacksRoom |= !sortRoom.take();
-        if (!lacksRoom) {
+        if (refusal != null) {
+            return;
+        }
+        if (!isPermitted.test(lease.leaseId)) {
+            refusal = ApiError.PERMISSION_DENIED;
+        } else if (!sortRoom.take()) {
+            refusal = ApiError.TOO_MANY_REQUESTS;
+        } else {
             rows.add(lease.leaseId, 0, Math.max(0, msLeft.applyAsLong(lease)));
         }
     }

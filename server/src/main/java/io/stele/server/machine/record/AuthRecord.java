@@ -19,6 +19,9 @@ public final class AuthRecord {
         public final List<byte[]> roles = new ArrayList<>();
         public byte[] passwordHash;
 
+        /** The auth revision of the last password change, or of creation; 0 if authentication was disabled then. */
+        public long credentialRevision;
+
         public User(boolean hasNoPassword, byte[] passwordHash) {
             this.hasNoPassword = hasNoPassword;
             this.passwordHash = passwordHash;
@@ -37,6 +40,9 @@ public final class AuthRecord {
                 user.roles.add(role);
                 at = AuthDescriptor.textEnd(at, role);
             }
+            if (at < value.offset() + value.length()) {
+                user.credentialRevision = buffer.getLong(at, LITTLE_ENDIAN);
+            }
             return user;
         }
 
@@ -47,6 +53,10 @@ public final class AuthRecord {
             at += Integer.BYTES;
             for (byte[] role : roles) {
                 at = AuthDescriptor.encodeText(buffer, at, role);
+            }
+            if (credentialRevision != 0) {
+                buffer.putLong(at, credentialRevision, LITTLE_ENDIAN);
+                at += Long.BYTES;
             }
             return at;
         }
@@ -74,6 +84,22 @@ public final class AuthRecord {
                 at++;
             }
             return at;
+        }
+    }
+
+    /** A simple token: the hash of its secret, its user, and the log index of its issue or last renewal. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
+    public record Token(long renewedIndex, byte[] hash, byte[] user) {
+        public static Token decode(Slice value) {
+            int at = value.offset() + Long.BYTES;
+            byte[] hash = AuthDescriptor.decodeText(value.buffer(), at);
+            byte[] user = AuthDescriptor.decodeText(value.buffer(), AuthDescriptor.textEnd(at, hash));
+            return new Token(value.buffer().getLong(value.offset(), LITTLE_ENDIAN), hash, user);
+        }
+
+        public int encode(MutableDirectBuffer buffer) {
+            buffer.putLong(0, renewedIndex, LITTLE_ENDIAN);
+            return AuthDescriptor.encodeText(buffer, AuthDescriptor.encodeText(buffer, Long.BYTES, hash), user);
         }
     }
 

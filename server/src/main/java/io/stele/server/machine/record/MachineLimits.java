@@ -22,6 +22,7 @@ public final class MachineLimits {
     private int sortedRowsMax = 4 * 1024 * 1024;
     private int countedChangesMax = 8192;
     private long keySeed;
+    private int featureLevelMax = Stamp.FEATURE_LEVEL_MAX;
     private String clusterVersion = "3.7.0";
 
     /** Bytes of a request that is proposed: etcd's {@code --max-request-bytes}. */
@@ -91,6 +92,16 @@ public final class MachineLimits {
     public MachineLimits clusterVersion(String version) {
         clusterVersion = version;
         return this;
+    }
+
+    /** The highest feature level that the machine understands. The simulator lowers it to act as an older release. */
+    public MachineLimits withFeatureLevelMax(int level) {
+        featureLevelMax = level;
+        return this;
+    }
+
+    public int featureLevelMax() {
+        return featureLevelMax;
     }
 
     public String clusterVersion() {

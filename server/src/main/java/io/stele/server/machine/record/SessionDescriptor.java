@@ -15,6 +15,7 @@ import org.agrona.MutableDirectBuffer;
  *   kind                what                        value, little endian
  *   0                   the session; counted        | openedIndex 8 |
  *   1 .. 8              a tile: 16 slots            | usedIndex 8 | slot 0 | slot 1 | ... | slot 15 |
+ *   9                   the owner, if it has one    user name, UTF-8; feature level 2
  *   128 .. 255          a reply, whole; of slot     the frame, its correlation id and its term 0
  *                       kind - 128
  *
@@ -33,6 +34,7 @@ public final class SessionDescriptor {
 
     public static final int HEAD = 0;
     static final int FIRST_TILE = 1;
+    public static final int OWNER = 9;
     public static final int FIRST_REPLY = 128;
 
     /** A put without previous pair: the revision says it all. */

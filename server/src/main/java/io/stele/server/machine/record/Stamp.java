@@ -2,6 +2,7 @@ package io.stele.server.machine.record;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.stele.storage.file.UnsupportedVersionException;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -22,10 +23,16 @@ import org.agrona.MutableDirectBuffer;
  *   88              96
  * </pre>
  *
+ * <p>format: six bytes of magic, then the cluster's feature level plus 1, so that a release refuses newer state.
+ *
  * <p>installedIndex: the applied index at which this state came from another member, as a whole; 0 if it did not.
  */
 public final class Stamp {
-    private static final long FORMAT = 0x0002_454C_4554_5353L;
+    /** The highest feature level whose state this build can read. */
+    public static final int FEATURE_LEVEL_MAX = 2;
+
+    private static final long MAGIC = 0x454C_4554_5353L;
+    private static final int MAGIC_BITS = 48;
     private static final int FORMAT_AT = 0;
     private static final int APPLIED_INDEX = 8;
     private static final int APPLIED_TERM = 16;
@@ -49,12 +56,28 @@ public final class Stamp {
         this.buffer = buffer;
         long format = at(FORMAT_AT);
         if (format == 0) {
-            put(FORMAT_AT, FORMAT);
+            featureLevel(1);
             put(REVISION, FIRST_REVISION);
             put(COMPACT_REVISION, NEVER_COMPACTED);
             put(SWEPT_TARGET, NEVER_COMPACTED);
-        } else if (format != FORMAT) {
-            throw new IllegalStateException("data of an unknown format: " + Long.toHexString(format));
+        } else if ((format & ((1L << MAGIC_BITS) - 1)) != MAGIC || featureLevel() < 1) {
+            throw new IllegalStateException(
+                    "state machine metadata has an unknown format: " + Long.toHexString(format));
+        }
+        requireLevelAtMost(FEATURE_LEVEL_MAX);
+    }
+
+    public int featureLevel() {
+        return (int) (at(FORMAT_AT) >>> MAGIC_BITS) - 1;
+    }
+
+    public void featureLevel(int level) {
+        put(FORMAT_AT, ((level + 1L) << MAGIC_BITS) | MAGIC);
+    }
+
+    public void requireLevelAtMost(int supportedLevel) {
+        if (featureLevel() > supportedLevel) {
+            throw new UnsupportedVersionException("the feature level of the state", featureLevel(), supportedLevel);
         }
     }
 

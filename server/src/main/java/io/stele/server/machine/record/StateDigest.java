@@ -17,6 +17,7 @@ public final class StateDigest {
     private static final long SEED_VALUE = 0xA4093822299F31D0L;
     private static final long LEASE_TAG = 0x082EFA98EC4E6C89L;
     private static final long SLOT_TAG = 0x452821E638D01377L;
+    private static final long OWNER_SEQUENCE = -1;
     private static final long FACTOR_A = 0x9E3779B97F4A7C15L;
     private static final long FACTOR_B = 0xD6E8FEB86659FD93L;
     private static final long FACTOR_C = 0xC2B2AE3D27D4EB4FL;
@@ -84,6 +85,8 @@ public final class StateDigest {
     public void addSession(long sessionId, int kind, Slice value) {
         if (kind == SessionDescriptor.HEAD) {
             addSlot(sessionId, 0, SessionDescriptor.index(value.buffer(), value.offset()));
+        } else if (kind == SessionDescriptor.OWNER) {
+            addSlot(sessionId, OWNER_SEQUENCE, valueHash(value.buffer(), value.offset(), value.length()));
         } else if (SessionDescriptor.isTile(kind)) {
             for (int i = 0; i < SessionDescriptor.SLOTS_PER_TILE; i++) {
                 int at = value.offset() + SessionDescriptor.slotAt(i);
@@ -93,6 +96,10 @@ public final class StateDigest {
                 }
             }
         }
+    }
+
+    public void removeSessionOwner(long sessionId, Slice owner) {
+        removeSlot(sessionId, OWNER_SEQUENCE, valueHash(owner.buffer(), owner.offset(), owner.length()));
     }
 
     public void removeSlot(long sessionId, long sequence, long outcome) {

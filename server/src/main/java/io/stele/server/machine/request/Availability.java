@@ -10,6 +10,9 @@ public enum Availability {
     /** An operator needs the request to remove diverged members. */
     REPAIR(Source.CLIENT_PORT, OnLearner.REFUSE, OnCorruption.SERVE_UNLESS_FENCED),
 
+    /** An internal step of a {@link #REPAIR} request, such as the login before it. */
+    INTERNAL_REPAIR(Source.INTERNAL, OnLearner.SERVE, OnCorruption.SERVE_UNLESS_FENCED),
+
     /** Unlike in etcd a learner serves it, so that a client that knows only learners finds the voters. */
     DISCOVERY(Source.ANY_PORT, OnLearner.SERVE, OnCorruption.SERVE_UNLESS_FENCED),
 

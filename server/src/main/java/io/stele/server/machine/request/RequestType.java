@@ -43,41 +43,287 @@ import org.agrona.DirectBuffer;
  * in the schema without a row fails a test, and a row without a handler does not compile.
  */
 public enum RequestType {
-    PUT(PutRequestDecoder.TEMPLATE_ID, 1, RouteRule.PROPOSE, Availability.VOTERS),
-    RANGE(RangeRequestDecoder.TEMPLATE_ID, 1, RouteRule.BY_RANGE_FLAGS, Availability.STALE_READS),
-    DELETE_RANGE(DeleteRangeRequestDecoder.TEMPLATE_ID, 1, RouteRule.PROPOSE, Availability.VOTERS),
-    TXN(TxnRequestDecoder.TEMPLATE_ID, 1, RouteRule.BY_TXN_OPERATIONS, Availability.VOTERS),
-    COMPACT(CompactRequestDecoder.TEMPLATE_ID, 1, RouteRule.PROPOSE, Availability.VOTERS),
-    CANCEL(CancelRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.ALWAYS),
-    OPEN_SESSION(OpenSessionRequestDecoder.TEMPLATE_ID, 1, RouteRule.PROPOSE, Availability.VOTERS),
-    CLOSE_SESSION(CloseSessionRequestDecoder.TEMPLATE_ID, 1, RouteRule.PROPOSE, Availability.VOTERS),
-    LEASE_GRANT(LeaseGrantRequestDecoder.TEMPLATE_ID, 1, RouteRule.PROPOSE, Availability.VOTERS),
-    LEASE_REVOKE(LeaseRevokeRequestDecoder.TEMPLATE_ID, 1, RouteRule.PROPOSE, Availability.VOTERS),
-    LEASE_KEEP_ALIVE(LeaseKeepAliveRequestDecoder.TEMPLATE_ID, 1, RouteRule.LEADER_READ_INDEX, Availability.VOTERS),
-    LEASE_TIME_TO_LIVE(LeaseTimeToLiveRequestDecoder.TEMPLATE_ID, 1, RouteRule.LEADER_READ_INDEX, Availability.VOTERS),
-    LEASE_LEASES(LeaseLeasesRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.VOTERS),
-    LEASE_EXPIRE(LeaseExpireRequestDecoder.TEMPLATE_ID, 1, RouteRule.PROPOSE, Availability.INTERNAL),
-    LEASE_CHECKPOINT(LeaseCheckpointRequestDecoder.TEMPLATE_ID, 1, RouteRule.PROPOSE, Availability.INTERNAL),
-    WATCH_CREATE(WatchCreateRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.VOTERS),
-    WATCH_CANCEL(WatchCancelRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.VOTERS),
-    WATCH_PROGRESS(WatchProgressRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.VOTERS),
-    AUTH_CHANGE(AuthChangeRequestDecoder.TEMPLATE_ID, 1, RouteRule.PROPOSE, Availability.VOTERS),
-    AUTH_READ(AuthReadRequestDecoder.TEMPLATE_ID, 1, RouteRule.READ_INDEX, Availability.VOTERS),
-    MEMBER_LIST(MemberListRequestDecoder.TEMPLATE_ID, 1, RouteRule.BY_MEMBER_LIST_FLAG, Availability.DISCOVERY),
-    MEMBER_CHANGE(MemberChangeRequestDecoder.TEMPLATE_ID, 1, RouteRule.RECONFIGURE, Availability.REPAIR),
-    MOVE_LEADER(MoveLeaderRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.REPAIR),
-    ALARM(AlarmRequestDecoder.TEMPLATE_ID, 1, RouteRule.BY_ALARM_ACTION, Availability.REPAIR),
-    STATUS(StatusRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.ALWAYS_ON_ANY_PORT),
-    METRICS(MetricsRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.ALWAYS),
-    SNAPSHOT(SnapshotRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.MEMBERS),
-    HASH_KV(HashKvRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.VOTERS),
-    DEFRAGMENT(DefragmentRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.VOTERS),
-    DOWNGRADE(DowngradeRequestDecoder.TEMPLATE_ID, 1, RouteRule.BY_DOWNGRADE_ACTION, Availability.VOTERS),
-    AUTHENTICATE(AuthenticateRequestDecoder.TEMPLATE_ID, 1, RouteRule.READ_INDEX, Availability.VOTERS),
-    ACCESS_CHECK(AccessCheckRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.MEMBERS),
-    TOKEN(TokenRequestDecoder.TEMPLATE_ID, 2, RouteRule.PROPOSE, Availability.INTERNAL),
-    FEATURE_LEVEL(FeatureLevelRequestDecoder.TEMPLATE_ID, 1, RouteRule.PROPOSE, Availability.INTERNAL),
-    DIAGNOSTICS(DiagnosticsRequestDecoder.TEMPLATE_ID, 1, RouteRule.LOCAL, Availability.ALWAYS);
+    PUT(
+            PutRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.OPERATION,
+            Permission.KEYS,
+            Effect.ADDS),
+    RANGE(
+            RangeRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.BY_RANGE_FLAGS,
+            Availability.STALE_READS,
+            Validator.OPERATION,
+            Permission.KEYS,
+            Effect.NONE),
+    DELETE_RANGE(
+            DeleteRangeRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.OPERATION,
+            Permission.KEYS,
+            Effect.DELETES_RANGE),
+    TXN(
+            TxnRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.BY_TXN_OPERATIONS,
+            Availability.VOTERS,
+            Validator.TXN,
+            Permission.KEYS,
+            Effect.BY_OPERATIONS),
+    COMPACT(
+            CompactRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.LENGTH_ONLY,
+            Permission.ROOT,
+            Effect.COMPACTS),
+    CANCEL(
+            CancelRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.ALWAYS,
+            Validator.NONE,
+            Permission.PUBLIC,
+            Effect.NONE),
+    OPEN_SESSION(
+            OpenSessionRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.LENGTH_ONLY,
+            Permission.USER,
+            Effect.SMALL_RECORD),
+    CLOSE_SESSION(
+            CloseSessionRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.LENGTH_ONLY,
+            Permission.USER,
+            Effect.BOOKKEEPING),
+    LEASE_GRANT(
+            LeaseGrantRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.LEASE_GRANT,
+            Permission.USER,
+            Effect.ADDS),
+    LEASE_REVOKE(
+            LeaseRevokeRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.LENGTH_ONLY,
+            Permission.LEASE_REVOKE,
+            Effect.REVOKES_LEASE),
+    LEASE_KEEP_ALIVE(
+            LeaseKeepAliveRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LEADER_READ_INDEX,
+            Availability.VOTERS,
+            Validator.NONE,
+            Permission.LEASE_KEEP_ALIVE,
+            Effect.NONE),
+    LEASE_TIME_TO_LIVE(
+            LeaseTimeToLiveRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LEADER_READ_INDEX,
+            Availability.VOTERS,
+            Validator.NONE,
+            Permission.LEASE_TIME_TO_LIVE,
+            Effect.NONE),
+    /** The scan itself requires read permission for the keys of each lease, slice by slice. */
+    LEASE_LEASES(
+            LeaseLeasesRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.VOTERS,
+            Validator.LENGTH_ONLY,
+            Permission.USER,
+            Effect.NONE),
+    LEASE_EXPIRE(
+            LeaseExpireRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.INTERNAL,
+            Validator.NONE,
+            Permission.INTERNAL,
+            Effect.EXPIRES_LEASE),
+    LEASE_CHECKPOINT(
+            LeaseCheckpointRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.INTERNAL,
+            Validator.NONE,
+            Permission.INTERNAL,
+            Effect.BOOKKEEPING),
+    WATCH_CREATE(
+            WatchCreateRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.VOTERS,
+            Validator.NONE,
+            Permission.WATCH,
+            Effect.NONE),
+    WATCH_CANCEL(
+            WatchCancelRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.VOTERS,
+            Validator.NONE,
+            Permission.PUBLIC,
+            Effect.NONE),
+    WATCH_PROGRESS(
+            WatchProgressRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.VOTERS,
+            Validator.NONE,
+            Permission.PUBLIC,
+            Effect.NONE),
+    AUTH_CHANGE(
+            AuthChangeRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.AUTH_CHANGE,
+            Permission.ROOT,
+            Effect.CHANGES_AUTH),
+    AUTH_READ(
+            AuthReadRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.READ_INDEX,
+            Availability.VOTERS,
+            Validator.LENGTH_ONLY,
+            Permission.AUTH_READ,
+            Effect.NONE),
+    MEMBER_LIST(
+            MemberListRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.BY_MEMBER_LIST_FLAG,
+            Availability.DISCOVERY,
+            Validator.NONE,
+            Permission.USER_OR_PROBE,
+            Effect.NONE),
+    MEMBER_CHANGE(
+            MemberChangeRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.RECONFIGURE,
+            Availability.REPAIR,
+            Validator.NONE,
+            Permission.ROOT,
+            Effect.NONE),
+    MOVE_LEADER(
+            MoveLeaderRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.REPAIR,
+            Validator.NONE,
+            Permission.ROOT,
+            Effect.NONE),
+    ALARM(
+            AlarmRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.BY_ALARM_ACTION,
+            Availability.REPAIR,
+            Validator.ALARM,
+            Permission.ALARM,
+            Effect.SMALL_RECORD),
+    STATUS(
+            StatusRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.ALWAYS_ON_ANY_PORT,
+            Validator.NONE,
+            Permission.USER_OR_PROBE,
+            Effect.NONE),
+    METRICS(
+            MetricsRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.ALWAYS,
+            Validator.NONE,
+            Permission.PUBLIC,
+            Effect.NONE),
+    SNAPSHOT(
+            SnapshotRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.MEMBERS,
+            Validator.NONE,
+            Permission.ROOT,
+            Effect.NONE),
+    HASH_KV(
+            HashKvRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.VOTERS,
+            Validator.NONE,
+            Permission.ROOT,
+            Effect.NONE),
+    DEFRAGMENT(
+            DefragmentRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.VOTERS,
+            Validator.NONE,
+            Permission.ROOT,
+            Effect.NONE),
+    DOWNGRADE(
+            DowngradeRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.BY_DOWNGRADE_ACTION,
+            Availability.VOTERS,
+            Validator.DOWNGRADE,
+            Permission.ROOT,
+            Effect.SMALL_RECORD),
+    AUTHENTICATE(
+            AuthenticateRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.READ_INDEX,
+            Availability.REPAIR,
+            Validator.LOGIN,
+            Permission.PUBLIC,
+            Effect.NONE),
+    ACCESS_CHECK(
+            AccessCheckRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.MEMBERS,
+            Validator.LENGTH_ONLY,
+            Permission.ACCESS_CHECK,
+            Effect.NONE),
+    TOKEN(
+            TokenRequestDecoder.TEMPLATE_ID,
+            2,
+            RouteRule.PROPOSE,
+            Availability.INTERNAL_REPAIR,
+            Validator.NONE,
+            Permission.INTERNAL,
+            Effect.SMALL_RECORD),
+    FEATURE_LEVEL(
+            FeatureLevelRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.INTERNAL,
+            Validator.NONE,
+            Permission.INTERNAL,
+            Effect.BOOKKEEPING),
+    DIAGNOSTICS(
+            DiagnosticsRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.ALWAYS,
+            Validator.NONE,
+            Permission.ROOT,
+            Effect.NONE);
 
     /** Template IDs from 100 on are replies. */
     private static final RequestType[] BY_TEMPLATE = new RequestType[100];
@@ -92,12 +338,25 @@ public enum RequestType {
     private final int featureLevel;
     private final RouteRule routeRule;
     private final Availability availability;
+    private final Validator validator;
+    private final Permission permission;
+    private final Effect effect;
 
-    RequestType(int templateId, int featureLevel, RouteRule routeRule, Availability availability) {
+    RequestType(
+            int templateId,
+            int featureLevel,
+            RouteRule routeRule,
+            Availability availability,
+            Validator validator,
+            Permission permission,
+            Effect effect) {
         this.templateId = templateId;
         this.featureLevel = featureLevel;
         this.routeRule = routeRule;
         this.availability = availability;
+        this.validator = validator;
+        this.permission = permission;
+        this.effect = effect;
     }
 
     public int templateId() {
@@ -115,6 +374,18 @@ public enum RequestType {
 
     public Availability availability() {
         return availability;
+    }
+
+    public Validator validator() {
+        return validator;
+    }
+
+    public Permission permission() {
+        return permission;
+    }
+
+    public Effect effect() {
+        return effect;
     }
 
     /** The row of a template, or null if it has none. */
