@@ -1,5 +1,6 @@
 package io.stele.server.node;
 
+import io.stele.server.machine.record.Stamp;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.storage.page.PageStore;
@@ -22,7 +23,10 @@ public final class DirectoryVersions {
         WalCheck.checkVersions(files);
         String pages = new PageStoreContext().fileName();
         if (files.exists(pages)) {
-            PageStore.readStamp(files, pages);
+            checkLevel(
+                    "file '" + pages + "'",
+                    new Stamp(PageStore.readStamp(files, pages)).featureLevel(),
+                    supportedLevel);
         }
     }
 
