@@ -59,8 +59,8 @@ public final class ChronicleKeyIndex implements KeyIndex {
         keyScratch = new UnsafeBuffer(BufferUtil.allocateDirectAligned(IndexContext.KEY_LENGTH_MAX, 64));
         capacity = context.firstCapacity();
         if (ModuleLayer.boot().findModule("jdk.compiler").isEmpty()) {
-            fail("the key index needs a full JDK and this runtime lacks the module jdk.compiler: "
-                    + "running without it, point reads are served by the page store alone");
+            fail("key index disabled: it needs the module jdk.compiler, which this Java runtime lacks; "
+                    + "single-key reads use the B+tree and are slower; install a full JDK to enable it");
         } else {
             prepare(capacity);
         }
@@ -106,7 +106,7 @@ public final class ChronicleKeyIndex implements KeyIndex {
         try {
             current.put(ref, record);
         } catch (IllegalStateException | IllegalArgumentException ex) {
-            fail("the key index cannot grow any more, point reads are served by the page store alone: " + ex);
+            fail("key index disabled because it cannot grow; single-key reads use the B+tree and are slower: " + ex);
             return false;
         }
         if (draining != null) {
@@ -208,7 +208,7 @@ public final class ChronicleKeyIndex implements KeyIndex {
             prepared.set(map);
         } catch (RuntimeException | Error ex) { // Chronicle reports a missing compiler as an AssertionError
             cannotGrow = true;
-            context.notices().accept("the key index has no map for " + entries + " keys: " + ex);
+            context.notices().accept("cannot allocate a key index for " + entries + " keys: " + ex);
         }
     }
 

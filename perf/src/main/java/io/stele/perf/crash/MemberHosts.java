@@ -7,7 +7,8 @@ import java.util.List;
 
 /**
  * Where the members of a cluster run: all on the loopback, or each in a network namespace of its own that somebody has
- * made ({@code deploy/partitions.sh} does), where what they say to each other can be cut off.
+ * made ({@code server/src/test/walks/partitions} does),
+ * where what they say to each other can be cut off.
  *
  * <p>Member i lives in the namespace of that prefix and number, at 10.254.77.(i + 1). Only the members' own traffic is
  * cut, which is all UDP: a client still reaches a leader that nobody else hears, and must not be told old news.
@@ -55,7 +56,7 @@ public final class MemberHosts {
 
     private void nft(int member, String rules) throws IOException, InterruptedException {
         if (prefix == null) {
-            throw new BenchException("members can be cut off in network namespaces only: see deploy/partitions.sh");
+            throw new BenchException("partitions need network namespaces: see server/src/test/walks/partitions");
         }
         Process nft = new ProcessBuilder("ip", "netns", "exec", prefix + member, "nft", "-f", "-")
                 .redirectErrorStream(true)

@@ -53,14 +53,14 @@ public final class RejoinRun {
             progress.accept("member " + away + " is killed, and misses " + (plan.values() - plan.valuesBefore())
                     + " more of them");
             puts.load(PREFIX, plan.valuesBefore(), plan.values(), value);
-            progress.accept("puts without it");
+            progress.accept("puts with one member down");
             Histogram without = puts.until(phase());
-            progress.accept("it comes back");
+            progress.accept("restarting the member");
             int leader = cluster.leader(client);
             long beginNs = System.nanoTime();
             CompletableFuture<Long> start = CompletableFuture.supplyAsync(() -> start(cluster, away, beginNs));
             Histogram starting = puts.until(start);
-            progress.accept("it serves, and gets the state");
+            progress.accept("the member is ready and is catching up");
             CompletableFuture<RejoinResult.Rejoined> back =
                     CompletableFuture.supplyAsync(() -> rejoin(cluster, client, away, leader, beginNs, start.join()));
             Histogram receiving = puts.until(back);

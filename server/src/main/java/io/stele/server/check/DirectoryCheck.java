@@ -43,7 +43,7 @@ public final class DirectoryCheck {
     public List<String> run() {
         part("versions", () -> DirectoryVersions.check(files, FeatureLevel.CURRENT));
         part("superblock", this::checkSuperblock);
-        part("log", this::checkLog);
+        part("WAL", this::checkLog);
         boolean pagesAreSound = part("pages", this::checkPages);
         if (pagesAreSound) {
             part("state", this::checkState);
@@ -63,7 +63,7 @@ public final class DirectoryCheck {
 
     private void checkSuperblock() {
         if (!Superblock.exists(files)) {
-            problems.add("superblock: there is none; this is not a data directory, or it was emptied");
+            problems.add("superblock: file is missing; this is not a data directory, or it was emptied");
             return;
         }
         int valid = Superblock.validCopies(files);
@@ -76,11 +76,11 @@ public final class DirectoryCheck {
 
     private void checkLog() {
         WalCheck.Report report = WalCheck.run(files);
-        report.problems().forEach(problem -> problems.add("log: " + problem));
+        report.problems().forEach(problem -> problems.add("WAL: " + problem));
         walFirst = report.firstIndex();
         walLast = report.lastIndex();
         if (report.isSound()) {
-            progress.accept("log: " + report.recordCount() + " records in " + report.segmentCount()
+            progress.accept("WAL: " + report.recordCount() + " records in " + report.segmentCount()
                     + " segments, entries " + walFirst + " to " + walLast);
         }
     }
@@ -110,7 +110,7 @@ public final class DirectoryCheck {
             StateCheck.run(machine).forEach(problem -> problems.add("state: " + problem));
             boolean startsOver = StateExchange.logStartsOver(machine, walLast, machine.appliedTerm());
             if (!startsOver && (walFirst > machine.appliedIndex() + 1 || walLast < machine.appliedIndex())) {
-                problems.add("state: the pages end at entry " + machine.appliedIndex() + ", the log holds entries "
+                problems.add("state: the pages end at entry " + machine.appliedIndex() + ", but the WAL holds entries "
                         + walFirst + " to " + walLast);
             }
             progress.accept("state: " + machine.keyCount() + " keys at revision " + machine.revision()

@@ -16,9 +16,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "check",
         mixinStandardHelpOptions = true,
-        description = "Verifies every log record and every page of a data directory, offline, and changes nothing.")
+        description = "Verify every WAL record and page of a stopped member's data directory.")
 final class CheckCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "DIR", description = "The data directory of a stopped node.")
+    @Parameters(paramLabel = "DIR", description = "The data directory of a stopped member.")
     private Path directory;
 
     @Spec
@@ -43,7 +43,10 @@ final class CheckCommand implements Callable<Integer> {
         for (String problem : problems) {
             out.println("PROBLEM " + problem);
         }
-        out.println(problems.isEmpty() ? directory + " is sound" : directory + ": " + problems.size() + " problems");
+        out.println(
+                problems.isEmpty()
+                        ? directory + ": no damage found"
+                        : directory + ": " + problems.size() + " problems");
         out.flush();
         return problems.isEmpty() ? 0 : Main.FAILED;
     }

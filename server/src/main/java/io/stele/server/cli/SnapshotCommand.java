@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "snapshot",
         mixinStandardHelpOptions = true,
-        description = "Works on snapshots that 'stelectl snapshot save' or any client of etcd's has taken.",
+        description = "Verify or restore a snapshot file saved with 'stelectl snapshot save' or an etcd client.",
         subcommands = {SnapshotRestoreCommand.class, SnapshotStatusCommand.class},
         synopsisSubcommandLabel = "COMMAND")
 final class SnapshotCommand {}

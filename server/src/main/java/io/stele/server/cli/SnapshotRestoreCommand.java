@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
         name = "restore",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Makes the data directory of a member of a new cluster from a snapshot. To be done for each"
+        description = "Create a data directory for a new cluster from a snapshot. Run it once for each"
                 + " member, with the same file, --initial-cluster and --initial-cluster-token.")
 final class SnapshotRestoreCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The snapshot.")
@@ -31,7 +31,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     @Option(
             names = "--data-dir",
             defaultValue = "stele.data",
-            description = "The directory to make; it must not hold anything (default: ${DEFAULT-VALUE}).")
+            description = "Data directory to create; must be empty or absent (default: ${DEFAULT-VALUE}).")
     private Path dataDirectory;
 
     @Option(
@@ -42,37 +42,36 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
 
     @Option(
             names = "--initial-cluster",
-            description = "All members of the new cluster, as name=URL,name=URL (default: this one alone).")
+            description = "All members of the new cluster, as name=URL,name=URL (default: only this member).")
     private String initialCluster;
 
     @Option(
             names = "--initial-cluster-token",
             defaultValue = "stele-cluster",
-            description = "Tells the new cluster from others at the same addresses (default: ${DEFAULT-VALUE}).")
+            description = "Token that makes the new cluster ID unique (default: ${DEFAULT-VALUE}).")
     private String token;
 
     @Option(
             names = "--initial-advertise-peer-urls",
             defaultValue = "http://127.0.0.1:2380",
-            description = "Where the other members find this one (default: ${DEFAULT-VALUE}).")
+            description = "Peer URLs that other members use to reach this one (default: ${DEFAULT-VALUE}).")
     private String advertisePeerUrls;
 
     @Option(
             names = "--skip-hash-check",
-            description = "Do without the hash at the end of the file; its parts have checksums of their own.")
+            description = "Do not verify the SHA-256 at the end of the file. Other checksums are still verified.")
     private boolean skipHashCheck;
 
     @Option(
             names = "--bump-revision",
             defaultValue = "0",
-            description =
-                    "How much to increase the newest revision, beyond what any client has seen of the old cluster.")
+            description = "Add this to the revision, so that clients never see it decrease. Needs --mark-compacted.")
     private long bumpRevision;
 
     @Option(
             names = "--mark-compacted",
-            description = "Nothing before the increased revision is readable: watchers start anew"
-                    + " (with --bump-revision, and only then).")
+            description =
+                    "Compact at the increased revision, so that watchers must list again." + " Needs --bump-revision.")
     private boolean markCompacted;
 
     @Option(
@@ -86,7 +85,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (bumpRevision < 0 || (bumpRevision > 0) != markCompacted) {
-            throw new ConfigException("--bump-revision and --mark-compacted need each other");
+            throw new ConfigException("--mark-compacted and a positive --bump-revision must be used together");
         }
         List<ListenUrl> urls = ListenUrl.parseList("--initial-advertise-peer-urls", advertisePeerUrls);
         List<InitialMember> members = initialCluster == null
@@ -98,8 +97,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
         if (etcdOnly != null) {
             spec.commandLine()
                     .getErr()
-                    .println(
-                            "--wal-dir and --initial-memory-map-size have no meaning here: the log lies in --data-dir");
+                    .println("ignoring --wal-dir and --initial-memory-map-size; the WAL is kept in --data-dir");
         }
         try (SnapshotReader snapshot = SnapshotReader.open(file, !skipHashCheck)) {
             SnapshotHeader header = snapshot.header();

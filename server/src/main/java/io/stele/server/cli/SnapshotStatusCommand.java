@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,
-        description = "Verifies a snapshot, every byte of it, and says what it holds.")
+        description = "Verify a snapshot file and print its hash, revision, key count, size and format version.")
 final class SnapshotStatusCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The snapshot.")
     private Path file;
@@ -22,7 +22,7 @@ final class SnapshotStatusCommand implements Callable<Integer> {
     @Option(
             names = {"-w", "--write-out"},
             defaultValue = "simple",
-            description = "simple, json, fields or table (default: ${DEFAULT-VALUE}).")
+            description = "Output format: simple, json, fields or table (default: ${DEFAULT-VALUE}).")
     private String format;
 
     @Spec

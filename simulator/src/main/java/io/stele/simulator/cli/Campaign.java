@@ -57,7 +57,7 @@ final class Campaign {
             reported.countDown();
         }
         if (failure != null) {
-            throw new IllegalStateException("a run has failed, which says nothing about what it was to check", failure);
+            throw new IllegalStateException("the simulator itself failed", failure);
         }
         if (bad == null) {
             return 0;

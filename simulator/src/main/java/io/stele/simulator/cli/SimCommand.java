@@ -35,13 +35,13 @@ public final class SimCommand implements Callable<Integer> {
     @Option(names = "--cluster", description = "run clusters: the default")
     private boolean cluster;
 
-    @Option(names = "--node", description = "run single nodes, with more harm to their disks")
+    @Option(names = "--node", description = "run single nodes, with more disk faults")
     private boolean node;
 
-    @Option(names = "--seed", paramLabel = "N", description = "run one seed; if it fails, print how it came to that")
+    @Option(names = "--seed", paramLabel = "N", description = "run one seed; if it fails, print the last events")
     private Long seed;
 
-    @Option(names = "--timeline", description = "with --seed: print all that happens")
+    @Option(names = "--timeline", description = "with --seed: print every event")
     private boolean timeline;
 
     @Option(
@@ -54,7 +54,7 @@ public final class SimCommand implements Callable<Integer> {
     @Option(
             names = "--hours",
             paramLabel = "H",
-            description = "run seeds for so long, from the clock's or --from, and append a line to the ledger")
+            description = "run for H wall-clock hours, from a random seed or --from, and append a line to the ledger")
     private Double hours;
 
     @Option(names = "--from", paramLabel = "N", description = "first seed for --hours")
@@ -63,7 +63,7 @@ public final class SimCommand implements Callable<Integer> {
     @Option(names = "--twice", description = "run each seed twice and compare the traces")
     private boolean twice;
 
-    @Option(names = "--threads", paramLabel = "T", description = "seeds at a time (default: one for each core)")
+    @Option(names = "--threads", paramLabel = "T", description = "parallel runs (default: one for each core)")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     @Option(names = "--ledger", description = "append a line to simulator/ledger.csv")
@@ -79,7 +79,7 @@ public final class SimCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (cluster && node) {
-            throw new CommandLine.ParameterException(spec.commandLine(), "either --cluster or --node");
+            throw new CommandLine.ParameterException(spec.commandLine(), "use either --cluster or --node");
         }
         if (seed != null) {
             return runOne(seed);

@@ -20,27 +20,24 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "sweep",
         mixinStandardHelpOptions = true,
-        description = "Tells short stories again and again, with every fault at every call of the disk.")
+        description = "Runs short scripts repeatedly, injecting every fault at every disk operation.")
 final class SweepCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(arity = "0..1", paramLabel = "SCRIPT", description = "only this one (default: all)")
+    @Parameters(arity = "0..1", paramLabel = "SCRIPT", description = "the script to run (default: all)")
     private String only;
 
-    @Option(names = "--list", description = "name the scripts and end")
+    @Option(names = "--list", description = "list the scripts and exit")
     private boolean list;
 
-    @Option(
-            names = "--tears",
-            paramLabel = "N",
-            description = "tellings for each fault that leaves something to chance")
+    @Option(names = "--tears", paramLabel = "N", description = "runs for each fault with a random outcome")
     private int tears = 3;
 
-    @Option(names = "--point", paramLabel = "FAULT@CALL/TEAR", description = "one telling, with what happens in it")
+    @Option(names = "--point", paramLabel = "FAULT@CALL/TEAR", description = "replay one run and print its events")
     private String point;
 
-    @Option(names = "--threads", paramLabel = "T", description = "tellings at a time (default: one for each core)")
+    @Option(names = "--threads", paramLabel = "T", description = "parallel runs (default: one for each core)")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     @Option(names = "--ledger", description = "append a line to simulator/ledger.csv")
@@ -80,7 +77,7 @@ final class SweepCommand implements Callable<Integer> {
         Sweep sweep = new Sweep(script, Ports.HONEST, null);
         long calls = sweep.countCalls();
         int variants = Sweep.variants(tears);
-        System.out.printf("%s: %d calls, %d tellings%n", script.name(), calls, calls * variants);
+        System.out.printf("%s: %d calls, %d runs%n", script.name(), calls, calls * variants);
         Campaign campaign = new Campaign(threads, Long.MAX_VALUE);
         Series series = new Series(
                 script.name() + " telling",

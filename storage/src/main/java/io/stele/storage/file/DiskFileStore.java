@@ -85,7 +85,7 @@ public final class DiskFileStore implements FileStore {
         } catch (IOException e) {
             throw new StorageException(
                     Kind.FOREIGN,
-                    failure("cannot make the data directory " + directory, e).getMessage(),
+                    failure("cannot create the data directory " + directory, e).getMessage(),
                     e);
         }
         return openExisting(directory);
@@ -121,7 +121,7 @@ public final class DiskFileStore implements FileStore {
         try {
             held = directory.toRealPath();
         } catch (IOException e) {
-            throw failure("cannot look at " + directory, e);
+            throw failure("cannot access " + directory, e);
         }
         if (!HELD.add(held)) {
             throw new StorageException(
@@ -168,7 +168,7 @@ public final class DiskFileStore implements FileStore {
         try {
             channel.write(ByteBuffer.wrap(text), 0);
         } catch (IOException e) {
-            LOG.log(System.Logger.Level.DEBUG, "others will not be told who holds the data directory", e);
+            LOG.log(System.Logger.Level.DEBUG, "cannot write the process id to the lock file", e);
         }
     }
 
@@ -243,7 +243,7 @@ public final class DiskFileStore implements FileStore {
         } catch (NoSuchFileException e) {
             return null;
         } catch (IOException e) {
-            throw failure("cannot look at " + path, e);
+            throw failure("cannot access " + path, e);
         }
     }
 
@@ -290,7 +290,7 @@ public final class DiskFileStore implements FileStore {
         try {
             return Files.getFileStore(directory).getUsableSpace();
         } catch (IOException e) {
-            throw failure("cannot ask for the free space of " + directory, e);
+            throw failure("cannot read the free space of " + directory, e);
         }
     }
 
@@ -315,7 +315,7 @@ public final class DiskFileStore implements FileStore {
                 Files.delete(entry);
             }
         } catch (IOException e) {
-            throw failure("cannot clean " + directory, e);
+            throw failure("cannot remove temporary files from " + directory, e);
         }
     }
 

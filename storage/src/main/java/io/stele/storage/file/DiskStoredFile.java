@@ -116,7 +116,7 @@ final class DiskStoredFile implements StoredFile {
     @Override
     public void truncate(long newLength) {
         if (newLength > length) {
-            throw new IllegalArgumentException(path + ": cannot cut " + length + " bytes to " + newLength);
+            throw new IllegalArgumentException(path + ": cannot truncate " + length + " bytes to " + newLength);
         }
         try {
             channel.truncate(newLength);
@@ -165,7 +165,7 @@ final class DiskStoredFile implements StoredFile {
         try {
             channel.force(false);
         } catch (IOException e) {
-            throw DiskFileStore.failure("cannot force " + path, e);
+            throw DiskFileStore.failure("cannot fsync " + path, e);
         }
     }
 
@@ -206,7 +206,13 @@ final class DiskStoredFile implements StoredFile {
             } catch (ClosedChannelException e) {
                 throw DiskFileStore.failure("cannot read " + path, e);
             } catch (IOException e) {
-                LOG.log(System.Logger.Level.ERROR, "{0}: {1} bytes at {2}: {3}", path, count, position, e.getMessage());
+                LOG.log(
+                        System.Logger.Level.ERROR,
+                        "cannot read {1} bytes at offset {2} of {0}: {3}; check the disk",
+                        path,
+                        count,
+                        position,
+                        e.getMessage());
                 return false;
             }
         }

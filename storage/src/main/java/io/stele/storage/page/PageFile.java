@@ -291,7 +291,8 @@ final class PageFile implements AutoCloseable {
     private synchronized void mapTo(int steps) {
         int regionCount = regionsOf(steps);
         if ((long) regionCount * regionBlocks > Integer.MAX_VALUE) {
-            throw new StorageException(StorageException.Kind.NO_SPACE, "file '" + name() + "' is at its largest");
+            throw new StorageException(
+                    StorageException.Kind.NO_SPACE, "file '" + name() + "' has reached its maximum size");
         }
         int from = regions.length;
         MappedRegion[] newRegions = Arrays.copyOf(regions, regionCount);

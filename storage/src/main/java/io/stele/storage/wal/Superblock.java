@@ -108,8 +108,8 @@ public final class Superblock implements AutoCloseable {
             if (validCount == 0) {
                 throw new StorageException(
                         Kind.CORRUPT,
-                        NAME + ": none of its " + COPY_COUNT + " copies is valid; the member cannot know its vote and"
-                                + " must not start under its old identity");
+                        NAME + ": none of its " + COPY_COUNT + " copies is valid; the member's term and vote are lost;"
+                                + " replace the member or restore a snapshot");
             }
             if (validCount < COPY_COUNT) {
                 superblock.restoreLength();
@@ -326,7 +326,7 @@ public final class Superblock implements AutoCloseable {
 
     private void write(SuperblockContent next) {
         if (failed) {
-            throw new StorageException(Kind.IO, "the superblock has failed before");
+            throw new StorageException(Kind.IO, "the superblock is unusable after an earlier write error");
         }
         failed = true;
         writeCopy(next, 0);

@@ -339,7 +339,7 @@ public final class Wal implements AutoCloseable {
             throw e;
         } catch (RuntimeException | InternalError e) {
             // InternalError: the JVM met a fault in the mapping.
-            failure = new StorageException(Kind.IO, "cannot force the log: " + e, e);
+            failure = new StorageException(Kind.IO, "cannot fsync the WAL: " + e, e);
             throw failure;
         }
         return durableIndex;
@@ -514,7 +514,8 @@ public final class Wal implements AutoCloseable {
     private void throwIfFailed() {
         StorageException cause = failure;
         if (cause != null) {
-            throw new StorageException(cause.kind(), "the log has failed before: " + cause.getMessage(), cause);
+            throw new StorageException(
+                    cause.kind(), "the WAL is unusable after an earlier error: " + cause.getMessage(), cause);
         }
     }
 }

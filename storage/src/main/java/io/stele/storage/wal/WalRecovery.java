@@ -79,7 +79,7 @@ final class WalRecovery {
     }
 
     static String missingSegments(long evidence) {
-        return "no segment files, but the log had been made durable up to "
+        return "no segment files, but the WAL was synced up to "
                 + WalDescriptor.segmentName(WalDescriptor.generation(evidence)) + " offset "
                 + WalDescriptor.offset(evidence);
     }

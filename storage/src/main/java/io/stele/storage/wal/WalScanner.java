@@ -136,7 +136,7 @@ final class WalScanner {
             return;
         }
         if (kind == WalDescriptor.KIND_ENTRY && ring != null && ring.contradicts(segment, offset, checksum)) {
-            fault = place(segment, offset) + ": entry " + index + " is not the one that had been made durable here";
+            fault = place(segment, offset) + ": entry " + index + " differs from its copy in wal.headers";
             return;
         }
         evidence = Math.max(evidence, WalDescriptor.durablePosition(segment.buffer(), offset));
@@ -194,10 +194,10 @@ final class WalScanner {
         } else if (!segment.valid(at, checksum)) {
             what = "a damaged payload";
         } else {
-            what = "a record of another history";
+            what = "a record that breaks the checksum chain";
         }
         return place(segment, at) + ": " + what + " where index " + (entries.lastIndex() + 1)
-                + " is expected; the log had been made durable up to "
+                + " is expected; the WAL was synced up to "
                 + WalDescriptor.segmentName(WalDescriptor.generation(evidence)) + " offset "
                 + WalDescriptor.offset(evidence);
     }

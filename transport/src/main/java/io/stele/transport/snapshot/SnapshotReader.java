@@ -124,7 +124,7 @@ public final class SnapshotReader implements AutoCloseable {
             byte[] found = digest.digest();
             if (checks && !Arrays.equals(expected, found)) {
                 throw new SnapshotException(file + " is damaged: its SHA-256 is "
-                        + HexFormat.of().formatHex(found, 0, Integer.BYTES) + "..., it says "
+                        + HexFormat.of().formatHex(found, 0, Integer.BYTES) + "..., expected "
                         + HexFormat.of().formatHex(expected, 0, Integer.BYTES) + "...");
             }
             return expected;
