@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 # Sourced by the commands in bin/. Finds the project and a Java, builds what is not built, starts a main class.
 #
 #   stele_launch MODULE MAIN_CLASS [JVM_FLAG...] -- [ARGUMENT...]
@@ -28,7 +29,7 @@ stele_die() {
 stele_find_java() {
     if [[ -n ${JAVA_HOME:-} ]]; then
         stele_java=$JAVA_HOME/bin/java
-        [[ -x $stele_java ]] || stele_die "JAVA_HOME holds no bin/java: $JAVA_HOME"
+        [[ -x $stele_java ]] || stele_die "JAVA_HOME has no bin/java: $JAVA_HOME"
     else
         stele_java=$(command -v java) || stele_die "no java found: install Java 17 or newer, or set JAVA_HOME"
         local real
@@ -37,9 +38,11 @@ stele_find_java() {
     fi
     local key value
     stele_java_version=unknown
+    stele_java_has_compiler=true
     if [[ -r ${stele_java%/bin/java}/release ]]; then
         while IFS='=' read -r key value; do
             if [[ $key == JAVA_VERSION ]]; then stele_java_version=${value//\"/}; fi
+            if [[ $key == MODULES && $value != *jdk.compiler* ]]; then stele_java_has_compiler=false; fi
         done <"${stele_java%/bin/java}/release"
     fi
     if [[ $stele_java_version != unknown ]] && ((${stele_java_version%%[!0-9]*} < 17)); then
@@ -53,12 +56,24 @@ stele_stale() {
     [[ -s $classpath ]] || { echo "first run"; return; }
     if [[ ${STELE_NO_BUILD:-} == 1 ]]; then return; fi
     if grep -q "stele-" "$classpath" && ! grep -q -F "$stele_root/" "$classpath"; then echo "moved"; return; fi
+    local jars inputs=("$stele_root/pom.xml")
+    jars=$(<"$classpath")
     for other in "${stele_modules[@]}"; do
-        if [[ -d $stele_root/$other/src && -f $stele_root/$other/target/classpath.txt ]] && [[ -n $(find \
-            "$stele_root/$other/src/main" "$stele_root/$other/pom.xml" -newer "$stele_root/$other/target/classpath.txt" \
-            -print -quit 2>/dev/null) ]]; then
-            echo "sources changed"
-            return
+        if [[ $other == "$module" || $jars == *"/stele-$other-"* ]]; then
+            inputs+=("$stele_root/$other"/{pom.xml,src/main,src/sim})
+        fi
+    done
+    if [[ -n $(find "${inputs[@]}" -newer "$classpath" -print -quit 2>/dev/null) ]]; then echo "sources changed"; fi
+}
+
+# Reads Maven's log and prints a line for each module, and for every 100 downloads.
+stele_show_progress() {
+    local line downloads=0 building='Building stele-([a-z]+) .*(\[[0-9]+/[0-9]+])'
+    while IFS= read -r line; do
+        if [[ $line =~ $building ]]; then
+            echo "stele: ${BASH_REMATCH[2]} ${BASH_REMATCH[1]} ($SECONDS s)" >&2
+        elif [[ $line == *"Downloaded from"* ]] && ((++downloads % 100 == 0)); then
+            echo "stele: downloaded $downloads files ($SECONDS s)" >&2
         fi
     done
 }
@@ -81,11 +96,13 @@ stele_build() {
         for jar in "$stele_root"/*/target/stele-*.jar; do
             if [[ -f $jar ]]; then cp -p "$jar" "$jar.new" && mv -f "$jar.new" "$jar"; fi
         done
-        # No tests and no checks here: they are mvn verify's. The log is shown only where the build fails. Maven has the
-        # lock, too, and keeps it should this shell be killed.
-        (cd "$stele_root" && mvn -B -ntp -q -Dmaven.test.skip=true -Dspotless.check.skip=true -Dcheckstyle.skip=true \
-            -Denforcer.skip=true -Dassembly.skipAssembly=true package) >"$stele_root/target/build.log" 2>&1 </dev/null ||
-            { tail -n 40 "$stele_root/target/build.log" >&2; stele_die "the build failed: see target/build.log"; }
+        # The server's first user needs stelectl next, and a second Maven run costs more than compiling it now.
+        local projects=${module/gateway/gateway,client} log=$stele_root/target/build.log
+        # Maven inherits the lock, and keeps it if this shell is killed.
+        (cd "$stele_root" && mvn -B -Pquick -pl "$projects" -am package) 2>&1 </dev/null | tee "$log" |
+            stele_show_progress || { tail -n 40 "$log" >&2; stele_die "the build failed: see $log"; }
+        # These classes were compiled without static analysis, so mvn verify must not take them as up to date.
+        rm -rf "$stele_root"/*/target/maven-status
     fi
     exec 9>&-
 }
@@ -98,7 +115,7 @@ stele_find_classpath() {
         stele_classpath=${stele_classpath%:}
         return
     fi
-    for jar in "$stele_root/$module"/target/stele-"$module"-*.jar; do
+    for jar in "$stele_root/$module/target/stele-$module"-*.jar; do
         if [[ -f $jar && $jar != *-tests.jar ]]; then found=$jar; fi
     done
     [[ -n $found ]] || stele_die "no jar of module $module: run mvn package"
@@ -120,7 +137,7 @@ stele_find_archive() {
     done
     if [[ ! -f $archive ]]; then
         mkdir -p "${archive%/*}" 2>/dev/null && [[ -w ${archive%/*} ]] || return 0
-        if [[ -t 2 ]]; then echo "stele: preparing fast start…" >&2; fi # a log may be all that is to be there
+        if [[ -t 2 ]]; then echo "stele: creating the class data archive for faster starts…" >&2; fi # a log may be all that is to be there
         # A start that was killed in here has left its archive.
         find "${archive%/*}" -name "${archive##*/}.*" -mmin +2 -delete 2>/dev/null || true
         "$stele_java" -XX:ArchiveClassesAtExit="$archive.$$" "${stele_archive_flags[@]}" "${stele_flags[@]}" \
@@ -133,7 +150,12 @@ stele_find_archive() {
 stele_launch() {
     local module=$1 main=$2
     shift 2
-    stele_flags=("@$stele_root/config/jvm.flags" -Dio.netty.leakDetection.level=disabled)
+    stele_find_java
+    stele_flags=("@$stele_root/config/jvm.flags")
+    if ! $stele_java_has_compiler; then # a JRE warns about a flag that names a module it lacks
+        mapfile -t stele_flags < <(grep -E -v '^#|^$|=jdk\.compiler/' "$stele_root/config/jvm.flags")
+    fi
+    stele_flags+=(-Dio.netty.leakDetection.level=disabled)
     while [[ $# -gt 0 && $1 != -- ]]; do
         stele_flags+=("$1")
         shift
@@ -144,7 +166,6 @@ stele_launch() {
         read -r -a more <<<"$STELE_JAVA_OPTS"
         stele_flags+=("${more[@]}")
     fi
-    stele_find_java
     stele_build "$module"
     stele_find_classpath "$module"
     stele_archive_flags=()
