@@ -10,7 +10,7 @@
 
   <artifactId>stele-deploy</artifactId>
   <packaging>pom</packaging>
-  <description>The tarball for bare metal: commands, jars, systemd unit, configuration</description>
+  <description>The tarball and the Debian package: commands, jars, systemd unit, configuration</description>
 
   <dependencies>
     <dependency>
@@ -40,6 +40,30 @@
   <build>
     <plugins>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+        <version>2.7.1</version>
+        <configuration>
+          <acceptPomPackaging>true</acceptPomPackaging>
+          <excludedGroups>io\.stele</excludedGroups>
+          <excludedScopes>test</excludedScopes>
+          <failOnMissing>true</failOnMissing>
+          <force>true</force>
+          <fileTemplate>${project.basedir}/src/notices.ftl</fileTemplate>
+          <outputDirectory>${project.build.directory}/notices</outputDirectory>
+          <thirdPartyFilename>THIRD-PARTY-NOTICES.txt</thirdPartyFilename>
+        </configuration>
+        <executions>
+          <execution>
+            <id>notices</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>add-third-party</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
         <version>3.7.1</version>
@@ -58,6 +82,71 @@
             <phase>package</phase>
             <goals>
               <goal>single</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.vafer</groupId>
+        <artifactId>jdeb</artifactId>
+        <version>1.14</version>
+        <configuration>
+          <deb>${project.build.directory}/stele_[[version]]_all.deb</deb>
+          <skipPOMs>false</skipPOMs>
+          <attach>false</attach>
+          <compression>none</compression><!-- jars are compressed already -->
+          <dataSet>
+            <data>
+              <type>archive</type>
+              <src>${project.build.directory}/stele-${project.version}.tar.gz</src>
+              <mapper>
+                <type>perm</type>
+                <strip>1</strip>
+                <prefix>/opt/stele</prefix>
+                <user>root</user>
+                <group>root</group>
+              </mapper>
+            </data>
+            <data>
+              <type>file</type>
+              <src>${project.basedir}/stele.service</src>
+              <mapper>
+                <type>perm</type>
+                <prefix>/usr/lib/systemd/system</prefix>
+              </mapper>
+            </data>
+            <data>
+              <type>file</type>
+              <src>${project.basedir}/stele.yaml</src>
+              <conffile>true</conffile>
+              <mapper>
+                <type>perm</type>
+                <prefix>/etc/stele</prefix>
+              </mapper>
+            </data>
+            <data>
+              <type>link</type>
+              <linkName>/usr/bin/stele</linkName>
+              <linkTarget>/opt/stele/bin/stele</linkTarget>
+            </data>
+            <data>
+              <type>link</type>
+              <linkName>/usr/bin/stelectl</linkName>
+              <linkTarget>/opt/stele/bin/stelectl</linkTarget>
+            </data>
+            <data>
+              <type>link</type>
+              <linkName>/usr/bin/stele-bench</linkName>
+              <linkTarget>/opt/stele/bin/stele-bench</linkTarget>
+            </data>
+          </dataSet>
+        </configuration>
+        <executions>
+          <execution>
+            <id>debian-package</id>
+            <phase>package</phase>
+            <goals>
+              <goal>jdeb</goal>
             </goals>
           </execution>
         </executions>
