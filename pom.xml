@@ -56,7 +56,7 @@
     <logback.version>1.5.21</logback.version>
     <jackson.version>2.20.1</jackson.version>
     <test.compiler>4</test.compiler>
-    <!-- Test classes at a time: more than one where they mostly wait, for servers, time-outs, elections. -->
+    <!-- Test classes at a time: more than one where they mostly wait, or each use a single thread. -->
     <test.forks>1</test.forks>
     <junit.version>5.14.1</junit.version>
     <archunit.version>1.5.0</archunit.version>

@@ -13,6 +13,7 @@
 
   <properties>
     <test.forks>2</test.forks>
+    <test.compiler>1</test.compiler>
   </properties>
 
   <dependencies>

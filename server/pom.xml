@@ -11,6 +11,10 @@
   <artifactId>stele-server</artifactId>
   <description>The node: agents, state machine, configuration, main</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.stele</groupId>

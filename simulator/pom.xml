@@ -14,6 +14,7 @@
   <properties>
     <!-- Short runs are over before the second compiler has paid for itself. -->
     <test.compiler>1</test.compiler>
+    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

@@ -11,6 +11,10 @@
   <artifactId>stele-storage</artifactId>
   <description>Durable bytes: write-ahead log, page store, snapshot files</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>org.agrona</groupId>
