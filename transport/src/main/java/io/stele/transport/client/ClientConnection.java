@@ -6,6 +6,7 @@ import static io.stele.transport.client.FrameDescriptor.LENGTH_LENGTH;
 import static io.stele.transport.client.FrameDescriptor.PREFACE_LENGTH;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -48,6 +49,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
 
     private static final long LINGER_CLOSING_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int SNIFFED_LENGTH_MAX = 64;
+    private static final String UNSUPPORTED_VERSION = "the client's version of the native protocol is not supported";
 
     /** Answers that lie here because the client does not read: after so many no more is taken from it. */
     static final int UNSENT_PONGS_MAX = 64;
@@ -128,7 +130,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         lastWriteNs = startedNs;
         loop.add(this);
         address = AddressCounts.key(channel.remoteAddress());
-        String refusal = link.admit(address);
+        String refusal = link.limit(point).admit(address);
         if (refusal != null) {
             goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, refusal);
         }
@@ -140,7 +142,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         releaseCollected();
         loop.remove(this);
         unregister();
-        link.leave(address);
+        link.limit(point).leave(address);
     }
 
     /** From here on the node cannot reach it, and is told. */
@@ -159,7 +161,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
 
     @Override
     public void channelRead(ChannelHandlerContext handlerContext, Object message) {
-        ByteBuf received = (ByteBuf) message;
+        ByteBuf received = DirectBuffers.offHeap((ByteBuf) message, channel.alloc());
         lastReadNs = loop.nowNs();
         if (collected == null) {
             decode(received);
@@ -246,10 +248,15 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         if (more && length < SNIFFED_LENGTH_MAX) {
             return false;
         }
-        boolean otherVersion = matched == PREFACE_LENGTH - 2;
-        goodbye(
-                otherVersion ? GoodbyeReason.UNSUPPORTED_VERSION : GoodbyeReason.BAD_PREFACE,
-                otherVersion ? "wire version 1 is spoken here" : "the first bytes are no known protocol's");
+        if (matched == PREFACE_LENGTH - 2) {
+            goodbye(GoodbyeReason.UNSUPPORTED_VERSION, UNSUPPORTED_VERSION);
+        } else if (view.getByte(0) == TlsHandshake.FIRST_BYTE) {
+            goodbye(
+                    GoodbyeReason.BAD_PREFACE,
+                    "the client started TLS on a plaintext port; it must use an http:// URL");
+        } else {
+            goodbye(GoodbyeReason.BAD_PREFACE, "the client's protocol is not served on this port");
+        }
         return true;
     }
 
@@ -260,9 +267,15 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         releaseCollected();
         loop.remove(this);
         // The connection still counts until it closes; this handler's end is not the connection's.
-        channel.closeFuture().addListener(future -> link.leave(address));
+        channel.closeFuture().addListener(future -> link.limit(point).leave(address));
         channel.pipeline().remove(this);
-        protocol.adopt(channel, received);
+        HeldReads held = channel.pipeline().get(HeldReads.class);
+        if (held == null) {
+            protocol.adopt(channel, received);
+        } else {
+            held.putBack(received);
+            protocol.adopt(channel, Unpooled.EMPTY_BUFFER);
+        }
     }
 
     /** Length of the messages of the frame that starts here; 0: not all there yet; -1: refused. */
@@ -274,7 +287,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         if (length < FRAME_LENGTH_MIN || length > lengthMax) {
             goodbye(
                     GoodbyeReason.BAD_LENGTH,
-                    "frame length " + length + " is not in " + FRAME_LENGTH_MIN + " .. " + lengthMax);
+                    "frame length " + length + " is not in " + FRAME_LENGTH_MIN + " .. " + lengthMax
+                            + (state == State.OPEN ? "; see --max-request-bytes" : ""));
             return -1;
         }
         if (in.readableBytes() < LENGTH_LENGTH + length) {
@@ -291,16 +305,17 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         }
         ClientHelloDecoder hello = loop.handshakes().hello(view, length);
         if (hello == null) {
-            goodbye(GoodbyeReason.UNKNOWN_MESSAGE, "the first message has to be a ClientHello");
+            goodbye(GoodbyeReason.UNKNOWN_MESSAGE, "the first message must be a ClientHello");
             return true;
         }
         if (hello.wireVersion() < FrameDescriptor.WIRE_VERSION) {
-            goodbye(GoodbyeReason.UNSUPPORTED_VERSION, "wire version 1 is spoken here");
+            goodbye(GoodbyeReason.UNSUPPORTED_VERSION, UNSUPPORTED_VERSION);
             return true;
         }
         clientFrameLengthMax = (int) Math.min(hello.frameLengthMax(), FrameDescriptor.FRAME_LENGTH_CEILING);
+        int wireVersion = Math.min(hello.wireVersion(), ClientHelloDecoder.SCHEMA_VERSION);
         hello.skipClientName();
-        caller = ChannelCaller.of(channel, point.use() == PortUse.MEMBERS).withToken(Handshakes.token(hello));
+        caller = ChannelCaller.of(channel, point.isPeerPort()).withToken(Handshakes.token(hello));
         long newId = link.table().add(this);
         assert newId != 0 : "admitted, and there is no place";
         if (!link.ingress().offer(Ingress.CONNECTED, id)) {
@@ -313,7 +328,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         state = State.OPEN;
         isRegistered = true;
         loop.enqueued();
-        channel.writeAndFlush(loop.handshakes().serverHello(channel.alloc()));
+        channel.writeAndFlush(loop.handshakes().serverHello(channel.alloc(), wireVersion));
         return true;
     }
 
@@ -329,7 +344,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         }
         GoodbyeReason verdict = RequestFrame.check(view, 0, length);
         if (verdict != GoodbyeReason.CLOSING) {
-            goodbye(verdict, "a frame of " + length + " bytes is no request");
+            goodbye(verdict, "a frame of " + length + " bytes is not a valid request");
             return true;
         }
         if (RequestFrame.templateId(view, 0) == PingRequestDecoder.TEMPLATE_ID) {
@@ -424,7 +439,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
 
     private void overloaded() {
         releaseCollected();
-        goodbye(GoodbyeReason.OVERLOADED, "no memory left for unfinished requests");
+        goodbye(GoodbyeReason.OVERLOADED, "the memory limit for partly received requests is reached");
     }
 
     private void releaseCollected() {
@@ -514,7 +529,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         switch (state) {
             case SNIFFING, HANDSHAKE -> {
                 if (nowNs - startedNs > context.handshakeTimeoutNs) {
-                    goodbye(GoodbyeReason.HANDSHAKE_TIMEOUT, "no ClientHello in time");
+                    goodbye(GoodbyeReason.HANDSHAKE_TIMEOUT, "timed out waiting for the first request");
                 }
             }
             case OPEN -> sweepOpen(nowNs);
@@ -531,14 +546,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         boolean writing = !writtenLengths.isEmpty();
         if (writing && nowNs - lastWriteNs > context.writeStallTimeoutNs) {
             // Its socket is full: a Goodbye would never get through.
-            link.goodbye(GoodbyeReason.SLOW_READER, channel, "it does not read its replies");
+            link.goodbye(GoodbyeReason.SLOW_READER, channel, "the client stopped reading its responses");
             channel.close();
         } else if (collected != null && !isPaused && nowNs - frameStartedNs > context.frameTimeoutNs) {
-            goodbye(GoodbyeReason.FRAME_TIMEOUT, "a started frame was not finished in time");
+            goodbye(GoodbyeReason.FRAME_TIMEOUT, "timed out waiting for the rest of a request");
         } else if (context.idleTimeoutNs > 0
                 && nowNs - Math.max(lastReadNs, lastWriteNs) > context.idleTimeoutNs
                 && requestCount == egress.replyCount()) {
-            goodbye(GoodbyeReason.IDLE, "nothing heard for too long");
+            goodbye(GoodbyeReason.IDLE, "the connection was idle for too long");
         }
     }
 }

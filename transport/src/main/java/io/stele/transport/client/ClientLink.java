@@ -14,10 +14,12 @@ public interface ClientLink extends AutoCloseable {
     /** Delivers at most {@code limit} events; returns how many. */
     int poll(ClientHandler handler, int limit);
 
-    /**
-     * When the request arrived that {@link #poll} is delivering, as {@link System#nanoTime}: only of one that asks for
-     * timings, and where the link knows; else 0.
-     */
+    /** Whether the connection comes from within the process, as the gateway's do; also after it has closed. */
+    default boolean isLocal(long connectionId) {
+        return false;
+    }
+
+    /** When the request that {@link #poll} is delivering arrived, as {@link System#nanoTime}; 0 if unknown. */
     default long receivedNs() {
         return 0;
     }

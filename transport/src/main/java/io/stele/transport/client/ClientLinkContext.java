@@ -2,6 +2,7 @@ package io.stele.transport.client;
 
 import io.netty.buffer.ByteBufAllocator;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +15,11 @@ public final class ClientLinkContext {
     private static final int RING_MESSAGES_MIN = 8;
     /** So many connections from one address are nobody's attack. */
     private static final int CONNECTIONS_PER_ADDRESS_LEAST = 100;
+
+    /** The peer ports have a limit of their own, so that clients cannot lock members out. */
+    static final int PEER_CONNECTIONS_MAX = 128;
+
+    private static final int RING_CAPACITY_MAX = 16 * 1024 * 1024;
 
     final List<ListenPoint> listenPoints = new ArrayList<>();
     final List<PortProtocol> protocols = new ArrayList<>();
@@ -37,19 +43,26 @@ public final class ClientLinkContext {
     long queueBytesMax = 64L * 1024 * 1024;
     long partialBytesMax = 64L * 1024 * 1024;
     long handshakeTimeoutNs = TimeUnit.SECONDS.toNanos(5);
+    long tlsTimeoutNs = TimeUnit.SECONDS.toNanos(10);
     long frameTimeoutNs = TimeUnit.SECONDS.toNanos(10);
     long writeStallTimeoutNs = TimeUnit.SECONDS.toNanos(30);
     long idleTimeoutNs = TimeUnit.HOURS.toNanos(2);
 
     /** Listens there for everything; port 0: any free one, see {@link NettyClientLink#ports}. */
     public ClientLinkContext address(InetSocketAddress value) {
-        listenPoints.add(new ListenPoint(value, PortUse.CLIENTS, protocols));
+        listenPoints.add(new ListenPoint(value, PortUse.CLIENTS, protocols, PortSecurity.PLAINTEXT));
         return this;
     }
 
     /** Listens there for what the use of the port allows, and for these protocols. */
     public ClientLinkContext address(InetSocketAddress value, PortUse use, List<PortProtocol> spoken) {
-        listenPoints.add(new ListenPoint(value, use, List.copyOf(spoken)));
+        return address(value, use, spoken, PortSecurity.PLAINTEXT);
+    }
+
+    /** Likewise, with or without TLS, on TCP or on a {@link UnixDomainSocketAddress}. */
+    public ClientLinkContext address(
+            SocketAddress value, PortUse use, List<PortProtocol> spoken, PortSecurity security) {
+        listenPoints.add(new ListenPoint(value, use, List.copyOf(spoken), security));
         return this;
     }
 
@@ -164,6 +177,12 @@ public final class ClientLinkContext {
         return this;
     }
 
+    /** From accept to the end of the TLS handshake. */
+    public ClientLinkContext tlsTimeoutNs(long value) {
+        tlsTimeoutNs = value;
+        return this;
+    }
+
     /** From the first byte of a frame to its last. */
     public ClientLinkContext frameTimeoutNs(long value) {
         frameTimeoutNs = value;
@@ -206,8 +225,9 @@ public final class ClientLinkContext {
     }
 
     int ringCapacity() {
-        return BitUtil.findNextPositivePowerOfTwo(
-                RING_MESSAGES_MIN * (frameLengthMax() + Ingress.RECORD_HEADER_LENGTH + 8));
+        int frameLength =
+                Math.min(frameLengthMax() + Ingress.RECORD_HEADER_LENGTH + 8, RING_CAPACITY_MAX / RING_MESSAGES_MIN);
+        return BitUtil.findNextPositivePowerOfTwo(RING_MESSAGES_MIN * frameLength);
     }
 
     private static void require(boolean condition, String message) {

@@ -10,30 +10,30 @@ import org.agrona.collections.IntArrayList;
  *   connectionId:  | generation (44 bits) | slot (20 bits) |      never 0, never used twice
  * </pre>
  *
- * <p>Sockets have the lower half of the slots, connections within the process the upper one: a socket that was let in
+ * <p>Sockets have the lower slots, connections within the process the upper ones: a socket that was let in
  * finds a place, however many streams the gRPC clients have.
  */
 final class ConnectionTable {
     private static final int SLOT_BITS = 20;
     private static final int SLOT_MASK = (1 << SLOT_BITS) - 1;
-    static final int CAPACITY_MAX = 1 << (SLOT_BITS - 1);
+    static final int CAPACITY_MAX = (1 << (SLOT_BITS - 1)) - ClientLinkContext.PEER_CONNECTIONS_MAX;
 
     /** One in so many places within the process is kept for connections that do not stay. */
     private static final int RESERVE_SHARE = 10;
 
     private final AtomicReferenceArray<Recipient> slots;
-    private final int capacity;
+    private final int socketCapacity;
+    private final int localCapacity;
     private final IntArrayList freeForSockets = new IntArrayList();
     private final IntArrayList freeForLocals = new IntArrayList();
     private long generation;
 
-    /** {@code capacity}: of each kind. */
-    ConnectionTable(int capacity) {
-        this.capacity = capacity;
-        slots = new AtomicReferenceArray<>(2 * capacity);
-        for (int slot = capacity - 1; slot >= 0; slot--) {
-            freeForSockets.addInt(slot);
-            freeForLocals.addInt(capacity + slot);
+    ConnectionTable(int socketCapacity, int localCapacity) {
+        this.socketCapacity = socketCapacity;
+        this.localCapacity = localCapacity;
+        slots = new AtomicReferenceArray<>(socketCapacity + localCapacity);
+        for (int slot = slots.length() - 1; slot >= 0; slot--) {
+            (slot < socketCapacity ? freeForSockets : freeForLocals).addInt(slot);
         }
     }
 
@@ -52,19 +52,23 @@ final class ConnectionTable {
 
     /** See {@link LocalLink#hasRoomToStay}. */
     synchronized boolean hasRoomToStay() {
-        return freeForLocals.size() > (capacity + RESERVE_SHARE - 1) / RESERVE_SHARE;
+        return freeForLocals.size() > (localCapacity + RESERVE_SHARE - 1) / RESERVE_SHARE;
     }
 
     synchronized void remove(Recipient connection) {
         int slot = slot(connection.id());
         if (slots.get(slot) == connection) {
             slots.set(slot, null);
-            (slot < capacity ? freeForSockets : freeForLocals).addInt(slot);
+            (slot < socketCapacity ? freeForSockets : freeForLocals).addInt(slot);
         }
     }
 
     synchronized int count() {
         return slots.length() - freeForSockets.size() - freeForLocals.size();
+    }
+
+    boolean isLocal(long id) {
+        return slot(id) >= socketCapacity;
     }
 
     Recipient find(long id) {

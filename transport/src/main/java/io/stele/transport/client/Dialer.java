@@ -6,9 +6,15 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.WriteBufferWaterMark;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.EventExecutor;
+import io.stele.transport.tls.TlsContext;
+import java.io.FileNotFoundException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Path;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -29,18 +35,30 @@ public final class Dialer implements AutoCloseable {
 
     /** Starts to connect and returns at once; how it goes is told to the handler. */
     public void dial(String host, int port, ServerHandler handler) {
+        dial(host, port, context.tls, handler);
+    }
+
+    /** Likewise, with this TLS context; null for plaintext. */
+    public void dial(String host, int port, TlsContext tls, ServerHandler handler) {
+        start(InetSocketAddress.createUnresolved(host, port), host, port, tls, handler);
+    }
+
+    /** Likewise, to a Unix domain socket. With TLS, the server's certificate must be valid for localhost. */
+    public void dial(Path socket, TlsContext tls, ServerHandler handler) {
+        start(UnixDomainSocketAddress.of(socket), "localhost", 0, tls, handler);
+    }
+
+    private void start(SocketAddress target, String host, int port, TlsContext tls, ServerHandler handler) {
         ServerConnection connection;
         try {
             connection = new ServerConnection(context, handler);
         } catch (OutOfMemoryError e) { // perhaps there is some when it is tried again
-            execute(() -> handler.onClosed(host + ":" + port + ": " + e.getMessage()));
+            execute(() -> handler.onClosed(NetworkThreads.describe(target) + ": " + e.getMessage()));
             return;
         }
         Bootstrap bootstrap = new Bootstrap()
                 .group(threads.group())
-                .channel(threads.channelType())
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.SO_KEEPALIVE, true)
+                .channel(threads.channelType(target))
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(256 * 1024, 1024 * 1024))
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         TimeUnit.NANOSECONDS.toMillis(context.connectTimeoutNs))
@@ -48,9 +66,19 @@ public final class Dialer implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         connection.attach(channel, (ReplyWait) threads.strategy(channel.eventLoop()));
+                        if (tls != null) {
+                            SslHandler ssl = tls.newClientHandler(channel.alloc(), host, port);
+                            ssl.setHandshakeTimeoutMillis(0); // the reader's deadline covers it
+                            channel.pipeline().addLast(ssl);
+                        }
                         channel.pipeline().addLast(connection.inbound());
                     }
                 });
+        if (target instanceof UnixDomainSocketAddress) {
+            connect(bootstrap, connection, threads.nettyAddress(target));
+            return;
+        }
+        bootstrap.option(ChannelOption.TCP_NODELAY, true).option(ChannelOption.SO_KEEPALIVE, true);
         if (NetUtil.createByteArrayFromIpAddressString(host) != null) {
             connect(bootstrap, connection, new InetSocketAddress(host, port));
         } else {
@@ -75,17 +103,19 @@ public final class Dialer implements AutoCloseable {
         }
     }
 
-    private static void connect(Bootstrap bootstrap, ServerConnection connection, InetSocketAddress address) {
+    private static void connect(Bootstrap bootstrap, ServerConnection connection, SocketAddress address) {
         bootstrap.connect(address).addListener((ChannelFuture future) -> {
             if (!future.isSuccess()) {
-                String place = address.getHostString() + ":" + address.getPort();
-                connection.failed(place + ": " + reason(address, future.cause()));
+                connection.failed(NetworkThreads.describe(address) + ": " + reason(address, future.cause()));
             }
         });
     }
 
-    private static String reason(InetSocketAddress address, Throwable cause) {
-        if (address.isUnresolved()) {
+    private static String reason(SocketAddress address, Throwable cause) {
+        if (cause instanceof FileNotFoundException) {
+            return "no such socket file";
+        }
+        if (address instanceof InetSocketAddress inet && inet.isUnresolved()) {
             return "unknown host";
         }
         if (cause instanceof io.netty.channel.ConnectTimeoutException) {

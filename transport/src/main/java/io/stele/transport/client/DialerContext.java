@@ -1,5 +1,6 @@
 package io.stele.transport.client;
 
+import io.stele.transport.tls.TlsContext;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,7 @@ public final class DialerContext {
     IntFunction<ByteBuffer> allocator = ByteBuffer::allocateDirect;
 
     Supplier<String> credentials = () -> "";
+    TlsContext tls;
     String clientName = "stele-java";
     BiFunction<String, Integer, InetSocketAddress> resolver = InetSocketAddress::new;
     long replyWaitNs = Runtime.getRuntime().availableProcessors() > 1 ? TimeUnit.MICROSECONDS.toNanos(500) : 0;
@@ -66,6 +68,12 @@ public final class DialerContext {
     /** Supplies the token for each new connection, on its network thread; an empty string for none. */
     public DialerContext credentials(Supplier<String> value) {
         credentials = value;
+        return this;
+    }
+
+    /** TLS for the connections that are dialled without a context of their own; null for plaintext. */
+    public DialerContext tls(TlsContext value) {
+        tls = value;
         return this;
     }
 }

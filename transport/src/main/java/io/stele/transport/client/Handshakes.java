@@ -76,7 +76,7 @@ final class Handshakes {
         MutableDirectBuffer message = new ExpandableArrayBuffer();
         ClientHelloEncoder encoder =
                 new ClientHelloEncoder().wrapAndApplyHeader(message, 0, new MessageHeaderEncoder());
-        encoder.wireVersion(FrameDescriptor.WIRE_VERSION).frameLengthMax(frameLengthMax);
+        encoder.wireVersion(ClientHelloEncoder.SCHEMA_VERSION).frameLengthMax(frameLengthMax);
         byte[] credentials = token.getBytes(UTF_8);
         encoder.clientName(clientName).putCredentials(credentials, 0, credentials.length);
         ByteBuf bytes = allocator.directBuffer();
@@ -84,9 +84,9 @@ final class Handshakes {
         return frame(bytes, message, encoder.limit());
     }
 
-    ByteBuf serverHello(ByteBufAllocator allocator) {
+    ByteBuf serverHello(ByteBufAllocator allocator, int wireVersion) {
         ServerHelloEncoder encoder = new ServerHelloEncoder().wrapAndApplyHeader(buffer, 0, headerEncoder);
-        encoder.wireVersion(FrameDescriptor.WIRE_VERSION)
+        encoder.wireVersion(wireVersion)
                 .clusterId(context.clusterId)
                 .memberId(context.memberId)
                 .frameLengthMax(context.frameLengthMax())

@@ -1,6 +1,5 @@
 package io.stele.transport.client;
 
-import io.stele.transport.TimingsFlag;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -116,7 +115,7 @@ final class Ingress implements MessageHandler {
             attachments.put(attachmentId, attachment);
         }
         ring.buffer().putLong(index, connectionId);
-        ring.buffer().putLong(index + RECEIVED_OFFSET, TimingsFlag.isSet(frame, offset) ? nowNs : 0);
+        ring.buffer().putLong(index + RECEIVED_OFFSET, nowNs);
         ring.buffer().putLong(index + ATTACHMENT_OFFSET, attachmentId);
         ring.buffer().putBytes(index + RECORD_HEADER_LENGTH, frame, offset, length);
         ring.commit(index);

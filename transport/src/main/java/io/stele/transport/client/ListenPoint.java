@@ -1,13 +1,18 @@
 package io.stele.transport.client;
 
-import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.List;
 
 /**
- * Where a link listens, and what is spoken there.
+ * One address that a link listens on.
  *
- * @param address port 0: any free one
+ * @param address TCP, where port 0 takes a free one, or a Unix domain socket
  * @param use what the port is for
  * @param protocols the protocols served beside the native one
+ * @param security whether it uses TLS
  */
-record ListenPoint(InetSocketAddress address, PortUse use, List<PortProtocol> protocols) {}
+record ListenPoint(SocketAddress address, PortUse use, List<PortProtocol> protocols, PortSecurity security) {
+    boolean isPeerPort() {
+        return use == PortUse.MEMBERS;
+    }
+}

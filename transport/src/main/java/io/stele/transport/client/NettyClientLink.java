@@ -1,20 +1,14 @@
 package io.stele.transport.client;
 
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.ManualIoEventLoop;
-import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.EventExecutor;
 import io.stele.transport.SendResult;
 import io.stele.transport.codec.GoodbyeReason;
-import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
@@ -22,8 +16,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -63,13 +57,16 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private volatile NetworkLoop[] loops;
 
     private final List<Channel> listeners = new ArrayList<>();
-    private final AtomicInteger connectionCount = new AtomicInteger();
-    private final AddressCounts addresses = new AddressCounts();
+    private final ConnectionLimit clientLimit;
+    private final ConnectionLimit peerLimit;
     private final AtomicLongArray goodbyes = new AtomicLongArray(256);
     private final AtomicBoolean isCrowded = new AtomicBoolean();
 
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final ArrayList<Recipient> dirty = new ArrayList<>();
+    /** Null without a TLS port. */
+    private TlsAcceptor tlsAcceptor;
+
     private long acceptedBytes;
     private boolean isOwned;
     private boolean isClosed;
@@ -78,7 +75,10 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     public NettyClientLink(ClientLinkContext context) {
         context.conclude();
         this.context = context;
-        table = new ConnectionTable(context.connectionsMax);
+        int peersMax = ClientLinkContext.PEER_CONNECTIONS_MAX;
+        clientLimit = new ConnectionLimit(context.connectionsMax, context.connectionsPerAddressMax);
+        peerLimit = new ConnectionLimit(peersMax, peersMax / 2);
+        table = new ConnectionTable(context.connectionsMax + peersMax, context.connectionsMax);
         threads = new NetworkThreads(
                 "stele-net", context.loopCount, context.useEpoll, () -> new SpinStrategy(context.spinNs));
         ingress = new Ingress(context.ringCapacity());
@@ -97,7 +97,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         loops = own;
         try {
             for (ListenPoint point : context.listenPoints) {
-                listen(point);
+                listeners.add(listen(point));
             }
         } catch (RuntimeException e) {
             close();
@@ -105,37 +105,44 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         }
     }
 
-    private void listen(ListenPoint point) {
-        InetSocketAddress address = point.address();
-        EventLoopGroup children = context.driven ? drivenLoop : threads.group();
-        ServerBootstrap bootstrap = new ServerBootstrap()
-                .group(threads.group(), children)
-                .channel(threads.serverChannelType())
-                .option(ChannelOption.SO_BACKLOG, 1024)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childHandler(new ChannelInitializer<SocketChannel>() {
-                    @Override
-                    protected void initChannel(SocketChannel channel) {
-                        channel.pipeline()
-                                .addLast(new ClientConnection(NettyClientLink.this, loopOf(channel), point, channel));
-                    }
-                });
-        var bound = bootstrap.bind(address).awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new UncheckedIOException(
-                    "cannot listen on " + address.getHostString() + ":" + address.getPort() + ": "
-                            + bound.cause().getMessage(),
-                    new IOException(bound.cause()));
+    private Channel listen(ListenPoint point) {
+        if (point.security().tls() == null) {
+            return Listener.bind(this, point, threads, servingLoops(), channel -> addConnection(point, channel));
         }
-        listeners.add(bound.channel());
+        if (tlsAcceptor == null) {
+            tlsAcceptor = new TlsAcceptor(this);
+        }
+        return tlsAcceptor.listen(point, threads);
     }
 
-    private NetworkLoop loopOf(Channel channel) {
-        NetworkLoop loop = loopOf(channel.eventLoop());
-        assert loop != null : "connection on a foreign thread";
-        return loop;
+    private EventLoopGroup servingLoops() {
+        return context.driven ? drivenLoop : threads.group();
+    }
+
+    private void addConnection(ListenPoint point, Channel channel) {
+        channel.pipeline().addLast(new ClientConnection(this, loopFor(channel.eventLoop()), point, channel));
+    }
+
+    /**
+     * Takes over a connection from its {@link TlsHandshake}. A client's moves to the loop that serves plaintext ones,
+     * so that a request crosses no more threads than without TLS. A peer's stays, and works while the node is busy.
+     */
+    void serve(ListenPoint point, Channel channel) {
+        if (point.isPeerPort()) {
+            activate(point, channel);
+        } else {
+            channel.deregister()
+                    .addListener(
+                            left -> servingLoops().register(channel).addListener(arrived -> activate(point, channel)));
+        }
+    }
+
+    private void activate(ListenPoint point, Channel channel) {
+        if (channel.isActive()) {
+            addConnection(point, channel);
+            channel.pipeline().context(HeldReads.class).fireChannelActive();
+            channel.config().setAutoRead(true);
+        }
     }
 
     private NetworkLoop loopOf(EventLoop eventLoop) {
@@ -150,7 +157,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     @Override
     public LocalConnection connect(EventLoop eventLoop, LocalHandler handler) {
         assert eventLoop.inEventLoop();
-        LocalConnection connection = new LocalConnection(this, foreignLoop(eventLoop), handler);
+        LocalConnection connection = new LocalConnection(this, loopFor(eventLoop), handler);
         if (table.add(connection) == 0) {
             return null;
         }
@@ -167,7 +174,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return table.hasRoomToStay();
     }
 
-    private synchronized NetworkLoop foreignLoop(EventLoop eventLoop) {
+    private synchronized NetworkLoop loopFor(EventLoop eventLoop) {
         NetworkLoop loop = loopOf(eventLoop);
         if (loop == null) {
             loop = new NetworkLoop(this, eventLoop, drivenLoop != eventLoop);
@@ -183,18 +190,18 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return context.frameLengthMax();
     }
 
-    /** The ports listened on, in the order of the context's addresses. */
+    /** The ports listened on, in the order of the context's addresses; 0 for a Unix domain socket. */
     public int[] ports() {
         int[] ports = new int[listeners.size()];
         for (int i = 0; i < ports.length; i++) {
-            ports[i] = ((InetSocketAddress) listeners.get(i).localAddress()).getPort();
+            ports[i] = listeners.get(i).localAddress() instanceof InetSocketAddress inet ? inet.getPort() : 0;
         }
         return ports;
     }
 
     /** Connections there are now, in whatever state. */
     public int connectionCount() {
-        return connectionCount.get();
+        return clientLimit.count() + peerLimit.count();
     }
 
     /** How often a connection was ended for this reason. */
@@ -245,6 +252,11 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     @Override
     public Caller caller() {
         return ingress.caller();
+    }
+
+    @Override
+    public boolean isLocal(long connectionId) {
+        return table.isLocal(connectionId);
     }
 
     @Override
@@ -382,6 +394,9 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         for (Channel listener : listeners) {
             listener.close().awaitUninterruptibly();
         }
+        if (tlsAcceptor != null) {
+            tlsAcceptor.abortHandshakes();
+        }
         flush();
         for (NetworkLoop loop : loops) {
             if (!loop.eventLoop().isShuttingDown()) {
@@ -389,9 +404,10 @@ public final class NettyClientLink implements ClientLink, LocalLink {
             }
         }
         long deadlineNs = System.nanoTime() + CLOSE_TIMEOUT_NS;
-        while (connectionCount.get() > 0 && System.nanoTime() < deadlineNs) {
+        while (connectionCount() > 0 && System.nanoTime() < deadlineNs) {
             pump();
         }
+        CloseHelper.close(tlsAcceptor);
         if (drivenLoop != null) {
             own();
             drivenLoop.shutdownGracefully(0, 0, TimeUnit.NANOSECONDS);
@@ -438,19 +454,8 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return ingress;
     }
 
-    /** Counts a connection until it leaves; what speaks against it, or null. */
-    String admit(InetAddress address) {
-        boolean isOverall = connectionCount.incrementAndGet() > context.connectionsMax;
-        boolean isOfAddress = addresses.add(address) > context.connectionsPerAddressMax;
-        if (isOverall) {
-            return "the limit of " + context.connectionsMax + " is reached";
-        }
-        return isOfAddress ? "the limit of " + context.connectionsPerAddressMax + " for one address is reached" : null;
-    }
-
-    void leave(InetAddress address) {
-        addresses.remove(address);
-        connectionCount.decrementAndGet();
+    ConnectionLimit limit(ListenPoint point) {
+        return point.isPeerPort() ? peerLimit : clientLimit;
     }
 
     void goodbye(GoodbyeReason reason, Channel channel, String text) {

@@ -301,7 +301,7 @@ final class NetworkLoop implements Runnable {
         for (LocalConnection connection : List.copyOf(locals)) {
             connection.goodbye(GoodbyeReason.CLOSING, text);
         }
-        if (isForeign) {
+        if (isForeign && connections.isEmpty()) {
             return;
         }
         eventLoop.scheduleWithFixedDelay(this::sweepAll, 20, 20, TimeUnit.MILLISECONDS);

@@ -1,5 +1,6 @@
 package io.stele.transport.client;
 
+import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -7,17 +8,25 @@ import io.netty.channel.ManualIoEventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SelectStrategy;
 import io.netty.channel.SelectStrategyFactory;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.ServerSocketChannel;
-import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.nio.channels.spi.SelectorProvider;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,11 +78,35 @@ final class NetworkThreads implements AutoCloseable {
         return new ManualIoEventLoop(null, handlers(() -> new SpinStrategy(0)));
     }
 
-    Class<? extends ServerSocketChannel> serverChannelType() {
+    /** Starts the threads now, so that a lack of threads fails the start and not a client. */
+    void start() {
+        group.forEach(thread -> thread.execute(() -> {}));
+    }
+
+    /** Epoll has an address type of its own for Unix domain sockets. */
+    SocketAddress nettyAddress(SocketAddress address) {
+        return isEpoll && address instanceof UnixDomainSocketAddress unix
+                ? new DomainSocketAddress(unix.getPath().toString())
+                : address;
+    }
+
+    static String describe(SocketAddress address) {
+        return address instanceof InetSocketAddress inet
+                ? NetUtil.toSocketAddressString(inet.getHostString(), inet.getPort())
+                : String.valueOf(address);
+    }
+
+    Class<? extends ServerChannel> serverChannelType(SocketAddress address) {
+        if (address instanceof UnixDomainSocketAddress) {
+            return isEpoll ? EpollServerDomainSocketChannel.class : NioServerDomainSocketChannel.class;
+        }
         return isEpoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 
-    Class<? extends SocketChannel> channelType() {
+    Class<? extends Channel> channelType(SocketAddress address) {
+        if (address instanceof UnixDomainSocketAddress) {
+            return isEpoll ? EpollDomainSocketChannel.class : NioDomainSocketChannel.class;
+        }
         return isEpoll ? EpollSocketChannel.class : NioSocketChannel.class;
     }
 

@@ -18,8 +18,9 @@ public interface PortProtocol {
     Match sniff(DirectBuffer bytes, int length);
 
     /**
-     * Takes the connection over, on its network thread. The pipeline is empty; {@code received} holds all that was
-     * read so far and is the new owner's to release.
+     * Takes the connection over, on its network thread. {@code received} holds all that was read so far and is the
+     * new owner's to release. On a TLS port it is empty instead, and those bytes arrive through the pipeline once
+     * auto-read is on. Add handlers at the end of the pipeline, behind those of TLS.
      */
     void adopt(Channel channel, ByteBuf received);
 }

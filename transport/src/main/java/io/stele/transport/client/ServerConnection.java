@@ -50,6 +50,7 @@ public final class ServerConnection implements MessageHandler, Runnable {
     /** Set under the lock of {@code this}, so that no large request is left behind. */
     private volatile boolean isClosed;
 
+    private volatile int wireVersion;
     private boolean isOpen;
     private boolean isEnded;
     private ByteBuf out;
@@ -107,6 +108,11 @@ public final class ServerConnection implements MessageHandler, Runnable {
         ring.buffer().putLong(index + CORRELATION_OFFSET, correlationId, LITTLE_ENDIAN);
         commit(index);
         return SendResult.QUEUED;
+    }
+
+    /** The schema version that both ends speak; 1 has no authentication. Known once connected. */
+    public int wireVersion() {
+        return wireVersion;
     }
 
     /** Replaces the token for the requests that are sent after this call. Returns a SendResult. */
@@ -193,7 +199,8 @@ public final class ServerConnection implements MessageHandler, Runnable {
         return reader;
     }
 
-    void open(ServerIdentity server) {
+    void open(ServerIdentity server, int agreedVersion) {
+        wireVersion = agreedVersion;
         isOpen = true;
         handler.onConnected(this, server);
         run();

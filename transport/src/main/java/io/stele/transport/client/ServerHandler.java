@@ -27,4 +27,7 @@ public interface ServerHandler {
 
     /** The connection has ended, or never was; said once, last. The text is one line for people. */
     void onClosed(String text);
+
+    /** TLS failed for a reason that a retry will not cure, such as a wrong CA. {@link #onClosed} follows. */
+    default void onTlsFailure(String text) {}
 }

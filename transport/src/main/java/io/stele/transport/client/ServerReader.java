@@ -14,6 +14,7 @@ import io.stele.transport.codec.GoodbyeDecoder;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.ServerHelloDecoder;
+import io.stele.transport.tls.TlsFailures;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -28,6 +29,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private ByteBuf collected;
     private boolean isOpen;
+    private boolean isTlsFailure;
     private String ending = "the server closed the connection";
 
     ServerReader(ServerConnection connection, DialerContext context, ServerHandler handler) {
@@ -55,12 +57,19 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext channelContext) {
         releaseCollected();
-        connection.end(channelContext.channel().remoteAddress() + ": " + ending);
+        String text = NetworkThreads.describe(channelContext.channel().remoteAddress()) + ": " + ending;
+        if (isTlsFailure) {
+            handler.onTlsFailure(text);
+        }
+        connection.end(text);
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext channelContext, Throwable cause) {
-        fail(channelContext, String.valueOf(cause.getMessage()));
+        if (!isTlsFailure) {
+            isTlsFailure = !isOpen && TlsFailures.isRejection(cause);
+            fail(channelContext, (isTlsFailure ? "TLS handshake failed: " : "") + TlsFailures.describe(cause));
+        }
     }
 
     @Override
@@ -72,7 +81,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext channelContext, Object message) {
-        ByteBuf in = (ByteBuf) message;
+        ByteBuf in = DirectBuffers.offHeap((ByteBuf) message, channelContext.alloc());
         if (collected != null) {
             in = collect(channelContext, in);
         }
@@ -110,6 +119,10 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
             GoodbyeDecoder goodbye = new GoodbyeDecoder().wrapAndApplyHeader(view, 0, headerDecoder);
             GoodbyeReason reason = goodbye.reason();
             ending = reason + ": " + goodbye.text();
+            isTlsFailure = !isOpen && ending.endsWith(PlaintextRefusal.TEXT);
+            if (isTlsFailure) {
+                ending = PlaintextRefusal.TEXT;
+            }
             if (isOpen && reason == GoodbyeReason.CLOSING && handler.onGoodbye(ending)) {
                 return true;
             }
@@ -139,7 +152,9 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
         String version = hello.serverVersion();
         String name = hello.memberName();
         isOpen = true;
-        connection.open(new ServerIdentity(clusterId, memberId, name, version, frameLengthMax, inFlightMax));
+        connection.open(
+                new ServerIdentity(clusterId, memberId, name, version, frameLengthMax, inFlightMax),
+                hello.wireVersion());
     }
 
     private ByteBuf collect(ChannelHandlerContext channelContext, ByteBuf in) {

@@ -362,7 +362,7 @@ class HostileClientTest {
         SocketPeer third = peer();
         assertNull(third.receive());
         assertEquals(GoodbyeReason.TOO_MANY_CONNECTIONS, third.reason());
-        assertEquals("the limit of 2 for one address is reached", third.reasonText());
+        assertEquals("the limit of 2 connections for one address is reached", third.reasonText());
         assertEquals(List.of(third.reasonText()), told);
         third.cut();
         silent.cut();

@@ -1,0 +1,125 @@
+package io.stele.transport.client;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.stele.transport.codec.GoodbyeReason;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** One listening socket. It closes excess connections as it accepts them, so they cannot use up file descriptors. */
+@SuppressWarnings("FutureReturnValueIgnored") // the result of a write or a close arrives as an event
+final class Listener extends ChannelInboundHandlerAdapter {
+    private static final int BACKLOG = 1024;
+    private static final long ACCEPT_PAUSE_MS = 200;
+    private static final int FILE_TYPE_MASK = 0xF000;
+    private static final int FILE_TYPE_SOCKET = 0xC000;
+
+    private final NettyClientLink link;
+    private final ConnectionLimit limit;
+
+    private Listener(NettyClientLink link, ConnectionLimit limit) {
+        this.link = link;
+        this.limit = limit;
+    }
+
+    /** Listens, or throws {@link UncheckedIOException}. {@code onAccepted} runs on one of {@code children}. */
+    static Channel bind(
+            NettyClientLink link,
+            ListenPoint point,
+            NetworkThreads threads,
+            EventLoopGroup children,
+            Consumer<Channel> onAccepted) {
+        ConnectionLimit limit = link.limit(point);
+        SocketAddress address = point.address();
+        ServerBootstrap bootstrap = new ServerBootstrap()
+                .group(threads.group(), children)
+                .channel(threads.serverChannelType(address))
+                .option(ChannelOption.SO_BACKLOG, BACKLOG)
+                .handler(new Listener(link, limit))
+                .childHandler(new ChannelInitializer<>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        onAccepted.accept(channel);
+                    }
+                });
+        try {
+            if (address instanceof UnixDomainSocketAddress unix) {
+                removeStaleSocket(unix);
+            } else if (((InetSocketAddress) address).isUnresolved()) {
+                throw new IOException("unknown host");
+            } else {
+                bootstrap
+                        .option(ChannelOption.SO_REUSEADDR, true)
+                        .childOption(ChannelOption.TCP_NODELAY, true)
+                        .childOption(ChannelOption.SO_KEEPALIVE, true);
+            }
+            ChannelFuture bound = bootstrap.bind(threads.nettyAddress(address)).awaitUninterruptibly();
+            if (!bound.isSuccess()) {
+                throw new IOException(bound.cause().getMessage(), bound.cause());
+            }
+            return bound.channel();
+        } catch (IOException e) {
+            throw new UncheckedIOException(
+                    "cannot listen on " + NetworkThreads.describe(address) + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** A killed process leaves its socket file behind. Anything else at that path is kept. */
+    private static void removeStaleSocket(UnixDomainSocketAddress address) throws IOException {
+        Path path = address.getPath();
+        if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+            if (!Files.isDirectory(path.toAbsolutePath().getParent())) {
+                throw new IOException("its directory does not exist");
+            }
+            return;
+        }
+        int mode = (int) Files.getAttribute(path, "unix:mode", LinkOption.NOFOLLOW_LINKS);
+        if ((mode & FILE_TYPE_MASK) != FILE_TYPE_SOCKET) {
+            throw new IOException("the file exists and is not a socket");
+        }
+        try {
+            SocketChannel.open(address).close();
+        } catch (ConnectException stale) {
+            Files.delete(path);
+            return;
+        }
+        throw new IOException("another process listens there");
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        Channel accepted = (Channel) message;
+        if (limit.openSocket()) {
+            accepted.closeFuture().addListener(closed -> limit.closeSocket());
+            context.fireChannelRead(accepted);
+        } else {
+            link.goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, accepted, limit.refusal());
+            accepted.unsafe().closeForcibly(); // it has no event loop yet
+        }
+    }
+
+    /** Accepting fails when the process or the host has no descriptors left. New clients then wait in the backlog. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Channel channel = context.channel();
+        link.goodbye(GoodbyeReason.OVERLOADED, channel, "cannot accept connections: " + cause.getMessage());
+        channel.config().setAutoRead(false);
+        context.executor().schedule(() -> channel.config().setAutoRead(true), ACCEPT_PAUSE_MS, TimeUnit.MILLISECONDS);
+    }
+}

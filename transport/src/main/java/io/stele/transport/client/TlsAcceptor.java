@@ -1,0 +1,106 @@
+package io.stele.transport.client;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.stele.transport.codec.GoodbyeReason;
+import io.stele.transport.tls.Certificates;
+import io.stele.transport.tls.TlsContext;
+import io.stele.transport.tls.TlsFailures;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The threads that run TLS handshakes, and the state that the handshakes of a link share. A link without TLS has none.
+ * It also closes established connections when their client certificate is revoked.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // the result of a write or a close arrives as an event
+final class TlsAcceptor implements AutoCloseable {
+    private static final int HANDSHAKES_MAX = 256;
+    private static final int HANDSHAKES_PER_ADDRESS_MAX = 32;
+    private static final int THREADS_MAX = 4;
+
+    private final NettyClientLink link;
+    private final NetworkThreads threads;
+    private final HandshakeSlots<TlsHandshake> clientSlots =
+            new HandshakeSlots<>(HANDSHAKES_MAX, HANDSHAKES_PER_ADDRESS_MAX);
+    private final HandshakeSlots<TlsHandshake> peerSlots =
+            new HandshakeSlots<>(HANDSHAKES_MAX, HANDSHAKES_PER_ADDRESS_MAX);
+    private final Set<TlsHandshake> unfinished = ConcurrentHashMap.newKeySet();
+    private final Map<Channel, TlsContext> revocable = new ConcurrentHashMap<>();
+    /** For the DNS lookups that check a peer's address against its certificate. */
+    private final ThreadPoolExecutor resolver = new ThreadPoolExecutor(
+            THREADS_MAX,
+            THREADS_MAX,
+            1,
+            TimeUnit.MINUTES,
+            new ArrayBlockingQueue<>(HANDSHAKES_MAX),
+            new DefaultThreadFactory("stele-tls-dns", true));
+
+    TlsAcceptor(NettyClientLink link) {
+        this.link = link;
+        int count = Math.max(1, Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors() / 4));
+        threads = new NetworkThreads("stele-tls", count, link.context().useEpoll, () -> new SpinStrategy(0));
+        threads.start();
+        resolver.allowCoreThreadTimeOut(true);
+    }
+
+    Channel listen(ListenPoint point, NetworkThreads acceptThreads) {
+        point.security().tls().onRevocation(() -> revocable.forEach(this::closeIfRevoked));
+        return Listener.bind(link, point, acceptThreads, threads.group(), channel -> {
+            TlsHandshake handshake = new TlsHandshake(link, this, point, channel);
+            unfinished.add(handshake);
+            channel.pipeline().addLast(handshake);
+        });
+    }
+
+    HandshakeSlots<TlsHandshake> slots(ListenPoint point) {
+        return point.isPeerPort() ? peerSlots : clientSlots;
+    }
+
+    ExecutorService resolver() {
+        return resolver;
+    }
+
+    void onFinished(TlsHandshake handshake) {
+        unfinished.remove(handshake);
+    }
+
+    void watchForRevocation(Channel channel, TlsContext tls) {
+        if (tls.settings().crlFile() != null) {
+            revocable.put(channel, tls);
+            channel.closeFuture().addListener(closed -> revocable.remove(channel));
+            closeIfRevoked(channel, tls); // the list may have changed during the handshake
+        }
+    }
+
+    private void closeIfRevoked(Channel channel, TlsContext tls) {
+        List<X509Certificate> chain = ChannelCaller.certificates(channel);
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        if (first != null && tls.isRevoked(chain) && revocable.remove(channel) != null) {
+            link.goodbye(
+                    GoodbyeReason.UNAUTHENTICATED,
+                    channel,
+                    TlsFailures.printable(Certificates.describe(chain.get(0)) + " is revoked by "
+                            + tls.settings().crlFile()));
+            first.close(); // bypasses the protocol's handlers, which would let open streams finish
+        }
+    }
+
+    void abortHandshakes() {
+        unfinished.forEach(TlsHandshake::abort);
+    }
+
+    @Override
+    public void close() {
+        resolver.shutdownNow();
+        threads.close();
+    }
+}

@@ -1,0 +1,116 @@
+package io.stele.transport.tls;
+
+import io.netty.util.NetUtil;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.naming.NamingException;
+import javax.naming.directory.Attribute;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+
+/** The names and dates in a certificate. As in etcd, only subject alternative names identify a host, never the CN. */
+public final class Certificates {
+    private static final int DNS_NAME = 2;
+    private static final int IP_ADDRESS = 7;
+
+    private Certificates() {}
+
+    /** The subject's most specific common name; empty if it has none. */
+    public static String commonName(X509Certificate certificate) {
+        try {
+            String name = "";
+            for (Rdn rdn : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
+                Attribute attribute = rdn.toAttributes().get("CN");
+                if (attribute != null && attribute.get() instanceof String text) {
+                    name = text;
+                }
+            }
+            return name;
+        } catch (NamingException e) {
+            throw new TlsException("cannot read the subject of " + describe(certificate), e);
+        }
+    }
+
+    /** Whether the certificate is valid for a host name or an IP address. */
+    public static boolean isValidFor(X509Certificate certificate, String host) {
+        InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
+        if (address != null) {
+            return names(certificate, IP_ADDRESS).stream()
+                    .map(NetUtil::createInetAddressFromIpAddressString)
+                    .anyMatch(address::equals);
+        }
+        String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
+        int dot = name.indexOf('.');
+        String wildcard = dot > 0 ? "*" + name.substring(dot) : name;
+        return names(certificate, DNS_NAME).stream()
+                .anyMatch(each -> each.equalsIgnoreCase(name) || each.equalsIgnoreCase(wildcard));
+    }
+
+    /**
+     * etcd's check of a connecting peer: its certificate names no host at all, or the address that it connects from, or
+     * a DNS name of that address. May block on DNS.
+     */
+    public static boolean coversRemoteAddress(X509Certificate certificate, InetAddress remote) {
+        if (hosts(certificate).isEmpty() || isValidFor(certificate, remote.getHostAddress())) {
+            return true;
+        }
+        List<String> names = names(certificate, DNS_NAME);
+        if (names.stream().anyMatch(name -> !name.startsWith("*.") && resolvesTo(name, remote))) {
+            return true;
+        }
+        return names.stream()
+                .filter(name -> name.startsWith("*."))
+                .anyMatch(name -> remote.getCanonicalHostName().endsWith(name.substring(1)));
+    }
+
+    /** The DNS names and IP addresses that the certificate is valid for. */
+    public static List<String> hosts(X509Certificate certificate) {
+        return Stream.concat(names(certificate, DNS_NAME).stream(), names(certificate, IP_ADDRESS).stream())
+                .toList();
+    }
+
+    /** The certificate as messages name it. */
+    public static String describe(X509Certificate certificate) {
+        return "certificate \"" + certificate.getSubjectX500Principal().getName() + "\"";
+    }
+
+    /** Why the certificate is not valid now; null if it is. */
+    static String validityProblem(X509Certificate certificate) {
+        Instant now = Instant.now();
+        Instant notBefore = certificate.getNotBefore().toInstant();
+        Instant notAfter = certificate.getNotAfter().toInstant();
+        if (now.isAfter(notAfter)) {
+            return describe(certificate) + " expired at " + notAfter;
+        }
+        return now.isBefore(notBefore) ? describe(certificate) + " is not valid before " + notBefore : null;
+    }
+
+    private static boolean resolvesTo(String name, InetAddress address) {
+        try {
+            return Arrays.asList(InetAddress.getAllByName(name)).contains(address);
+        } catch (UnknownHostException e) {
+            return false; // certificates often list names that exist only elsewhere
+        }
+    }
+
+    private static List<String> names(X509Certificate certificate, int type) {
+        try {
+            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+            return names == null
+                    ? List.of()
+                    : names.stream()
+                            .filter(name -> name.get(0).equals(type))
+                            .map(name -> (String) name.get(1))
+                            .toList();
+        } catch (CertificateParsingException e) {
+            throw new TlsException("cannot read the subject alternative names of " + describe(certificate), e);
+        }
+    }
+}
