@@ -44,6 +44,7 @@ final class DataDirectory {
     private static boolean mayBeThere(String name) {
         return DiskFileStore.isOwn(name)
                 || name.startsWith(".")
+                || name.equals(SelfSignedCertificate.DIRECTORY)
                 || DiskFileStore.isFileSystems(name)
                 || isLogOrPages(name);
     }

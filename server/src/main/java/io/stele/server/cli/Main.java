@@ -93,11 +93,11 @@ public final class Main implements Callable<Integer> {
         System.exit(run(args));
     }
 
-    /** Runs the command line and returns its exit code. */
-    public static int run(String[] args) {
+    /** The command with all its flags and subcommands. */
+    static CommandLine commandLine() {
         CommandLine commandLine = new CommandLine(new Main());
         EtcdFlags.addTo(commandLine.getCommandSpec());
-        String[] today = EtcdFlags.today(commandLine.getCommandSpec(), args);
+
         CommandLine.ITypeConverter<Boolean> booleans = GoBoolean::parse;
         commandLine.registerConverter(Boolean.class, booleans);
         commandLine.registerConverter(Boolean.TYPE, booleans);
@@ -109,6 +109,13 @@ public final class Main implements Callable<Integer> {
             return USAGE;
         });
         commandLine.setExecutionExceptionHandler((e, failed, result) -> exitCode(failed, e));
+        return commandLine;
+    }
+
+    /** Runs the command line and returns its exit code. */
+    public static int run(String[] args) {
+        CommandLine commandLine = commandLine();
+        String[] today = EtcdFlags.today(commandLine.getCommandSpec(), args);
         try {
             commandLine.setDefaultValueProvider(ServerOptions.defaults(System.getenv(), today));
         } catch (ConfigException e) {

@@ -12,7 +12,7 @@ import picocli.CommandLine.ParseResult;
 
 /**
  * etcd's flags that this server has no use for: they parse, so that a command line or a configuration made for etcd
- * starts it, and each that is set is named in a warning. Flags that promise protection, or a cluster, are refused
+ * starts it, and each that is set is named in a warning. The flags of the discovery service are refused
  * instead. Those that older versions had parse, too, and {@code --experimental-name} is {@code --name} since 3.6.
  */
 public final class EtcdFlags {
@@ -72,12 +72,6 @@ public final class EtcdFlags {
             "discovery-password",
             "discovery-fallback",
             "discovery-proxy",
-            "self-signed-cert-validity",
-            "cipher-suites",
-            "tls-min-version",
-            "tls-max-version",
-            "auth-token",
-            "auth-token-ttl",
             "logger",
             "log-rotation-config-json",
             "distributed-tracing-address",
@@ -99,35 +93,8 @@ public final class EtcdFlags {
             "proxy-write-timeout",
             "proxy-read-timeout");
 
-    /** Who sets one of these relies on what is not there. */
-    private static final Set<String> REFUSED_SWITCHES = Set.of(
-            "client-cert-auth",
-            "auto-tls",
-            "peer-client-cert-auth",
-            "peer-auto-tls",
-            "peer-skip-client-san-verification");
-
-    private static final Set<String> REFUSED_VALUES = Set.of(
-            "cert-file",
-            "key-file",
-            "client-cert-file",
-            "client-key-file",
-            "client-crl-file",
-            "client-cert-allowed-cn",
-            "client-cert-allowed-hostname",
-            "trusted-ca-file",
-            "peer-cert-file",
-            "peer-key-file",
-            "peer-client-cert-file",
-            "peer-client-key-file",
-            "peer-crl-file",
-            "peer-trusted-ca-file",
-            "peer-cert-allowed-cn",
-            "peer-cert-allowed-hostname",
-            // each member would begin a cluster of its own
-            "discovery",
-            "discovery-token",
-            "discovery-endpoints");
+    /** If these were ignored, each member would bootstrap a cluster of its own. */
+    private static final Set<String> REFUSED_VALUES = Set.of("discovery", "discovery-token", "discovery-endpoints");
 
     /** These may be lists in a file. */
     private static final Set<String> LISTS = Set.of(
@@ -146,7 +113,7 @@ public final class EtcdFlags {
     /** Makes the command take them, where it does not have a flag of the name itself. */
     public static void addTo(CommandSpec command) {
         addTo(command, SWITCHES, "0..1");
-        addTo(command, REFUSED_SWITCHES, "0..1");
+
         addTo(command, VALUES, "1");
         addTo(command, REFUSED_VALUES, "1");
     }
@@ -165,10 +132,7 @@ public final class EtcdFlags {
     }
 
     static boolean isKnown(String name) {
-        return SWITCHES.contains(name)
-                || VALUES.contains(name)
-                || REFUSED_SWITCHES.contains(name)
-                || REFUSED_VALUES.contains(name);
+        return SWITCHES.contains(name) || VALUES.contains(name) || REFUSED_VALUES.contains(name);
     }
 
     static boolean isList(String name) {
@@ -236,9 +200,8 @@ public final class EtcdFlags {
             if (value == null || value.isEmpty()) {
                 continue;
             }
-            boolean isOff = !GoBoolean.isTrue(value);
-            if (REFUSED_VALUES.contains(name) || (REFUSED_SWITCHES.contains(name) && !isOff)) {
-                throw new ConfigException("--" + name + " is not supported yet");
+            if (REFUSED_VALUES.contains(name)) {
+                throw new ConfigException("--" + name + " is not supported: use --initial-cluster or --discovery-srv");
             }
             if (SWITCHES.contains(name) || VALUES.contains(name)) {
                 ignored.add("--" + name);

@@ -114,7 +114,8 @@ final class FaceOptions {
                 urls("--listen-metrics-urls", listenMetricsUrls));
     }
 
-    private static List<String> names(String text) {
+    /** The items of a comma-separated list. */
+    static List<String> names(String text) {
         return Arrays.stream(text.split(",", -1))
                 .map(String::trim)
                 .filter(name -> !name.isEmpty())
@@ -122,7 +123,7 @@ final class FaceOptions {
     }
 
     private static List<ListenUrl> urls(String flag, String text) {
-        return text == null || text.isEmpty() ? List.of() : ListenUrl.parseList(flag, text);
+        return text == null || text.isEmpty() ? List.of() : ListenUrl.parseClientList(flag, text);
     }
 
     /** Rounded up, so that what is not 0 stays that. */

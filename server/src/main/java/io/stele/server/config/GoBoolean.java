@@ -17,8 +17,4 @@ public final class GoBoolean {
         }
         return YES.contains(text);
     }
-
-    static boolean isTrue(String text) {
-        return !NO.contains(text);
-    }
 }

@@ -1,13 +1,18 @@
 package io.stele.server.config;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.stele.transport.HostAndPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.UnixDomainSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * A URL to listen on or to advertise: {@code http://host:port}, {@code https://host:port}, {@code unix://path} or
@@ -18,6 +23,8 @@ import java.util.Locale;
  * @param scheme the kind of socket, and whether it uses TLS
  */
 public record ListenUrl(String host, int port, Scheme scheme) {
+    private static final int UNIX_PATH_BYTES_MAX = 106;
+
     /** The URL schemes that etcd accepts. */
     public enum Scheme {
         HTTP,
@@ -62,6 +69,25 @@ public record ListenUrl(String host, int port, Scheme scheme) {
         return urls;
     }
 
+    /** Parses a comma-separated list that may also name Unix domain sockets, by absolute or relative path. */
+    public static List<ListenUrl> parseClientList(String flag, String text) {
+        return Stream.of(text.split(",", -1))
+                .map(String::trim)
+                .map(part -> part.startsWith("unix:") || part.startsWith("unixs:")
+                        ? parseUnix(flag, part)
+                        : parse(flag, part))
+                .toList();
+    }
+
+    private static ListenUrl parseUnix(String flag, String text) {
+        String path = text.replaceFirst("^unixs?:(//)?", "");
+        if (path.isEmpty() || path.getBytes(UTF_8).length > UNIX_PATH_BYTES_MAX) {
+            throw new ConfigException(
+                    flag + ": '" + text + "' must name a socket path of 1 to " + UNIX_PATH_BYTES_MAX + " bytes");
+        }
+        return new ListenUrl(path, 0, text.startsWith("unixs:") ? Scheme.UNIXS : Scheme.UNIX);
+    }
+
     public boolean isTls() {
         return scheme == Scheme.HTTPS || scheme == Scheme.UNIXS;
     }
@@ -81,6 +107,11 @@ public record ListenUrl(String host, int port, Scheme scheme) {
 
     public ListenUrl withPort(int value) {
         return new ListenUrl(host, value, scheme);
+    }
+
+    /** The address to bind, of either kind. */
+    public SocketAddress socketAddress() {
+        return isUnix() ? UnixDomainSocketAddress.of(host) : address();
     }
 
     public InetSocketAddress address() {

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
  *
  * @param clientTls TLS of the client and metrics listeners
  * @param peerTls TLS between members
+ * @param auth tokens and the audit log
  * @param featureLevelMax the highest feature level that this member offers to its cluster
  * @param warningApplyDurationNs applying a request for longer than this logs a warning
  * @param warningUnaryRequestDurationNs a request that takes longer than this in total logs a warning
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 public record OptionalSettings(
         TlsSettings clientTls,
         TlsSettings peerTls,
+        AuthConfig auth,
         int featureLevelMax,
         long warningApplyDurationNs,
         long warningUnaryRequestDurationNs) {
@@ -23,6 +25,7 @@ public record OptionalSettings(
     public static final OptionalSettings DEFAULT = new OptionalSettings(
             TlsSettings.NONE,
             TlsSettings.NONE,
+            AuthConfig.DEFAULT,
             FEATURE_LEVEL_UNCAPPED,
             TimeUnit.MILLISECONDS.toNanos(100),
             TimeUnit.MILLISECONDS.toNanos(300));
@@ -41,6 +44,7 @@ public record OptionalSettings(
     public static final class Builder {
         private TlsSettings clientTls;
         private TlsSettings peerTls;
+        private AuthConfig auth;
         private int featureLevelMax;
         private long warningApplyDurationNs;
         private long warningUnaryRequestDurationNs;
@@ -48,6 +52,7 @@ public record OptionalSettings(
         private Builder(OptionalSettings from) {
             clientTls = from.clientTls();
             peerTls = from.peerTls();
+            auth = from.auth();
             featureLevelMax = from.featureLevelMax();
             warningApplyDurationNs = from.warningApplyDurationNs();
             warningUnaryRequestDurationNs = from.warningUnaryRequestDurationNs();
@@ -60,6 +65,11 @@ public record OptionalSettings(
 
         public Builder peerTls(TlsSettings value) {
             peerTls = value;
+            return this;
+        }
+
+        public Builder auth(AuthConfig value) {
+            auth = value;
             return this;
         }
 
@@ -80,7 +90,7 @@ public record OptionalSettings(
 
         public OptionalSettings build() {
             return new OptionalSettings(
-                    clientTls, peerTls, featureLevelMax, warningApplyDurationNs, warningUnaryRequestDurationNs);
+                    clientTls, peerTls, auth, featureLevelMax, warningApplyDurationNs, warningUnaryRequestDurationNs);
         }
     }
 }

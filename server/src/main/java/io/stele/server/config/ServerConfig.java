@@ -179,6 +179,10 @@ public record ServerConfig(
         return optional.peerTls();
     }
 
+    public AuthConfig auth() {
+        return optional.auth();
+    }
+
     public int featureLevelMax() {
         return optional.featureLevelMax();
     }

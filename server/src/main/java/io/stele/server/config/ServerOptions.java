@@ -56,6 +56,12 @@ public final class ServerOptions {
     @Mixin
     private final FaceOptions faces = new FaceOptions();
 
+    @Mixin
+    private final TlsOptions tls = new TlsOptions();
+
+    @Mixin
+    private final AuthOptions auth = new AuthOptions();
+
     @Option(
             names = "--max-request-bytes",
             defaultValue = "1572864",
@@ -159,10 +165,10 @@ public final class ServerOptions {
         if (!level.matches("debug|info|warn|error")) {
             throw new ConfigException("--log-level must be one of debug, info, warn, error, got '" + logLevel + "'");
         }
-        var listen = ListenUrl.parseList("--listen-client-urls", listenClientUrls);
+        var listen = ListenUrl.parseClientList("--listen-client-urls", listenClientUrls);
         var advertise = advertiseClientUrls == null
                 ? listen
-                : ListenUrl.parseList("--advertise-client-urls", advertiseClientUrls);
+                : ListenUrl.parseClientList("--advertise-client-urls", advertiseClientUrls);
         ServerConfig config = new ServerConfig(
                 name,
                 dataDirectory,
@@ -190,6 +196,9 @@ public final class ServerOptions {
     private OptionalSettings optionalSettings() {
         OptionalSettings defaults = OptionalSettings.DEFAULT;
         return defaults.toBuilder()
+                .clientTls(tls.client())
+                .peerTls(tls.peer())
+                .auth(auth.toConfig())
                 .featureLevelMax(featureLevelMax == null ? defaults.featureLevelMax() : featureLevelMax)
                 .warningApplyDurationNs(
                         durationNs("--warning-apply-duration", warningApplyDuration, defaults.warningApplyDurationNs()))

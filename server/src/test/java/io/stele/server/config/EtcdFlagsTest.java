@@ -20,14 +20,6 @@ class EtcdFlagsTest {
     }
 
     @Test
-    void shouldRefuseWhatPromisesProtection() {
-        ConfigException refusal = assertThrows(ConfigException.class, () -> ignored("--trusted-ca-file", "ca.pem"));
-        assertEquals("--trusted-ca-file is not supported yet", refusal.getMessage());
-        assertThrows(ConfigException.class, () -> ignored("--client-cert-auth"));
-        assertEquals(List.of(), ignored("--client-cert-auth=false", "--cert-file="));
-    }
-
-    @Test
     void shouldStillRefuseWhatIsNoFlag() {
         assertThrows(CommandLine.UnmatchedArgumentException.class, () -> ignored("--nonsense", "1"));
     }

@@ -1,0 +1,144 @@
+package io.stele.server;
+
+import io.stele.server.config.ListenUrl;
+import io.stele.server.config.ServerConfig;
+import io.stele.server.config.Version;
+import io.stele.transport.client.ClientFace;
+import io.stele.transport.client.ClientLinkContext;
+import io.stele.transport.client.FaceContext;
+import io.stele.transport.client.NettyClientLink;
+import io.stele.transport.client.PortProtocol;
+import io.stele.transport.client.PortSecurity;
+import io.stele.transport.client.PortUse;
+import io.stele.transport.tls.TlsContext;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.SystemNanoClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A member's TCP and Unix listeners, and the front ends that serve other protocols than the native one on them. */
+final class ClientListeners implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientListeners.class);
+
+    private final ServerConfig config;
+    private final ServerTls tls;
+    private final List<ClientFace> faces = new ArrayList<>();
+    private final ClientLinkContext context = new ClientLinkContext();
+    private final List<Binding> bindings = new ArrayList<>();
+    private int socketCount;
+    private int[] ports;
+
+    /** A URL, and the position of its socket among those of the link. */
+    private record Binding(ListenUrl url, PortUse use, int socket) {}
+
+    ClientListeners(ServerConfig config, ServerTls tls) {
+        this.config = config;
+        this.tls = tls;
+    }
+
+    /** The settings of the link, with the client, HTTP and metrics listeners. Call it once. */
+    ClientLinkContext context(long clusterId, long memberId) {
+        context.identity(clusterId, memberId, config.name(), Version.NUMBER)
+                .requestBytesMax(config.maxRequestBytes())
+                .goodbyes(new GoodbyeLog(SystemNanoClock.INSTANCE, LOG::warn));
+        ServiceLoader.load(ClientFace.class).forEach(faces::add);
+        addClients(config.listenClientUrls(), clientUse());
+        addClients(config.faces().listenHttpUrls(), PortUse.HTTP);
+        addClients(config.faces().listenMetricsUrls(), PortUse.METRICS);
+        return context;
+    }
+
+    /** Adds peer ports to the {@link #context}. {@code tlsProtocols} are served on those with TLS. */
+    void addPeers(List<ListenUrl> urls, List<PortProtocol> tlsProtocols) {
+        add(urls, PortUse.MEMBERS, tls.peer(), List.of(), tlsProtocols);
+    }
+
+    /** Starts the front ends, once the link listens. */
+    void start(NettyClientLink link, long clusterId, long memberId) {
+        ports = link.ports();
+        for (ClientFace face : faces) {
+            face.start(new FaceContext(
+                    link,
+                    clusterId,
+                    memberId,
+                    config.name(),
+                    Version.ETCD_API,
+                    config.maxRequestBytes(),
+                    config.electionTimeoutMs(),
+                    config.faces().settings(),
+                    LOG::info,
+                    tls::expiries));
+        }
+    }
+
+    /** With the ports that were really taken, like the two below. */
+    List<ListenUrl> clientUrls() {
+        return bound(clientUse());
+    }
+
+    List<ListenUrl> httpUrls() {
+        return bound(PortUse.HTTP);
+    }
+
+    List<ListenUrl> metricsUrls() {
+        return bound(PortUse.METRICS);
+    }
+
+    /** Closes the front ends. The sockets belong to the link. */
+    @Override
+    public void close() {
+        CloseHelper.closeAll(faces);
+    }
+
+    private PortUse clientUse() {
+        return config.faces().listenHttpUrls().isEmpty() ? PortUse.CLIENTS : PortUse.CLIENTS_WITHOUT_HTTP;
+    }
+
+    private void addClients(List<ListenUrl> urls, PortUse use) {
+        List<PortProtocol> protocols = new ArrayList<>();
+        faces.forEach(face -> protocols.addAll(face.protocols(use)));
+        add(urls, use, tls.client(), protocols, protocols);
+    }
+
+    /** As in etcd, URLs with the same address share a socket, even if only one of them has TLS. */
+    private void add(
+            List<ListenUrl> urls,
+            PortUse use,
+            TlsContext secure,
+            List<PortProtocol> plainProtocols,
+            List<PortProtocol> tlsProtocols) {
+        Map<Object, List<ListenUrl>> sockets = new LinkedHashMap<>();
+        for (ListenUrl url : urls) {
+            boolean takesFreePort = !url.isUnix() && url.port() == 0;
+            sockets.computeIfAbsent(takesFreePort ? new Object() : url.socketAddress(), key -> new ArrayList<>())
+                    .add(url);
+        }
+        for (List<ListenUrl> sharing : sockets.values()) {
+            boolean hasTls = false;
+            boolean hasPlaintext = false;
+            for (ListenUrl url : sharing) {
+                hasTls |= url.isTls();
+                hasPlaintext |= !url.isTls();
+                bindings.add(new Binding(url, use, socketCount));
+            }
+            context.address(
+                    sharing.get(0).socketAddress(),
+                    use,
+                    hasTls ? tlsProtocols : plainProtocols,
+                    new PortSecurity(hasTls ? secure : null, hasPlaintext));
+            socketCount++;
+        }
+    }
+
+    private List<ListenUrl> bound(PortUse use) {
+        return bindings.stream()
+                .filter(binding -> binding.use() == use)
+                .map(binding -> binding.url().withPort(ports[binding.socket()]))
+                .toList();
+    }
+}
