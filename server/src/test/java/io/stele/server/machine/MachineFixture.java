@@ -1,9 +1,12 @@
 package io.stele.server.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.stele.index.HeapKeyIndex;
 import io.stele.index.KeyIndex;
+import io.stele.server.machine.auth.Principal;
+import io.stele.server.machine.auth.PrincipalEntry;
 import io.stele.server.machine.kv.ReplyEncoder;
 import io.stele.server.machine.kv.SlicedRead;
 import io.stele.server.machine.model.Reply;
@@ -20,10 +23,13 @@ import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.transport.ApiError;
 import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.GoodbyeReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 
 /** A state machine on a simulated disk, asked in plain data, as a node would ask it. */
 public final class MachineFixture implements AutoCloseable {
@@ -80,6 +86,36 @@ public final class MachineFixture implements AutoCloseable {
     /** Applies without looking at it first, as a follower does. */
     public Reply apply(Request request) {
         return apply(requests.encode(request, ++correlationId));
+    }
+
+    /** Applies a request as an entry with this principal, or as a plain command if null; returns its error or null. */
+    public ApiError applyAs(Principal principal, DirectBuffer request) {
+        ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
+        entry.putBytes(0, request, 0, request.capacity());
+        int length = principal == null
+                ? request.capacity()
+                : new PrincipalEntry().append(principal, entry, request.capacity());
+        byte type = principal == null ? StateMachine.COMMAND : PrincipalEntry.TYPE;
+        encoder.reset();
+        machine.apply(machine.appliedIndex() + 1, TERM, type, entry, 0, length, encoder);
+        return encoder.length() == 0 ? null : AuthRequests.error(encoder.buffer());
+    }
+
+    /** Applies requests with every permission; they must succeed. */
+    public void admin(DirectBuffer... changes) {
+        for (DirectBuffer change : changes) {
+            assertNull(applyAs(Principal.INTERNAL, change));
+        }
+    }
+
+    /** Enables authentication, with the user root whose password is "secret". */
+    public MachineFixture withAuth() {
+        admin(
+                AuthRequests.level(FeatureLevel.AUTH),
+                AuthRequests.password(AuthChange.USER_ADD, "root", "secret"),
+                AuthRequests.change(AuthChange.USER_GRANT, "root", "root"),
+                AuthRequests.change(AuthChange.ENABLE, "", ""));
+        return this;
     }
 
     void applyUnheard(Request request) {
