@@ -4,8 +4,9 @@ import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.util.Arrays;
 
-/** What is kept of a password, and the only form in which one is sent to a node: bcrypt. Slow on purpose. */
+/** The only form in which a password is replicated or stored: bcrypt. Slow on purpose. */
 public final class PasswordHash {
     /** Each step doubles the time. */
     public static final int COST_DEFAULT = 10;
@@ -15,6 +16,8 @@ public final class PasswordHash {
 
     /** What etcd says of a password that is longer. */
     public static final String TOO_LONG = "bcrypt: password length exceeds 72 bytes";
+
+    private static final String FORMAT = "\\$2[abxy]\\$(0[4-9]|[12][0-9]|3[01])\\$[./A-Za-z0-9]{53}";
 
     private PasswordHash() {}
 
@@ -33,10 +36,19 @@ public final class PasswordHash {
         return new String(hasher.hash(cost, bytes), StandardCharsets.US_ASCII);
     }
 
-    /** Whether this is the password. */
+    /**
+     * Whether this is the password. As in etcd, bytes beyond {@link #LENGTH_MAX} are ignored, because old etcd releases
+     * accepted longer passwords. A hash that is not in bcrypt's format matches nothing.
+     */
     public static boolean matches(String password, String hash) {
+        if (!hash.matches(FORMAT)) {
+            return false;
+        }
+        byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
         BCrypt.Verifyer verifyer = BCrypt.verifyer(BCrypt.Version.VERSION_2A, LongPasswordStrategies.none());
-        return verifyer.verify(password.getBytes(StandardCharsets.UTF_8), hash.getBytes(StandardCharsets.US_ASCII))
+        return verifyer.verify(
+                        Arrays.copyOf(bytes, Math.min(bytes.length, LENGTH_MAX)),
+                        hash.getBytes(StandardCharsets.US_ASCII))
                 .verified;
     }
 }

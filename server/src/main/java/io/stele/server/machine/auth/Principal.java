@@ -1,5 +1,7 @@
 package io.stele.server.machine.auth;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 /**
  * The authenticated identity behind a request. It travels with the request to the leader and into the log.
  *
@@ -32,6 +34,11 @@ public record Principal(Kind kind, String user, long authRevision) {
 
     public static Principal user(String name, long authRevision) {
         return new Principal(Kind.USER, name, authRevision);
+    }
+
+    /** Whether a user of this name can authenticate. */
+    public static boolean isValidName(String name) {
+        return !name.isEmpty() && name.getBytes(UTF_8).length <= USER_LENGTH_MAX;
     }
 
     public boolean isUser() {

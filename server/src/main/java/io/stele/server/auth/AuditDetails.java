@@ -1,0 +1,109 @@
+package io.stele.server.auth;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.stele.server.machine.request.RequestType;
+import io.stele.transport.codec.AlarmRequestDecoder;
+import io.stele.transport.codec.AuthChange;
+import io.stele.transport.codec.AuthChangeRequestDecoder;
+import io.stele.transport.codec.CompactRequestDecoder;
+import io.stele.transport.codec.MemberChangeRequestDecoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.MoveLeaderRequestDecoder;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.agrona.DirectBuffer;
+
+/** What the audit log says about a request: its type and its subject. Never a value, password, hash or token. */
+public final class AuditDetails {
+    /** One more than the audit log prints, so that it marks the cut. */
+    private static final int PART_LENGTH_MAX = 257;
+
+    private static final List<String> MEMBER_ACTIONS =
+            List.of("0", "add", "add_learner", "promote", "remove", "update", "publish");
+    private static final List<String> ALARM_ACTIONS = List.of("list", "activate", "disarm");
+    private static final List<String> ALARMS = List.of("", "NOSPACE", "CORRUPT");
+
+    private final Map<String, String> fields = new LinkedHashMap<>();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final DirectBuffer buffer;
+    private final int offset;
+
+    private AuditDetails(DirectBuffer buffer, int offset) {
+        this.buffer = buffer;
+        this.offset = offset;
+    }
+
+    public static Map<String, String> of(RequestType type, DirectBuffer request, int offset) {
+        AuditDetails details = new AuditDetails(request, offset);
+        details.describe(type);
+        return details.fields;
+    }
+
+    private void describe(RequestType type) {
+        fields.put("request", lowerCase(type));
+        switch (type) {
+            case PUT -> parts("key");
+            case RANGE, DELETE_RANGE, WATCH_CREATE, ACCESS_CHECK -> parts("key", "range_end");
+            case AUTH_CHANGE -> {
+                AuthChangeRequestDecoder change =
+                        new AuthChangeRequestDecoder().wrapAndApplyHeader(buffer, offset, header);
+                fields.put("action", lowerCase(change.change()));
+                fields.put(
+                        "permission", change.change() == AuthChange.ROLE_GRANT ? lowerCase(change.permission()) : "");
+                parts("name", "role", null, "key", "range_end");
+            }
+            case MEMBER_CHANGE -> {
+                MemberChangeRequestDecoder change =
+                        new MemberChangeRequestDecoder().wrapAndApplyHeader(buffer, offset, header);
+                fields.put("action", named(MEMBER_ACTIONS, change.operation()));
+                memberId(change.memberId());
+                parts("name", "peer_urls");
+            }
+            case ALARM -> {
+                AlarmRequestDecoder alarm = new AlarmRequestDecoder().wrapAndApplyHeader(buffer, offset, header);
+                fields.put("action", named(ALARM_ACTIONS, alarm.action()));
+                fields.put("alarm", named(ALARMS, alarm.alarm()));
+                memberId(alarm.memberId());
+            }
+            case MOVE_LEADER ->
+                memberId(new MoveLeaderRequestDecoder()
+                        .wrapAndApplyHeader(buffer, offset, header)
+                        .targetId());
+            case COMPACT -> {
+                CompactRequestDecoder compact = new CompactRequestDecoder().wrapAndApplyHeader(buffer, offset, header);
+                fields.put("revision", Long.toString(compact.revision()));
+            }
+            default -> {} // recorded by its type alone
+        }
+    }
+
+    private void memberId(long id) {
+        fields.put("member_id", id == 0 ? "" : Long.toHexString(id));
+    }
+
+    /** Records the leading variable parts under these names; null skips one. */
+    private void parts(String... names) {
+        int at = offset
+                + MessageHeaderDecoder.ENCODED_LENGTH
+                + header.wrap(buffer, offset).blockLength();
+        for (String name : names) {
+            int length = buffer.getInt(at, LITTLE_ENDIAN);
+            at += Integer.BYTES;
+            if (name != null) {
+                fields.put(name, buffer.getStringWithoutLengthUtf8(at, Math.min(length, PART_LENGTH_MAX)));
+            }
+            at += length;
+        }
+    }
+
+    private static String named(List<String> names, int code) {
+        return code < names.size() ? names.get(code) : Integer.toString(code);
+    }
+
+    private static String lowerCase(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+}

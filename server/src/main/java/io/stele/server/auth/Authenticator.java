@@ -1,0 +1,110 @@
+package io.stele.server.auth;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.stele.server.config.AuthConfig;
+import io.stele.server.machine.auth.AuthTable;
+import io.stele.server.machine.auth.Principal;
+import io.stele.server.machine.record.AuthRecord;
+import io.stele.transport.ApiError;
+import io.stele.transport.client.Caller;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Turns what the transport knows about a caller into a {@link Principal}, and passwords into tokens. A token takes
+ * precedence over a client certificate, and an invalid token never falls back to it. Belongs to the node thread.
+ */
+public final class Authenticator {
+    private static final int CERTIFICATE_NAMES_MAX = 4096;
+    private static final int SALT_AND_HASH_LENGTH = 53;
+
+    private final AuthHost host;
+    private final AuthWorkers workers;
+    private final PasswordChecks passwords;
+    private final TokenProvider tokens;
+    private final LruCache<String, Principal> byCertificate = new LruCache<>(CERTIFICATE_NAMES_MAX);
+
+    /** Checked for an unknown user, so that the time of a failure does not tell which users exist. */
+    private final String decoyHash;
+
+    public Authenticator(
+            AuthConfig config, int bcryptCost, AuthHost host, AuthWorkers workers, EpochClock clock, long nowNs) {
+        this.host = host;
+        this.workers = workers;
+        passwords = new PasswordChecks(workers, nowNs);
+        tokens = config.jwt() == null
+                ? new SimpleTokens(host, workers, config.tokenTtlNs(), nowNs)
+                : new JwtTokens(config.jwt(), host, workers, clock, nowNs);
+        decoyHash = (bcryptCost < 10 ? "$2a$0" : "$2a$") + bcryptCost + "$" + ".".repeat(SALT_AND_HASH_LENGTH);
+    }
+
+    /**
+     * The caller's principal as of the applied index. Null if its token is not known to be valid: that is final after
+     * {@link #verify}, unless the token {@link #isAhead}. Allocates nothing for a caller that was seen before.
+     */
+    public Principal identify(Caller caller, long nowNs) {
+        if (caller.isPeerPort() || caller.isProbe()) {
+            return Principal.PROBE;
+        }
+        if (!caller.token().isEmpty()) {
+            return tokens.principal(caller.token(), nowNs);
+        }
+        return caller.certificateName().isEmpty() ? Principal.ANONYMOUS : certificateUser(caller.certificateName());
+    }
+
+    /** Checks the signature of a token that is new to this member; calls back on the node thread, possibly at once. */
+    public void verify(String token, Runnable onVerified) {
+        tokens.verify(token, onVerified);
+    }
+
+    /** Whether the token claims to come from a state that this member has not applied yet. */
+    public boolean isAhead(String token) {
+        return tokens.isAhead(token);
+    }
+
+    /** Exchanges a password for a token. Call it after a read index, so that the current password is checked. */
+    public void login(Caller caller, String name, String password, long nowNs, TokenResult onResult) {
+        AuthTable auth = host.machine().auth();
+        if (!auth.isEnabled() || !Principal.isValidName(name)) {
+            onResult.accept(null, auth.isEnabled() ? ApiError.AUTH_FAILED : ApiError.AUTH_NOT_ENABLED);
+            return;
+        }
+        AuthRecord.User user = auth.user(name.getBytes(UTF_8));
+        if (user != null && user.hasNoPassword) {
+            onResult.accept(null, ApiError.NO_PASSWORD_USER);
+            return;
+        }
+        long checkedRevision = auth.revision();
+        boolean exists = user != null;
+        String hash = exists ? new String(user.passwordHash, US_ASCII) : decoyHash;
+        passwords.check(caller.address(), name, password, hash, nowNs, error -> {
+            if (error == null && exists) {
+                tokens.issue(name, checkedRevision, onResult);
+            } else {
+                onResult.accept(null, error == null ? ApiError.AUTH_FAILED : error);
+            }
+        });
+    }
+
+    public int doWork(long nowNs) {
+        return workers.doWork() + passwords.doWork(nowNs);
+    }
+
+    public void onTick(long nowNs) {
+        tokens.onTick(nowNs);
+    }
+
+    private Principal certificateUser(String name) {
+        long revision = host.machine().auth().revision();
+        Principal principal = byCertificate.get(name);
+        if (principal == null || principal.authRevision() != revision) {
+            if (!Principal.isValidName(name)) {
+                return Principal.ANONYMOUS;
+            }
+            principal = Principal.user(name, revision);
+            byCertificate.put(name, principal);
+        }
+        return principal;
+    }
+}

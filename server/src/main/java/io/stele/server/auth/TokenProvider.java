@@ -1,0 +1,20 @@
+package io.stele.server.auth;
+
+import io.stele.server.machine.auth.Principal;
+
+/** One type of token. Belongs to the node thread. */
+sealed interface TokenProvider permits SimpleTokens, JwtTokens {
+    /** Issues a token to a user whose password was correct at this auth revision. */
+    void issue(String user, long authRevision, TokenResult onResult);
+
+    /** The token's principal; null if the token is invalid, or not known to be valid before {@link #verify}. */
+    Principal principal(String token, long nowNs);
+
+    /** Does the slow part of checking a token, if there is one, and then calls back on the node thread. */
+    void verify(String token, Runnable onVerified);
+
+    /** Whether the token shows that this member has not yet applied the state in which it was issued. */
+    boolean isAhead(String token);
+
+    void onTick(long nowNs);
+}
