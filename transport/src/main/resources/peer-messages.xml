@@ -95,8 +95,8 @@
         <field name="entryCount" id="7" type="int32" description="LogEntry messages that follow"/>
         <field name="messageType" id="8" type="int8" description="Code of consensus.MessageType"/>
         <field name="flag" id="9" type="int8" description="0 or 1"/>
-        <field name="entryType" id="10" type="int8" description="Of a proposal"/>
-        <data name="payload" id="11" type="varBytes" description="Of a proposal"/>
+        <field name="entryType" id="10" type="int8" description="Unused: 0 or empty"/>
+        <data name="payload" id="11" type="varBytes" description="Unused: 0 or empty"/>
     </sbe:message>
 
     <sbe:message name="LogEntry" id="2" description="One entry of an append; its index follows from its place">

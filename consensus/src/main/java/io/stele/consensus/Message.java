@@ -8,7 +8,7 @@ import org.agrona.DirectBuffer;
  * (PRE_VOTE and its grant: the term asked for). What else it carries:
  *
  * <pre>
- *   type             logIndex      logTerm  commit   round    hint   flag       entries / payload
+ *   type             logIndex      logTerm  commit   round    hint   flag       entries
  *   PRE_VOTE, VOTE   last entry    its term sender's below    its    transfer   .
  *   ..._REPLY        .             .        sender's .        term   refused    .
  *   APPEND           previous      its term leader's .        .      answer     entries behind logIndex
@@ -19,7 +19,6 @@ import org.agrona.DirectBuffer;
  *   SNAPSHOT         at least this its term .        .        .      .          .
  *   READ             .             .        .        attempt  .      .          .
  *   READ_REPLY       read index    .        .        attempt  .      refused    .
- *   PROPOSE          .             .        .        .        .      .          payload, entryType
  *   TRANSFER         .             .        .        .        target .          .
  *   CAMPAIGN_NOW     .             .        .        .        .      .          .
  * </pre>
@@ -52,10 +51,6 @@ public final class Message {
     private long hint;
     private boolean flag;
     private int entryCount;
-    private byte entryType;
-    private DirectBuffer payload;
-    private int payloadOffset;
-    private int payloadLength;
 
     /** Starts over: everything else is zero. */
     public Message reset(MessageType newType, long sender, long receiver, long senderTerm) {
@@ -70,10 +65,6 @@ public final class Message {
         hint = 0;
         flag = false;
         entryCount = 0;
-        entryType = 0;
-        payload = null;
-        payloadOffset = 0;
-        payloadLength = 0;
         entries.clear();
         return this;
     }
@@ -101,14 +92,6 @@ public final class Message {
 
     public Message flag(boolean value) {
         flag = value;
-        return this;
-    }
-
-    public Message payload(byte newEntryType, DirectBuffer buffer, int offset, int length) {
-        entryType = newEntryType;
-        payload = buffer;
-        payloadOffset = offset;
-        payloadLength = length;
         return this;
     }
 
@@ -178,22 +161,6 @@ public final class Message {
         return entries;
     }
 
-    public byte entryType() {
-        return entryType;
-    }
-
-    public DirectBuffer payload() {
-        return payload;
-    }
-
-    public int payloadOffset() {
-        return payloadOffset;
-    }
-
-    public int payloadLength() {
-        return payloadLength;
-    }
-
     /** Whether only a leader says this. */
     boolean isFromLeader() {
         return type == MessageType.APPEND || type == MessageType.HEARTBEAT;
@@ -207,11 +174,11 @@ public final class Message {
     }
 
     /** Refuses what no correct member sends; throws, for such a message must not get any further. */
-    void check(long receiver) {
+    public void check(long receiver) {
         if (type == null || from == 0 || from == receiver || to != receiver || term <= 0) {
             throw new IllegalArgumentException("malformed " + this);
         }
-        if (logIndex < 0 || logTerm < 0 || commit < 0 || payloadLength < 0) {
+        if (logIndex < 0 || logTerm < 0 || commit < 0) {
             throw new IllegalArgumentException("negative field in " + this);
         }
         if (type == MessageType.SNAPSHOT || (type != MessageType.TRANSFER && hint < 0)) {
@@ -252,7 +219,6 @@ public final class Message {
         append(text, " round=", round, round != 0);
         append(text, " hint=", hint, hint != 0);
         append(text, " entries=", entryCount, entryCount != 0);
-        append(text, " payload=", payloadLength, payloadLength != 0);
         return text.append(flag ? flagText() : "").toString();
     }
 

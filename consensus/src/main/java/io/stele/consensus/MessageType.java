@@ -18,7 +18,7 @@ public enum MessageType {
     SNAPSHOT(9),
     READ(10),
     READ_REPLY(11),
-    PROPOSE(12),
+    // Code 12 is reserved. No release has sent it.
     /** Asks the leader to hand over. */
     TRANSFER(13),
     /** The leader hands over: campaign at once. */

@@ -2,10 +2,8 @@ package io.stele.consensus;
 
 /** What became of a proposal, where it is not the log index (which is at least 1). */
 public final class ProposeResult {
-    /** Sent to the leader: the entry may come or not, its index is not known. */
-    public static final long FORWARDED = 0;
 
-    /** This member does not lead, and may not or cannot forward. */
+    /** This member does not lead. */
     public static final long NOT_LEADER = -1;
 
     /** Nobody is known to lead. */
@@ -34,7 +32,6 @@ public final class ProposeResult {
             return "entry " + result;
         }
         return switch ((int) result) {
-            case 0 -> "forwarded";
             case -1 -> "not leader";
             case -2 -> "no leader";
             case -3 -> "leadership is being transferred";

@@ -40,7 +40,6 @@ public final class Raft {
     private final Ready ready = new Ready();
     private final ExpandableArrayBuffer changeBuffer = new ExpandableArrayBuffer();
     private final MembershipTracker membership;
-    private final Forwarder forwarder;
     private final FollowerRole follower;
     private final CandidateRole candidate;
     private final LeaderRole leader;
@@ -81,7 +80,6 @@ public final class Raft {
         this.durableTerm = term;
         this.durableVote = vote;
         this.membership = new MembershipTracker(this, membership);
-        this.forwarder = new Forwarder(this);
         if (this.log.lastTerm() > term) {
             throw new IllegalArgumentException(
                     "the log ends in term " + this.log.lastTerm() + ", the hard state knows only " + term);
@@ -123,7 +121,7 @@ public final class Raft {
             case PRE_VOTE, VOTE -> termRules.answerVote(message);
             case PRE_VOTE_REPLY, VOTE_REPLY -> stepAsCandidate(message);
             case APPEND, HEARTBEAT -> stepAsFollower(message);
-            case APPEND_REPLY, HEARTBEAT_REPLY, READ, PROPOSE, TRANSFER -> stepAsLeader(message);
+            case APPEND_REPLY, HEARTBEAT_REPLY, READ, TRANSFER -> stepAsLeader(message);
             case READ_REPLY -> {
                 if (role == Role.FOLLOWER) {
                     follower.onReadReply(message);
@@ -179,13 +177,13 @@ public final class Raft {
             case HEARTBEAT_REPLY -> leader.onHeartbeatReply(message);
             case READ -> leader.requestRead(message.round(), message.from());
             case TRANSFER -> leader.transferTo(message.hint());
-            default -> forwarder.take(message);
+            default -> throw new IllegalStateException("not a message for the leader: " + message);
         }
     }
 
     // In: wishes
 
-    /** Appends or forwards an entry; the payload is copied. Returns its index, or one of {@link ProposeResult}. */
+    /** Appends an entry on the leader; the payload is copied. Returns its index, or one of {@link ProposeResult}. */
     public long propose(byte type, DirectBuffer payload, int offset, int length) {
         assert !readyTaken;
         if (type == Entry.NOOP || type == Entry.MEMBERSHIP) {
@@ -194,9 +192,11 @@ public final class Raft {
         if (length > config.entryBytesMax()) {
             return ProposeResult.TOO_LARGE;
         }
-        return role == Role.LEADER
-                ? leader.propose(type, payload, offset, length)
-                : forwarder.forward(type, payload, offset, length);
+        return role == Role.LEADER ? leader.propose(type, payload, offset, length) : notLeader();
+    }
+
+    private long notLeader() {
+        return leaderId == 0 ? ProposeResult.NO_LEADER : ProposeResult.NOT_LEADER;
     }
 
     /** Proposes a membership change; it becomes active when its entry is committed. Returns like {@link #propose}. */
@@ -206,16 +206,15 @@ public final class Raft {
         if (length > config.entryBytesMax() || change.stepCount() > Limits.CHANGE_STEPS_MAX) {
             return ProposeResult.TOO_LARGE;
         }
-        if (role == Role.LEADER) {
-            long refusal = leader.hasCommittedInTerm() ? membership.refusal(change) : ProposeResult.MEMBERSHIP_PENDING;
-            if (refusal != 0) {
-                return refusal;
-            }
+        if (role != Role.LEADER) {
+            return notLeader();
+        }
+        long refusal = leader.hasCommittedInTerm() ? membership.refusal(change) : ProposeResult.MEMBERSHIP_PENDING;
+        if (refusal != 0) {
+            return refusal;
         }
         change.encode(changeBuffer, 0);
-        return role == Role.LEADER
-                ? leader.propose(Entry.MEMBERSHIP, changeBuffer, 0, length)
-                : forwarder.forward(Entry.MEMBERSHIP, changeBuffer, 0, length);
+        return leader.propose(Entry.MEMBERSHIP, changeBuffer, 0, length);
     }
 
     /** Asks for a linearizable read; the answer comes with a later batch, as a read index or as a dropped read. */
@@ -443,7 +442,6 @@ public final class Raft {
         ready.readIds.clear();
         ready.readIndices.clear();
         ready.droppedReads.clear();
-        forwarder.clear();
         log.handedOver();
         durableTerm = ready.term;
         durableVote = ready.vote;

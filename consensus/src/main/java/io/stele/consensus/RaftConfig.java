@@ -15,7 +15,6 @@ public final class RaftConfig {
     private int heartbeatTicks = 1;
     private boolean preVote = true;
     private boolean checkQuorum = true;
-    private boolean forwardProposals = true;
     private int entryBytesMax = 2 * 1024 * 1024;
     private int appendBytesMax = 1024 * 1024;
     private int appendEntriesMax = 4096;
@@ -57,11 +56,6 @@ public final class RaftConfig {
     /** A leader that does not hear a quorum for an election timeout steps down; who hears a leader votes for nobody. */
     public RaftConfig checkQuorum(boolean on) {
         checkQuorum = on;
-        return this;
-    }
-
-    public RaftConfig forwardProposals(boolean on) {
-        forwardProposals = on;
         return this;
     }
 
@@ -141,10 +135,6 @@ public final class RaftConfig {
 
     public boolean checkQuorum() {
         return checkQuorum;
-    }
-
-    public boolean forwardProposals() {
-        return forwardProposals;
     }
 
     public int entryBytesMax() {

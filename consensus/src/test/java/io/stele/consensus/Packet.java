@@ -36,11 +36,6 @@ final class Packet {
                 .round(sent.round())
                 .hint(sent.hint())
                 .flag(sent.flag());
-        if (sent.payloadLength() > 0) {
-            byte[] payload = new byte[sent.payloadLength()];
-            sent.payload().getBytes(sent.payloadOffset(), payload);
-            message.payload(sent.entryType(), new UnsafeBuffer(payload), 0, payload.length);
-        }
     }
 
     Message message() {

@@ -11,7 +11,6 @@ import io.stele.consensus.membership.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
@@ -537,25 +536,12 @@ final class RaftPaperTest {
     @Nested
     final class ProposalsOfFollowers {
         @Test
-        void shouldReachTheLeader() {
+        void shouldBeRefused() {
             Cluster cluster = Cluster.ofVoters(3);
             cluster.elect(1);
-            assertEquals(ProposeResult.FORWARDED, cluster.member(2).propose("a"));
+            assertEquals(ProposeResult.NOT_LEADER, cluster.member(2).propose("a"));
             cluster.settle();
-            assertEquals("a", cluster.member(3).state().get(1).payload());
-        }
-
-        @Test
-        void shouldNotBeTakenInALaterTerm() {
-            Cluster cluster = Cluster.ofVoters(3, RaftPaperTest::config);
-            cluster.elect(1);
-            Message late = new Message().reset(MessageType.PROPOSE, 2, 1, 1);
-            late.payload(Entry.COMMAND, new UnsafeBuffer(new byte[1]), 0, 1);
-            cluster.elect(3);
-            cluster.elect(1);
-            long last = cluster.raft(1).lastIndex();
-            cluster.raft(1).step(late);
-            assertEquals(last, cluster.raft(1).lastIndex());
+            assertEquals(1, cluster.raft(1).lastIndex());
         }
     }
 

@@ -165,7 +165,7 @@ final class RandomClusterTest {
             } else if (dice < 860) {
                 tick(member);
             } else if (dice < 920) {
-                member.propose("value " + ++lastValue);
+                proposer(member).propose("value " + ++lastValue);
             } else if (dice < 1000 - trouble) {
                 cluster.read(member.id());
             } else {
@@ -279,8 +279,14 @@ final class RandomClusterTest {
 
         private void changeMembership(TestMember member) {
             if (memberMax > voters) {
-                member.raft().proposeMembership(change());
+                proposer(member).raft().proposeMembership(change());
             }
+        }
+
+        /** A follower's clients reach the member that it takes for the leader. */
+        private TestMember proposer(TestMember member) {
+            long leaderId = member.raft().leaderId();
+            return leaderId != 0 && cluster.member(leaderId).isUp() ? cluster.member(leaderId) : member;
         }
 
         private MembershipChange change() {

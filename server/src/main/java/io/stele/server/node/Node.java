@@ -324,7 +324,6 @@ public final class Node implements AutoCloseable {
                     .electionTicks(
                             NodeState.TICKS_PER_HEARTBEAT * config.electionTimeoutMs() / config.heartbeatIntervalMs())
                     .heartbeatTicks(NodeState.TICKS_PER_HEARTBEAT)
-                    .forwardProposals(false)
                     .appendBytesMax(APPEND_BYTES_MAX)
                     .entryBytesMax(config.maxRequestBytes() + ENTRY_SLACK_BYTES)
                     .uncommittedEntriesMax(NodeState.PENDING_MAX)

@@ -146,11 +146,7 @@ final class PeerTraffic implements PeerHandler {
             roundTrips.onSent(message.term(), message.round(), node.nowNs);
         }
         writer.write(message);
-        link.send(message.to(), lane(message.type()), writer.buffer(), 0, writer.length());
-    }
-
-    private static PeerLane lane(MessageType type) {
-        return type == MessageType.PROPOSE ? PeerLane.BULK : PeerLane.URGENT;
+        link.send(message.to(), PeerLane.URGENT, writer.buffer(), 0, writer.length());
     }
 
     private void append(Message message) {

@@ -49,9 +49,7 @@ public final class MessageReader {
                 .flag(decoder.flag() != 0);
         int payloadLength = varLength(at);
         at += LENGTH_LENGTH;
-        if (payloadLength > 0 || type == MessageType.PROPOSE) {
-            message.payload(decoder.entryType(), buffer, at, payloadLength);
-        }
+
         at = readEntries(at + payloadLength, decoder.entryCount());
         if (at != limit) {
             throw new MalformedMessageException("bytes are left over behind a message");

@@ -55,12 +55,8 @@ public final class MessageWriter {
                 .round(source.round())
                 .hint(source.hint())
                 .flag((byte) (source.flag() ? 1 : 0))
-                .entryType(source.entryType());
-        if (source.payloadLength() > 0) {
-            message.putPayload(source.payload(), source.payloadOffset(), source.payloadLength());
-        } else {
-            message.putPayload(buffer, 0, 0);
-        }
+                .entryType((byte) 0);
+        message.putPayload(buffer, 0, 0);
         length = message.limit();
     }
 

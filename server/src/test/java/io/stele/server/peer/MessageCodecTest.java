@@ -68,12 +68,9 @@ final class MessageCodecTest {
                     .round(random.nextLong())
                     .hint(random.nextLong())
                     .flag(random.nextBoolean());
-            if (type == MessageType.PROPOSE) {
-                sent.payload((byte) 3, new UnsafeBuffer(new byte[100]), 10, 70);
-            }
+
             writer.write(sent);
             assertEquals(sent.toString(), read().toString());
-            assertEquals(sent.entryType(), read().entryType());
         }
     }
 
