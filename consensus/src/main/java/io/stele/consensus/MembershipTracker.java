@@ -56,7 +56,7 @@ final class MembershipTracker {
      * applied state, so all earlier ones must have got there.
      */
     long refusal(MembershipChange change) {
-        if (log.hasMembership() || activeSince > log.applied()) {
+        if (isChangePending()) {
             return ProposeResult.MEMBERSHIP_PENDING;
         }
         MembershipEdit edit = MembershipEdit.of(active, change);
@@ -107,5 +107,9 @@ final class MembershipTracker {
         changed = true;
         raft.trace().onMembership(raft.memberId(), at, active);
         raft.onMembership();
+    }
+
+    boolean isChangePending() {
+        return log.hasMembership() || activeSince > log.applied();
     }
 }

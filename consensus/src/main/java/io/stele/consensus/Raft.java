@@ -33,7 +33,7 @@ import org.agrona.ExpandableArrayBuffer;
  * reported as dropped; a proposal's fate is known when its index is applied (it is lost when the entry there has
  * another term).
  */
-public final class Raft {
+public final class Raft implements Leadership, Proposer {
     private final RaftConfig config;
     private final RaftLog log;
     private final RaftTrace trace;
@@ -183,7 +183,7 @@ public final class Raft {
 
     // In: wishes
 
-    /** Appends an entry on the leader; the payload is copied. Returns its index, or one of {@link ProposeResult}. */
+    @Override
     public long propose(byte type, DirectBuffer payload, int offset, int length) {
         assert !readyTaken;
         if (type == Entry.NOOP || type == Entry.MEMBERSHIP) {
@@ -199,7 +199,7 @@ public final class Raft {
         return leaderId == 0 ? ProposeResult.NO_LEADER : ProposeResult.NOT_LEADER;
     }
 
-    /** Proposes a membership change; it becomes active when its entry is committed. Returns like {@link #propose}. */
+    @Override
     public long proposeMembership(MembershipChange change) {
         assert !readyTaken;
         int length = change.encodedLength();
@@ -217,7 +217,7 @@ public final class Raft {
         return leader.propose(Entry.MEMBERSHIP, changeBuffer, 0, length);
     }
 
-    /** Asks for a linearizable read; the answer comes with a later batch, as a read index or as a dropped read. */
+    @Override
     public void requestRead(long requestId) {
         assert !readyTaken;
         if (role == Role.LEADER) {
@@ -227,7 +227,7 @@ public final class Raft {
         }
     }
 
-    /** Hands leadership over to a voter, or asks the leader to. It may fail silently: watch the leader. */
+    @Override
     public void transferLeadership(long target) {
         assert !readyTaken;
         if (role == Role.LEADER) {
@@ -266,12 +266,12 @@ public final class Raft {
         return pledge.isOpen();
     }
 
-    /** Says how fit this member is to lead. A leader goes on leading: the node hands over, or steps down. */
+    @Override
     public void fitness(Fitness value) {
         fitness = value;
     }
 
-    /** Leads no longer, though nobody has taken over. */
+    @Override
     public void stepDown() {
         assert !readyTaken;
         if (role == Role.LEADER) {
@@ -452,14 +452,17 @@ public final class Raft {
 
     // State, for the node
 
+    @Override
     public long memberId() {
         return config.memberId();
     }
 
+    @Override
     public Role role() {
         return role;
     }
 
+    @Override
     public long term() {
         return term;
     }
@@ -468,28 +471,32 @@ public final class Raft {
         return vote;
     }
 
-    /** Who leads, 0 if that is not known. */
+    @Override
     public long leaderId() {
         return leaderId;
     }
 
-    /** What the leader has accepted and not committed; 0 for who does not lead. Beyond its limit it accepts nothing. */
+    @Override
     public long uncommittedBytes() {
         return role == Role.LEADER ? leader.uncommittedBytes() : 0;
     }
 
+    @Override
     public long commitIndex() {
         return log.committed();
     }
 
+    @Override
     public long appliedIndex() {
         return log.applied();
     }
 
+    @Override
     public long durableIndex() {
         return log.durable();
     }
 
+    @Override
     public long lastIndex() {
         return log.lastIndex();
     }
@@ -498,7 +505,7 @@ public final class Raft {
         return log.lastTerm();
     }
 
-    /** How many ticks a follower has not heard its leader; 0 if it has none, or is none. */
+    @Override
     public int leaderSilentTicks() {
         return role == Role.FOLLOWER && leaderId != 0 ? follower.silentTicks() : 0;
     }
@@ -508,41 +515,43 @@ public final class Raft {
         return ready.logEpoch;
     }
 
-    /** The active configuration: as of the last committed change. */
+    @Override
     public Membership membership() {
         return membership.active();
     }
 
-    /**
-     * Whether there is a leader that gets something done: one that a follower has heard within the longest election
-     * timeout, which who has no vote would otherwise never notice, or this member itself.
-     */
+    @Override
     public boolean isLed() {
         return role == Role.LEADER
                 ? leader.hasCommittedInTerm()
                 : leaderId != 0 && leaderSilentTicks() < 2 * config.electionTicks();
     }
 
-    /** Whether this member leads and has committed an entry of its term: it knows all that was ever acknowledged. */
+    @Override
     public boolean hasCommittedInTerm() {
         return role == Role.LEADER && leader.hasCommittedInTerm();
     }
 
-    /** To whom leadership is being handed over, 0 if to nobody. */
+    @Override
     public long transferTarget() {
         return role == Role.LEADER ? leader.transfer().target() : 0;
     }
 
-    /** What the leader knows to be durable at a member; -1 if it is none or this is not the leader. */
+    @Override
     public long matchIndex(long peerId) {
         Progress member = role == Role.LEADER ? leader.progress().get(peerId) : null;
         return member == null ? -1 : member.match();
     }
 
-    /** Whether a member has said that it is fit to lead; true as long as this leader has not heard from it. */
+    @Override
     public boolean isFit(long peerId) {
         Progress member = role == Role.LEADER ? leader.progress().get(peerId) : null;
         return member != null && member.isFit();
+    }
+
+    @Override
+    public boolean isMembershipChangePending() {
+        return membership.isChangePending();
     }
 
     // For the roles
