@@ -4,9 +4,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaCall;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.stele.storage.file.UnsupportedVersionException;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +34,11 @@ class ArchitectureTest {
     void shouldKnowNoClockThreadDiskNetworkOrLogger() {
         noClasses()
                 .should()
+                .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("io.stele.storage.file..")
+                        .and(DescribedPredicate.not(JavaClass.Predicates.type(UnsupportedVersionException.class))))
+                .check(classes);
+        noClasses()
+                .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage(
                         "java.io..",
@@ -45,7 +52,6 @@ class ArchitectureTest {
                         "io.netty..",
                         "net.openhft..",
                         "org.slf4j..",
-                        "io.stele.storage.file..",
                         "io.stele.storage.wal..",
                         "io.stele.server.node..")
                 .check(classes);
