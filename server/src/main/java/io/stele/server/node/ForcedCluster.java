@@ -2,10 +2,12 @@ package io.stele.server.node;
 
 import io.stele.consensus.membership.Membership;
 import io.stele.server.machine.StateMachine;
-import io.stele.server.node.state.NodeParts;
+import io.stele.server.node.state.OpenState;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.wal.EntryView;
+import io.stele.storage.wal.Superblock;
+import io.stele.storage.wal.Wal;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -22,27 +24,33 @@ final class ForcedCluster {
     private static final Logger LOG = LoggerFactory.getLogger(ForcedCluster.class);
     private static final int ENTRIES_AT_ONCE = 1024;
 
-    private final NodeParts parts;
+    private final Superblock superblock;
+    private final Wal wal;
+    private final PageStore store;
+    private final StateMachine machine;
     private final long memberId;
 
-    ForcedCluster(NodeParts parts) {
-        this.parts = parts;
-        memberId = parts.identity.memberId();
+    ForcedCluster(Superblock superblock, Wal wal, OpenState state) {
+        this.superblock = superblock;
+        this.wal = wal;
+        store = state.store();
+        machine = state.machine();
+        memberId = superblock.memberId();
     }
 
     /** Does nothing for a member that has no cluster yet; one that has no others only applies its log. */
     void begin() {
-        if (parts.superblock.isStateLost()) {
+        if (superblock.isStateLost()) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
                     "--force-new-cluster has nothing to begin with: the state of this member is damaged or differed"
                             + " from the others'. Take another member, or a snapshot");
         }
-        if (parts.machine.members().membership().isEmpty()) {
+        if (machine.members().membership().isEmpty()) {
             return;
         }
         applyLog();
-        Membership membership = parts.machine.members().membership();
+        Membership membership = machine.members().membership();
         if (!membership.contains(memberId)) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
@@ -50,23 +58,22 @@ final class ForcedCluster {
                             + " Take another member, or a snapshot");
         }
         if (membership.memberIds().length > 1) {
-            parts.machine.members().keepOnly(memberId);
+            machine.members().keepOnly(memberId);
             LOG.warn(
                     "this member goes on alone. Those that are members no more must never be started again with their"
                             + " data: {}",
                     others(membership));
         }
-        parts.store.checkpoint(); // else the log would be given up, which is applied, and what it led to is nowhere
+        store.checkpoint(); // else the log would be given up, which is applied, and what it led to is nowhere
         forgetPledge();
         LOG.warn("from now on start this member without --force-new-cluster: it removes whoever was added since");
     }
 
     private void applyLog() {
-        StateMachine machine = parts.machine;
-        PageStore store = parts.store;
+
         EntryView entry = new EntryView();
-        for (long index = machine.appliedIndex() + 1; index <= parts.wal.lastIndex(); index++) {
-            if (!parts.wal.read(index, entry)) {
+        for (long index = machine.appliedIndex() + 1; index <= wal.lastIndex(); index++) {
+            if (!wal.read(index, entry)) {
                 throw new StorageException(StorageException.Kind.CORRUPT, "entry " + index + " is not in the log");
             }
             machine.apply(index, entry.term(), entry.type(), entry.buffer(), entry.offset(), entry.length(), null);
@@ -78,11 +85,11 @@ final class ForcedCluster {
 
     /** What this member had acknowledged and lost, the others would have had. */
     private void forgetPledge() {
-        if (parts.superblock.pledgeTerm() > 0) {
+        if (superblock.pledgeTerm() > 0) {
             LOG.error(
                     "the log of this member had been damaged: entries after {} that it had acknowledged are lost",
-                    parts.wal.lastIndex());
-            parts.superblock.savePledge(0, 0);
+                    wal.lastIndex());
+            superblock.savePledge(0, 0);
         }
     }
 

@@ -1,37 +1,33 @@
 package io.stele.server.node;
 
-import io.stele.consensus.Fitness;
-import io.stele.consensus.HardState;
 import io.stele.consensus.Raft;
-import io.stele.consensus.RaftConfig;
 import io.stele.consensus.membership.Membership;
-import io.stele.server.config.ClusterConfig;
-import io.stele.server.config.ListenUrl;
-import io.stele.server.config.ServerConfig;
-import io.stele.server.config.Version;
 import io.stele.server.machine.StateMachine;
-import io.stele.server.machine.record.MachineLimits;
 import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.node.agent.CheckpointAgent;
+import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.agent.SpaceAgent;
-import io.stele.server.node.agent.SpaceGuard;
 import io.stele.server.node.agent.SyncAgent;
 import io.stele.server.node.agent.Wakeable;
+import io.stele.server.node.diagnostics.Diagnostics;
+import io.stele.server.node.log.RaftSetup;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.PeerRegistry;
+import io.stele.server.node.request.RequestPipeline;
+import io.stele.server.node.snapshot.SnapshotReceiver;
+import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.NodeCounters;
 import io.stele.server.node.state.NodeIdentity;
-import io.stele.server.node.state.NodeParts;
-import io.stele.server.node.state.NodeState;
-import io.stele.server.node.state.StateExchange;
-import io.stele.storage.file.BallastedFileStore;
+import io.stele.server.node.state.StateStore;
+import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
-import io.stele.storage.page.Checkpoint;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.Wal;
-import io.stele.storage.wal.WalContext;
+import io.stele.transport.client.ClientLink;
 import io.stele.transport.peer.PeerIdentity;
+import io.stele.transport.peer.PeerLink;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
 
 /**
@@ -39,56 +35,71 @@ import org.agrona.CloseHelper;
  * agents, threads or the simulator, runs the same code.
  */
 public final class Node implements AutoCloseable {
-    /** Election timeouts after which a member says that it has no leader: as etcd does. */
-    private static final int LEADERLESS_ELECTIONS = 3;
-
-    private static final int ENTRY_SLACK_BYTES = 64 * 1024;
-    /** What clients may send beyond the longest request. */
-    private static final int FRAME_SLACK_BYTES = 512 * 1024;
-
-    /** Bytes of one append: a heartbeat never waits long behind one, and followers begin to force early. */
-    private static final int APPEND_BYTES_MAX = 256 * 1024;
-
-    /** Whatever a leader may send at once, whose --max-request-bytes may be another one. */
-    private static final int UNSTABLE_BYTES_MIN =
-            ServerConfig.MAX_REQUEST_BYTES_MAX + ENTRY_SLACK_BYTES + APPEND_BYTES_MAX;
-
-    private static final long BALLAST_PAGE_BYTES = 32L * 1024 * 1024;
-
-    private final NodeContext context;
-    private final NodeState state;
+    private final FileStore files;
+    private final NodeIdentity identity;
+    private final Superblock superblock;
+    private final Wal wal;
+    private final Raft raft;
+    private final StateStore state;
+    private final PeerRegistry peers;
+    private final NodeCounters counters;
     private final NodeAgent nodeAgent;
     private final SyncAgent syncAgent;
     private final CheckpointAgent checkpointAgent;
     private final SpaceAgent spaceAgent;
     private boolean clean;
 
-    private Node(NodeContext context, NodeState state) {
-        this.context = context;
-        this.state = state;
-        syncAgent = state.sync;
-        checkpointAgent = state.checkpointAgent;
-        spaceAgent = state.spaceAgent;
-        long tickNs = tickNs(context.config);
-        long electionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(context.config.electionTimeoutMs());
-        nodeAgent = new NodeAgent(state, context.clock, tickNs, electionTimeoutNs);
+    private Node(
+            NodeContext context,
+            StorageRecovery.Recovered storage,
+            NodeConfig config,
+            PeerLink peerLink,
+            ClientLink clientLink) {
+        files = context.files;
+        identity = storage.identity();
+        superblock = storage.superblock();
+        wal = storage.wal();
+        syncAgent = new SyncAgent(wal, context.clock);
+        checkpointAgent = new CheckpointAgent(wal);
+        spaceAgent = new SpaceAgent(superblock, wal, storage.state().store(), storage.space());
+
+        CycleTime time = new CycleTime(context.clock);
+        state = new StateStore(
+                storage.exchange(),
+                storage.space(),
+                checkpointAgent,
+                spaceAgent,
+                context.clock,
+                superblock,
+                storage.state());
+        Membership membership = state.machine().members().membership();
+        raft = RaftSetup.start(config, superblock, wal, storage.appliedIndex(), membership, context.trace);
+        ReplicatedLog log = new ReplicatedLog(raft, wal, superblock, syncAgent, spaceAgent::wake, config);
+        peers = new PeerRegistry(identity.memberId(), peerLink, state, storage.seedMembers(), time.nanoTime());
+        Diagnostics diagnostics = new Diagnostics(config, log, state, peers);
+        counters = diagnostics.counters();
+        RequestPipeline pipeline = new RequestPipeline(clientLink, state, time, config, log, peers, diagnostics);
+        nodeAgent = new NodeAgent(
+                new Owners(config, time, log, state, peers, pipeline, diagnostics),
+                superblock,
+                new SnapshotReceiver(log, state, peers, checkpointAgent, spaceAgent, storage.exchange()));
     }
 
-    static long tickNs(ServerConfig config) {
-        return TimeUnit.MILLISECONDS.toNanos(config.heartbeatIntervalMs()) / NodeState.TICKS_PER_HEARTBEAT;
-    }
-
-    /** Recovers the node from its disk. What cannot be trusted is a {@link StorageException}; nothing is left open. */
+    /** Recovers the node from its disk. Damage is a {@link StorageException}; a failure leaves nothing open. */
     public static Node open(NodeContext context) {
-        Opening opening = new Opening(context);
+        StorageRecovery recovery = new StorageRecovery(context);
+        PeerLink peerLink = null;
+        ClientLink clientLink = null;
         try {
-            return opening.open();
+            StorageRecovery.Recovered storage = recovery.recover();
+            NodeIdentity identity = storage.identity();
+            NodeConfig config = context.toConfig(identity);
+            peerLink =
+                    context.peers.apply(new PeerIdentity(identity.clusterId(), identity.memberId(), config.bootId()));
+            clientLink = context.clients.apply(identity);
+            return new Node(context, storage, config, peerLink, clientLink);
         } catch (RuntimeException | Error e) {
-            try {
-                opening.close();
-            } catch (RuntimeException closing) {
-                e.addSuppressed(closing);
-            }
+            CloseHelper.closeAll(e::addSuppressed, clientLink, peerLink, recovery);
             throw e;
         }
     }
@@ -110,41 +121,41 @@ public final class Node implements AutoCloseable {
     }
 
     public NodeIdentity identity() {
-        return state.identity;
+        return identity;
     }
 
     public NodeCounters counters() {
-        return state.counters;
+        return counters;
     }
 
     /** The state machine; for the thread that runs the agents. */
     public StateMachine machine() {
-        return state.machine;
+        return state.machine();
     }
 
     /** The page store; likewise. */
     public PageStore store() {
-        return state.store;
+        return state.inspectPages();
     }
 
     /** The log; likewise. */
     public Wal log() {
-        return state.wal;
+        return wal;
     }
 
     /** What it must never forget; likewise. */
     public Superblock superblock() {
-        return state.superblock;
+        return superblock;
     }
 
     /** The consensus core; likewise. */
     public Raft raft() {
-        return state.raft;
+        return raft;
     }
 
     /** Asks it to make another member lead, if it does; any thread. */
     public void handOver() {
-        nodeAgent.handOver();
+        nodeAgent.transferLeadership();
     }
 
     /** How far it is; any thread. */
@@ -154,43 +165,40 @@ public final class Node implements AutoCloseable {
 
     /** The other members, as of the applied state; any thread. */
     public List<MemberRecord> others() {
-        return nodeAgent.others();
+        return peers.others();
     }
 
     /** Whether a start would know the members as they are known now. */
     public boolean areMembersDurable() {
-        return state.memberChangesDurable == state.machine.members().changeCount();
+        return state.durableMemberChanges() == state.machine().members().changeCount();
     }
 
     /** Whether its state differs from the others', so that it serves nobody until it has another one; any thread. */
     public boolean isFenced() {
-        return state.soundness.isLost();
+        return state.isFenced();
     }
 
     /** How often that has happened in this life; any thread. */
     public long fencedCount() {
-        return state.soundness.lossCount();
+        return state.integrity().fencedCount();
     }
 
     /** Whether the members differ and no majority agrees, so that nobody serves; any thread. */
     public boolean isClusterCorrupt() {
-        return state.soundness.isClusterCorrupt();
+        return state.isClusterCorrupt();
     }
 
     /** Whether writes that add data are refused for want of space; any thread. */
     public boolean isOutOfSpace() {
-        return state.space.isExhausted();
+        return state.isDiskFull();
     }
 
     /** Tells the agents how to wake each other; before threads start. */
     void wakers(Wakeable node, Wakeable sync, Wakeable checkpoint, Wakeable space) {
-        syncAgent.node(node);
-        checkpointAgent.node(node);
-        spaceAgent.node(node);
-        state.nodeWaker = node;
-        state.syncWaker = sync;
-        state.checkpointWaker = checkpoint;
-        state.spaceWaker = space;
+        nodeAgent.waker(node);
+        syncAgent.wakers(node, sync);
+        checkpointAgent.wakers(node, checkpoint);
+        spaceAgent.wakers(node, space);
     }
 
     /** Makes {@link #close} leave a checkpoint behind, so that the next start replays nothing. */
@@ -203,168 +211,11 @@ public final class Node implements AutoCloseable {
     public void close() {
         try {
             checkpointAgent.finishRetired();
-            if (clean && !state.soundness.isLost()) {
-                finish();
+            if (clean && !state.isFenced()) {
+                state.finalCheckpoint();
             }
         } finally {
-            CloseHelper.closeAll(state.index, state.store, state.wal, state.superblock, context.files);
+            CloseHelper.closeAll(state, wal, superblock, files);
         }
-    }
-
-    private void finish() {
-        while (checkpointAgent.isBusy()) {
-            checkpointAgent.doWork();
-            Checkpoint done = checkpointAgent.pollDone();
-            if (done != null) {
-                state.store.complete(done);
-            }
-        }
-        state.store.checkpoint();
-    }
-
-    /** Recovery, step by step; what was opened is closed again when a later step fails. */
-    private static final class Opening {
-        private final NodeContext context;
-        private final NodeParts parts = new NodeParts();
-
-        Opening(NodeContext context) {
-            this.context = context;
-        }
-
-        Node open() {
-            ServerConfig config = context.config;
-            openSuperblock(config);
-            BallastedFileStore files = new BallastedFileStore(context.files, ballastBytes(config));
-            MachineLimits limits = context.machine.apply(new MachineLimits()
-                    .requestLengthMax(config.maxRequestBytes())
-                    .txnOperationsMax(config.maxTxnOps())
-                    .keySeed(context.seed)
-                    .clusterVersion(Version.CLUSTER));
-            parts.exchange = new StateExchange(files, context.files, context.pages, context.index, limits);
-            DurableParts durable = new DurableParts(context, parts, files, walContext(config));
-            durable.open();
-            if (config.cluster().forcesNew()) {
-                new ForcedCluster(parts).begin();
-            }
-            beginCluster(config);
-            parts.wal.releaseTo(durable.appliedIndex(), context.walRetainedBytes);
-            parts.raft = raft(config, durable.appliedIndex());
-            parts.sync = new SyncAgent(parts.wal, context.clock);
-            parts.space = new SpaceGuard(files, reserveBytes(config), ballastBytes(config) > 0, context.spaceListener);
-            parts.checkpointAgent = new CheckpointAgent(parts.wal);
-            parts.spaceAgent = new SpaceAgent(parts.superblock, parts.wal, parts.store, parts.space);
-            parts.counters = new NodeCounters();
-            parts.frameLengthMax = config.maxRequestBytes() + FRAME_SLACK_BYTES;
-            parts.checkpointBytes = context.checkpointBytes == 0 ? config.checkpointBytes() : context.checkpointBytes;
-            parts.bootId = context.seed == 0 ? 1 : context.seed;
-            parts.name = config.name();
-            parts.clientUrls = config.advertiseClientUrls().stream()
-                    .map(ListenUrl::toString)
-                    .toList();
-            parts.memberRules = config.cluster().rules();
-            parts.listensForPeers = config.cluster().isListening();
-            parts.autoCompaction = config.autoCompaction();
-            parts.forcesForLoneWriter = context.forcesForLoneWriter;
-            parts.electionTimeoutNs = TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs());
-            parts.walRetainedBytes = context.walRetainedBytes;
-            parts.leaseCheckpointMs = context.leaseCheckpointMs;
-            parts.quotaBytes = config.quotaBackendBytes();
-            parts.watchLimits = context.watchLimits;
-            parts.leaderlessNs = LEADERLESS_ELECTIONS * TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs());
-            parts.peers = context.peers.apply(
-                    new PeerIdentity(parts.identity.clusterId(), parts.identity.memberId(), parts.bootId));
-            parts.link = context.clients.apply(parts.identity);
-            return new Node(context, new NodeState(parts));
-        }
-
-        private void openSuperblock(ServerConfig config) {
-            if (Superblock.exists(context.files)) {
-                parts.superblock = Superblock.open(context.files);
-            } else if (context.files.list().stream().anyMatch(Node::isData)) {
-                throw new StorageException(
-                        StorageException.Kind.CORRUPT,
-                        "the data directory holds a log or pages but no superblock: it says no more who it belongs to;"
-                                + " start with an empty one, and the other members bring this one up to date");
-            } else {
-                NodeIdentity identity = config.cluster().existing()
-                        ? context.joining.get().identity()
-                        : NodeIdentity.of(config.cluster(), config.name(), context.seed);
-                parts.superblock = Superblock.create(context.files, identity.clusterId(), identity.memberId());
-            }
-            parts.superblock.saveLife(parts.superblock.life() + 1);
-            parts.identity = new NodeIdentity(parts.superblock.clusterId(), parts.superblock.memberId());
-        }
-
-        private long reserveBytes(ServerConfig config) {
-            return context.reserveBytes >= 0
-                    ? context.reserveBytes
-                    : config.walSegmentBytes() + 4L * config.maxRequestBytes();
-        }
-
-        /** What is under way when the disk is found full: requests, some regions of pages. The log's next segment is
-         * there already. */
-        private long ballastBytes(ServerConfig config) {
-            return context.ballastBytes >= 0
-                    ? context.ballastBytes
-                    : 4L * config.maxRequestBytes() + BALLAST_PAGE_BYTES;
-        }
-
-        private WalContext walContext(ServerConfig config) {
-            return context.log.apply(new WalContext()
-                    .segmentLength(config.walSegmentBytes())
-                    .entryLengthMax(ServerConfig.MAX_REQUEST_BYTES_MAX + ENTRY_SLACK_BYTES) // others may allow more
-                    .salt(context.seed));
-        }
-
-        private Raft raft(ServerConfig config, long appliedIndex) {
-            int bytesAtOnce = NodeState.bytesAtOnceMax(config.maxRequestBytes() + FRAME_SLACK_BYTES);
-            RaftConfig raftConfig = new RaftConfig()
-                    .memberId(parts.identity.memberId())
-                    .seed(context.seed)
-                    .electionTicks(
-                            NodeState.TICKS_PER_HEARTBEAT * config.electionTimeoutMs() / config.heartbeatIntervalMs())
-                    .heartbeatTicks(NodeState.TICKS_PER_HEARTBEAT)
-                    .appendBytesMax(APPEND_BYTES_MAX)
-                    .entryBytesMax(config.maxRequestBytes() + ENTRY_SLACK_BYTES)
-                    .uncommittedEntriesMax(NodeState.PENDING_MAX)
-                    .unstableBytesMax(Math.max(bytesAtOnce, UNSTABLE_BYTES_MIN))
-                    .uncommittedBytesMax(NodeState.UNCOMMITTED_BYTES_MAX + bytesAtOnce);
-            HardState hardState = new HardState(parts.superblock.term(), parts.superblock.vote(), appliedIndex);
-            Membership membership = parts.machine.members().membership();
-            Raft raft = new Raft(raftConfig, new WalLogReader(parts.wal), hardState, membership, context.trace);
-            raft.pledge(parts.superblock.pledgeIndex(), parts.superblock.pledgeTerm());
-            if (parts.superblock.isStateLost()) {
-                raft.fitness(Fitness.UNFIT);
-            }
-            return raft;
-        }
-
-        /**
-         * Who the members are is in no log entry at the beginning. It is kept before anything is said to others: what
-         * the flags say does not count any more from then on.
-         */
-        private void beginCluster(ServerConfig config) {
-            ClusterConfig cluster = config.cluster();
-            if (!parts.machine.members().membership().isEmpty() || parts.superblock.isStateLost()) {
-                return;
-            }
-            if (cluster.existing()) {
-                parts.hosts = context.joining.get().members();
-                return;
-            }
-            parts.machine.members().begin(parts.identity.founders(cluster));
-            if (cluster.hasPeers()) {
-                parts.store.checkpoint();
-            }
-        }
-
-        void close() {
-            CloseHelper.closeAll(
-                    parts.link, parts.peers, parts.index, parts.store, parts.wal, parts.superblock, context.files);
-        }
-    }
-
-    private static boolean isData(String fileName) {
-        return fileName.startsWith("wal") || fileName.startsWith("pages");
     }
 }

@@ -3,9 +3,10 @@ package io.stele.server.node;
 import io.stele.consensus.RaftTrace;
 import io.stele.index.KeyIndex;
 import io.stele.server.config.ServerConfig;
+import io.stele.server.machine.FeatureLevel;
 import io.stele.server.machine.record.MachineLimits;
 import io.stele.server.node.agent.SpaceListener;
-import io.stele.server.node.state.LoneWriter;
+import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.watch.WatchLimits;
 import io.stele.storage.file.FileStore;
@@ -35,6 +36,7 @@ public final class NodeContext {
     UnaryOperator<WalContext> log = UnaryOperator.identity();
     UnaryOperator<PageStoreContext> pages = UnaryOperator.identity();
     UnaryOperator<MachineLimits> machine = UnaryOperator.identity();
+    int featureLevel = FeatureLevel.CURRENT;
     long checkpointBytes;
     long walRetainedBytes;
     long leaseCheckpointMs = TimeUnit.MINUTES.toMillis(5);
@@ -112,6 +114,12 @@ public final class NodeContext {
         return this;
     }
 
+    /** The highest feature level that the node understands; the simulator lowers it to run an older release. */
+    public NodeContext featureLevel(int value) {
+        featureLevel = value;
+        return this;
+    }
+
     /** Log bytes between checkpoints; 0 for what the configuration says. */
     public NodeContext checkpointBytes(long value) {
         checkpointBytes = value;
@@ -130,7 +138,7 @@ public final class NodeContext {
         return this;
     }
 
-    /** Whether the node's thread may force the log itself while one client writes alone; see {@link LoneWriter}. */
+    /** Whether the node's thread may force the log itself while one client writes alone; see {@link InlineFsync}. */
     public NodeContext forcesForLoneWriter(boolean value) {
         forcesForLoneWriter = value;
         return this;
@@ -164,5 +172,17 @@ public final class NodeContext {
     public NodeContext reserveBytes(long value) {
         reserveBytes = value;
         return this;
+    }
+
+    NodeConfig toConfig(NodeIdentity identity) {
+        return new NodeConfig(
+                config,
+                identity,
+                seed == 0 ? 1 : seed,
+                checkpointBytes == 0 ? config.checkpointBytes() : checkpointBytes,
+                walRetainedBytes,
+                leaseCheckpointMs,
+                forcesForLoneWriter,
+                watchLimits);
     }
 }

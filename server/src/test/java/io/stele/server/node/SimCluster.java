@@ -15,7 +15,6 @@ import io.stele.server.machine.model.ReplyCodec;
 import io.stele.server.machine.model.Request;
 import io.stele.server.machine.model.RequestCodec;
 import io.stele.server.machine.record.MemberRecord;
-import io.stele.server.node.state.LoneWriter;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.transport.client.sim.SimClient;
@@ -336,7 +335,7 @@ public final class SimCluster implements AutoCloseable {
     /** Likewise: what the data may take; 0 for no limit. */
     long quotaBytes;
 
-    /** Likewise: see {@link LoneWriter}. */
+    /** Likewise: see {@link InlineFsync}. */
     public boolean forcesForLoneWriter;
 
     public SimCluster(int count, SimPeerWeather weather) {

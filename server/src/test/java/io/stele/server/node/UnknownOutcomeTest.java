@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.machine.kv.ReplyEncoder;
-import io.stele.server.node.request.ForwardedRequests;
+import io.stele.server.node.envelope.Envelope;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
@@ -46,7 +46,7 @@ final class UnknownOutcomeTest {
         try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
             SimCluster.Member member = cluster.leader();
             assertEquals("ok", member.putNow("a", "1"));
-            member.forceNs = 2 * ForwardedRequests.TIMEOUT_NS;
+            member.forceNs = 2 * Envelope.TIMEOUT_NS;
             assertEquals("ok", member.putNow("a", "2"));
             long beganNs = cluster.nowNs;
             assertEquals(ApiError.TIMEOUT.text(), member.putNow("a", "3"));

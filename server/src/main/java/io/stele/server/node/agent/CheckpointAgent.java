@@ -18,6 +18,7 @@ public final class CheckpointAgent implements Agent {
     private final Wal wal;
     private final OneToOneConcurrentArrayQueue<Runnable> retired = new OneToOneConcurrentArrayQueue<>(64);
     private Wakeable node = Wakeable.NEVER_ASLEEP;
+    private Wakeable self = Wakeable.NEVER_ASLEEP;
     private volatile Checkpoint submitted;
     private volatile Checkpoint done;
     private volatile StorageException damage;
@@ -32,9 +33,15 @@ public final class CheckpointAgent implements Agent {
         this.wal = wal;
     }
 
-    /** Who waits for {@link #pollDone}; set before the agents start. */
-    public void node(Wakeable wakeable) {
-        node = wakeable;
+    /** Sets how the node's thread and this agent's thread are woken; call before the threads start. */
+    public void wakers(Wakeable ofNode, Wakeable ofSelf) {
+        node = ofNode;
+        self = ofSelf;
+    }
+
+    /** Node thread: there is work for this agent. */
+    public void wake() {
+        self.wake();
     }
 
     /** Node thread: whether a checkpoint is being written, or what became of it waits to be taken back. */

@@ -16,6 +16,7 @@ public final class SpaceAgent implements Agent {
     private final Wal wal;
     private final SpaceGuard space;
     private Wakeable node = Wakeable.NEVER_ASLEEP;
+    private Wakeable self = Wakeable.NEVER_ASLEEP;
     private volatile PageStore store;
     private volatile boolean holdWanted;
     private volatile boolean held;
@@ -27,9 +28,15 @@ public final class SpaceAgent implements Agent {
         this.space = space;
     }
 
-    /** Who waits for {@link SpaceGuard#isExhausted()}; set before the agents start. */
-    public void node(Wakeable wakeable) {
-        node = wakeable;
+    /** Sets how the node's thread and this agent's thread are woken; call before the threads start. */
+    public void wakers(Wakeable ofNode, Wakeable ofSelf) {
+        node = ofNode;
+        self = ofSelf;
+    }
+
+    /** Node thread: there is work for this agent. */
+    public void wake() {
+        self.wake();
     }
 
     /** Any thread: whether there is something to do now, lest the node's thread must do it itself. */

@@ -1,6 +1,5 @@
 package io.stele.server.node.agent;
 
-import io.stele.server.node.state.LoneWriter;
 import io.stele.storage.wal.Wal;
 import java.util.concurrent.locks.ReentrantLock;
 import org.agrona.concurrent.Agent;
@@ -22,7 +21,7 @@ import org.agrona.concurrent.NanoClock;
  *
  * A failed force leaves the durable index where it was and stops the node; it is never retried (rule R2).
  *
- * <p>For a {@link LoneWriter} the node's thread does the same work in the agent's place.
+ * <p>For an inline fsync the node's thread does the same work in the agent's place.
  */
 public final class SyncAgent implements Agent {
     /** {@link #forceHere}: the agent itself forces just now. */
@@ -34,6 +33,7 @@ public final class SyncAgent implements Agent {
     private final Wal wal;
     private final NanoClock clock;
     private Wakeable node = Wakeable.NEVER_ASLEEP;
+    private Wakeable self = Wakeable.NEVER_ASLEEP;
     private volatile long logEpoch;
     private volatile long requestedPosition;
     private volatile long durable;
@@ -54,9 +54,15 @@ public final class SyncAgent implements Agent {
         durable = wal.lastIndex();
     }
 
-    /** Who waits for {@link #durable()}; set before the agents start. */
-    public void node(Wakeable wakeable) {
-        node = wakeable;
+    /** Sets how the node's thread and this agent's thread are woken; call before the threads start. */
+    public void wakers(Wakeable ofNode, Wakeable ofSelf) {
+        node = ofNode;
+        self = ofSelf;
+    }
+
+    /** Node thread: there is work for this agent. */
+    public void wake() {
+        self.wake();
     }
 
     /** Node thread: the log was appended up to {@code position} in {@code epoch}; returns whether that is news. */

@@ -1,10 +1,11 @@
 package io.stele.server.node.health;
 
-import io.stele.consensus.Role;
+import io.stele.consensus.RaftStatus;
 import io.stele.server.machine.cluster.AlarmTable;
-import io.stele.server.node.state.NodeState;
-import io.stele.server.node.state.PeerConnections;
-import io.stele.transport.client.ClientHandler;
+import io.stele.server.node.envelope.InternalRequests;
+import io.stele.server.node.request.QuotaGuard;
+import io.stele.server.node.state.StateIntegrity;
+import io.stele.server.node.state.StateView;
 import io.stele.transport.codec.AlarmRequestEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import java.util.concurrent.TimeUnit;
@@ -34,8 +35,11 @@ public final class AlarmKeeper {
     private static final short RAISE = 1;
     private static final short LIFT = 2;
 
-    private final NodeState node;
-    private final ClientHandler requests;
+    private final RaftStatus raft;
+    private final StateView state;
+    private final StateIntegrity integrity;
+    private final QuotaGuard quota;
+    private final InternalRequests requests;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(64);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final AlarmRequestEncoder encoder = new AlarmRequestEncoder();
@@ -46,63 +50,67 @@ public final class AlarmKeeper {
     private long askedNs;
 
     /** {@code requests}: takes what this member asks of the cluster. */
-    public AlarmKeeper(NodeState node, ClientHandler requests) {
-        this.node = node;
+    public AlarmKeeper(
+            RaftStatus raft, StateView state, StateIntegrity integrity, QuotaGuard quota, InternalRequests requests) {
+        this.raft = raft;
+        this.state = state;
+        this.integrity = integrity;
+        this.quota = quota;
         this.requests = requests;
     }
 
-    public int doWork() {
-        isQuotaExceeded |= node.quota.pollExceeded();
-        if (hasAsked && node.nowNs - askedNs < REPEAT_NS) {
+    public int doWork(long nowNs) {
+        isQuotaExceeded |= quota.pollExceeded();
+        if (hasAsked && nowNs - askedNs < REPEAT_NS) {
             return 0;
         }
         hasAsked = false;
-        if (node.soundness.isLost() || node.raft.leaderId() == 0) {
+        if (state.isFenced() || raft.leaderId() == 0) {
             return 0;
         }
-        return noSpace() || (node.raft.role() == Role.LEADER && corrupt()) ? 1 : 0;
+        return noSpace(nowNs) || (raft.isLeader() && corrupt(nowNs)) ? 1 : 0;
     }
 
-    private boolean noSpace() {
+    private boolean noSpace(long nowNs) {
         if (!isQuotaExceeded) {
             return false;
         }
         isQuotaExceeded = false;
-        long memberId = node.identity.memberId();
-        if (node.machine.alarms().find(AlarmTable.NO_SPACE, memberId) != null) {
+        long memberId = raft.memberId();
+        if (state.machine().alarms().find(AlarmTable.NO_SPACE, memberId) != null) {
             return false;
         }
         LOG.warn(
                 "ALARM NOSPACE: the data takes {} bytes of a quota of {}; compact, then disarm the alarm",
-                node.store.spaceUsed(),
-                node.quota.quotaBytes());
-        return ask(RAISE, AlarmTable.NO_SPACE, memberId, AlarmTable.CAUSE_QUOTA);
+                state.spaceUsed(),
+                quota.quotaBytes());
+        return ask(RAISE, AlarmTable.NO_SPACE, memberId, AlarmTable.CAUSE_QUOTA, nowNs);
     }
 
-    private boolean corrupt() {
-        if (node.raft.term() != leadsInTerm) {
-            leadsInTerm = node.raft.term();
-            agreementsBefore = node.soundness.agreementCount();
+    private boolean corrupt(long nowNs) {
+        if (raft.term() != leadsInTerm) {
+            leadsInTerm = raft.term();
+            agreementsBefore = integrity.agreementCount();
         }
-        AlarmTable alarms = node.machine.alarms();
-        if (node.soundness.isClusterCorrupt()) {
-            long memberId = node.identity.memberId();
+        AlarmTable alarms = state.machine().alarms();
+        if (state.isClusterCorrupt()) {
+            long memberId = raft.memberId();
             return alarms.find(AlarmTable.CORRUPT, memberId) == null
-                    && ask(RAISE, AlarmTable.CORRUPT, memberId, AlarmTable.CAUSE_AUDIT);
+                    && ask(RAISE, AlarmTable.CORRUPT, memberId, AlarmTable.CAUSE_AUDIT, nowNs);
         }
-        if (!alarms.isRaised(AlarmTable.CORRUPT) || node.soundness.agreementCount() == agreementsBefore) {
+        if (!alarms.isRaised(AlarmTable.CORRUPT) || integrity.agreementCount() == agreementsBefore) {
             return false;
         }
         for (AlarmTable.Alarm alarm : alarms.alarms()) {
             if (alarm.alarm() == AlarmTable.CORRUPT && alarm.cause() == AlarmTable.CAUSE_AUDIT) {
-                return ask(LIFT, AlarmTable.CORRUPT, alarm.memberId(), alarm.cause());
+                return ask(LIFT, AlarmTable.CORRUPT, alarm.memberId(), alarm.cause(), nowNs);
             }
         }
         return false;
     }
 
     /** The leader takes it up itself, another member passes it on. */
-    private boolean ask(short action, int alarm, long memberId, int cause) {
+    private boolean ask(short action, int alarm, long memberId, int cause, long nowNs) {
         encoder.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(0)
                 .sessionId(0)
@@ -112,8 +120,8 @@ public final class AlarmKeeper {
                 .alarm((short) alarm)
                 .cause((short) cause);
         hasAsked = true;
-        askedNs = node.nowNs;
-        requests.onRequest(PeerConnections.NOBODY, buffer, 0, encoder.limit());
+        askedNs = nowNs;
+        requests.submit(buffer, encoder.limit());
         return true;
     }
 }

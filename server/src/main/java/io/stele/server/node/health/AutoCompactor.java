@@ -1,9 +1,9 @@
 package io.stele.server.node.health;
 
-import io.stele.consensus.Role;
-import io.stele.consensus.log.Entry;
+import io.stele.consensus.RaftStatus;
 import io.stele.server.config.AutoCompaction;
-import io.stele.server.node.state.NodeState;
+import io.stele.server.node.envelope.InternalRequests;
+import io.stele.server.node.state.StateView;
 import io.stele.transport.codec.CompactRequestEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import java.util.ArrayDeque;
@@ -27,7 +27,9 @@ public final class AutoCompactor {
     private static final int NOTES_PER_INTERVAL = 10;
     private static final long REVISION_INTERVAL_NS = TimeUnit.MINUTES.toNanos(5);
 
-    private final NodeState node;
+    private final RaftStatus raft;
+    private final StateView state;
+    private final InternalRequests requests;
     private final AutoCompaction config;
     private final long intervalNs;
     private final long stepNs;
@@ -40,8 +42,11 @@ public final class AutoCompactor {
     private long lastNs;
     private long lastRevision;
 
-    public AutoCompactor(NodeState node, AutoCompaction config, long nowNs) {
-        this.node = node;
+    public AutoCompactor(
+            RaftStatus raft, StateView state, InternalRequests requests, AutoCompaction config, long nowNs) {
+        this.raft = raft;
+        this.state = state;
+        this.requests = requests;
         this.config = config;
         boolean isPeriodic = config.mode() == AutoCompaction.Mode.PERIODIC;
         intervalNs = isPeriodic ? Math.min(config.retention(), INTERVAL_NS_MAX) : REVISION_INTERVAL_NS;
@@ -52,16 +57,16 @@ public final class AutoCompactor {
         note();
     }
 
-    public int doWork() {
-        if (!config.isOn() || node.nowNs - nextStepNs < 0) {
+    public int doWork(long nowNs) {
+        if (!config.isOn() || nowNs - nextStepNs < 0) {
             return 0;
         }
-        nextStepNs = node.nowNs + stepNs;
+        nextStepNs = nowNs + stepNs;
         long revision = revision();
-        boolean isDue = node.nowNs - lastNs >= waitNs && revision > 0 && revision != lastRevision;
-        if (isDue && node.raft.role() == Role.LEADER && propose(revision)) {
+        boolean isDue = nowNs - lastNs >= waitNs && revision > 0 && revision != lastRevision;
+        if (isDue && raft.isLeader() && propose(revision)) {
             waitNs = config.mode() == AutoCompaction.Mode.PERIODIC ? intervalNs : 0;
-            lastNs = node.nowNs;
+            lastNs = nowNs;
             lastRevision = revision;
         }
         note();
@@ -72,12 +77,12 @@ public final class AutoCompactor {
     private long revision() {
         return config.mode() == AutoCompaction.Mode.PERIODIC
                 ? noted.peek()
-                : node.machine.revision() - config.retention();
+                : state.machine().revision() - config.retention();
     }
 
     private void note() {
         if (config.isOn() && config.mode() == AutoCompaction.Mode.PERIODIC) {
-            noted.add(node.machine.revision());
+            noted.add(state.machine().revision());
             if (noted.size() > config.retention() / stepNs + 1) {
                 noted.poll();
             }
@@ -86,7 +91,7 @@ public final class AutoCompactor {
 
     /** True if it is on its way, or done already. */
     private boolean propose(long revision) {
-        if (revision <= node.machine.compactRevision()) {
+        if (revision <= state.machine().compactRevision()) {
             return true;
         }
         compact.wrapAndApplyHeader(buffer, 0, header)
@@ -96,7 +101,6 @@ public final class AutoCompactor {
                 .revision(revision)
                 .flags()
                 .clear();
-        return node.mayPropose(buffer, 0, compact.limit())
-                && node.raft.propose(Entry.COMMAND, buffer, 0, compact.limit()) > 0;
+        return requests.tryPropose(buffer, compact.limit());
     }
 }

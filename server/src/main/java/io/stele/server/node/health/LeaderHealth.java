@@ -1,9 +1,10 @@
 package io.stele.server.node.health;
 
 import io.stele.consensus.Fitness;
-import io.stele.server.node.agent.SyncAgent;
-import io.stele.server.node.member.Introductions;
-import io.stele.server.node.state.NodeState;
+import io.stele.consensus.Leadership;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.IncarnationHandshake;
+import io.stele.server.node.state.StateView;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -33,8 +34,10 @@ public final class LeaderHealth {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long NEVER = Long.MIN_VALUE;
 
-    private final NodeState node;
-    private final Introductions introductions;
+    private final ReplicatedLog log;
+    private final StateView state;
+    private final Leadership raft;
+    private final IncarnationHandshake handshake;
     private final long stallNs;
     private final long leaderlessMaxNs;
     private final long[] stalls = new long[STALLS_MAX];
@@ -47,37 +50,40 @@ public final class LeaderHealth {
     private long lastDurable;
     private long ledNs;
 
-    public LeaderHealth(NodeState node, Introductions introductions, long electionTimeoutNs) {
-        this.node = node;
-        this.introductions = introductions;
+    public LeaderHealth(
+            ReplicatedLog log, StateView state, IncarnationHandshake handshake, long electionTimeoutNs, long nowNs) {
+        this.log = log;
+        this.state = state;
+        raft = log.leadership();
+        this.handshake = handshake;
         stallNs = electionTimeoutNs / 2;
         leaderlessMaxNs = 3 * electionTimeoutNs;
-        beganNs = node.nowNs;
-        ledNs = node.nowNs;
-        lastDurable = node.creditedDurable;
+        beganNs = nowNs;
+        ledNs = nowNs;
+        lastDurable = log.fsyncMark();
     }
 
-    public int doWork() {
-        long nowNs = node.nowNs;
+    public int doWork(long nowNs) {
+
         if (lastNs != NEVER) {
             onCycle(nowNs, nowNs - lastNs);
         }
         lastNs = nowNs;
         watchForces(nowNs);
-        node.raft.fitness(fitness());
+        raft.fitness(fitness(nowNs));
         return 0;
     }
 
-    private Fitness fitness() {
-        if (node.raft.leaderId() != 0) {
-            ledNs = node.nowNs;
+    private Fitness fitness(long nowNs) {
+        if (raft.leaderId() != 0) {
+            ledNs = nowNs;
         }
-        if (!introductions.isIntroduced()) {
+        if (!handshake.isComplete()) {
             return Fitness.UNFIT;
         }
-        if (node.soundness.isLost()) {
+        if (state.isFenced()) {
             // It may be the only one within reach whose log has all: then it leads until another one has that too.
-            return node.nowNs - ledNs < leaderlessMaxNs ? Fitness.UNFIT : Fitness.RELUCTANT;
+            return nowNs - ledNs < leaderlessMaxNs ? Fitness.UNFIT : Fitness.RELUCTANT;
         }
         return reason() == null ? Fitness.FIT : Fitness.RELUCTANT;
     }
@@ -97,8 +103,8 @@ public final class LeaderHealth {
     }
 
     private void watchForces(long nowNs) {
-        long durable = node.creditedDurable;
-        boolean isBehind = SyncAgent.index(durable) < node.wal.lastIndex();
+        long durable = log.fsyncMark();
+        boolean isBehind = log.isFsyncPending();
         if (durable != lastDurable) {
             lastDurable = durable;
             if (waitingSinceNs != NEVER && nowNs - waitingSinceNs < FORCE_SLOW_NS) {

@@ -1,10 +1,10 @@
 package io.stele.server.node.health;
 
-import io.stele.consensus.Role;
-import io.stele.server.node.request.RangeScans;
+import io.stele.consensus.RaftStatus;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.Peers;
 import io.stele.server.node.snapshot.SnapshotSenders;
-import io.stele.server.node.state.LinearizableReads;
-import io.stele.server.node.state.NodeState;
+import io.stele.server.node.state.StateView;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.peer.PeerLane;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
@@ -26,10 +26,13 @@ public final class StateRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(StateRecovery.class);
     private static final long ASK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final NodeState node;
-    private final RangeScans scans;
+    private final ReplicatedLog log;
+    private final StateView state;
+    private final Peers peers;
+    private final RaftStatus raft;
+
     private final SnapshotSenders snapshots;
-    private final LinearizableReads.Server reads;
+    private final Runnable abortReads;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final StateRequestDecoder request = new StateRequestDecoder();
@@ -38,36 +41,39 @@ public final class StateRecovery {
     private long nextAskNs;
     private boolean hasLetGo;
 
-    public StateRecovery(NodeState node, RangeScans scans, SnapshotSenders snapshots, LinearizableReads.Server reads) {
-        this.node = node;
-        this.scans = scans;
+    public StateRecovery(
+            ReplicatedLog log, StateView state, Peers peers, SnapshotSenders snapshots, Runnable abortReads) {
+        this.log = log;
+        this.state = state;
+        this.peers = peers;
+        raft = log.status();
+
         this.snapshots = snapshots;
-        this.reads = reads;
+        this.abortReads = abortReads;
     }
 
-    public int doWork() {
-        if (node.superblock.pledgeTerm() != 0 && !node.raft.isPledged()) {
-            LOG.warn("the log of this member is whole again, up to entry {}", node.raft.durableIndex());
-            node.superblock.savePledge(0, 0);
+    public int doWork(long nowNs) {
+        if (log.clearReachedVoteFloor()) {
+            LOG.warn("the log of this member is whole again, up to entry {}", raft.durableIndex());
         }
-        if (!node.soundness.isLost()) {
+        if (!state.isFenced()) {
             hasLetGo = false;
             return 0;
         }
         if (!hasLetGo) {
             hasLetGo = true;
-            nextAskNs = node.nowNs;
-            scans.failAll();
+            nextAskNs = nowNs;
+
             snapshots.close();
-            node.reads.dropAll(reads);
+            abortReads.run();
         }
-        if (node.nowNs - nextAskNs < 0 || node.raft.role() == Role.LEADER || node.raft.leaderId() == 0) {
+        if (nowNs - nextAskNs < 0 || raft.isLeader() || raft.leaderId() == 0) {
             return 0;
         }
-        nextAskNs = node.nowNs + ASK_INTERVAL_NS;
-        requestEncoder.wrapAndApplyHeader(buffer, 0, headerEncoder).logIndex(node.raft.appliedIndex());
-        node.peers.send(
-                node.raft.leaderId(),
+        nextAskNs = nowNs + ASK_INTERVAL_NS;
+        requestEncoder.wrapAndApplyHeader(buffer, 0, headerEncoder).logIndex(raft.appliedIndex());
+        peers.send(
+                raft.leaderId(),
                 PeerLane.URGENT,
                 buffer,
                 0,
@@ -76,8 +82,8 @@ public final class StateRecovery {
     }
 
     /** A chunk has come: there is no need to ask. */
-    public void onChunk() {
-        nextAskNs = node.nowNs + ASK_INTERVAL_NS;
+    public void onChunk(long nowNs) {
+        nextAskNs = nowNs + ASK_INTERVAL_NS;
     }
 
     /** A member has lost its state. */
@@ -88,8 +94,8 @@ public final class StateRecovery {
             throw new MalformedMessageException("a request for a state is cut off");
         }
         request.wrap(source, offset + MessageHeaderDecoder.ENCODED_LENGTH, header.blockLength(), header.version());
-        long applied = node.machine.appliedIndex(); // before the first entry there is no state to send
-        boolean canServe = node.raft.role() == Role.LEADER && node.soundness.serves() && applied > 0;
+        long applied = state.machine().appliedIndex(); // before the first entry there is no state to send
+        boolean canServe = raft.isLeader() && state.serves() && applied > 0;
         if (canServe && applied >= request.logIndex() && !snapshots.isSendingTo(memberId)) {
             snapshots.start(memberId);
         }

@@ -2,9 +2,11 @@ package io.stele.server.node.lease;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.consensus.log.Entry;
+import io.stele.consensus.RaftStatus;
 import io.stele.server.machine.record.LeaseRecord;
-import io.stele.server.node.state.NodeState;
+import io.stele.server.node.envelope.InternalRequests;
+import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.state.StateView;
 import io.stele.transport.codec.LeaseCheckpointRequestEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +26,10 @@ final class LeaseCheckpoints {
     private static final int ITEM_LENGTH = 3 * Long.BYTES;
     private static final long WAIT_MS_MAX = 1000;
 
-    private final NodeState node;
+    private final NodeConfig config;
+    private final RaftStatus raft;
+    private final StateView state;
+    private final InternalRequests requests;
     private final LeaseRecord record = new LeaseRecord();
     private final LongArrayList renewals = new LongArrayList();
     private final ExpandableArrayBuffer items = new ExpandableArrayBuffer(ITEMS_MAX * ITEM_LENGTH);
@@ -34,8 +39,11 @@ final class LeaseCheckpoints {
     private int length;
     private long oldestMs;
 
-    LeaseCheckpoints(NodeState node) {
-        this.node = node;
+    LeaseCheckpoints(NodeConfig config, RaftStatus raft, StateView state, InternalRequests requests) {
+        this.config = config;
+        this.raft = raft;
+        this.state = state;
+        this.requests = requests;
     }
 
     void begin() {
@@ -46,9 +54,9 @@ final class LeaseCheckpoints {
     /** When a lease that begins anew is to be written down. */
     long nextMs(long nowMs, long ttl) {
         long ttlMs = TimeUnit.SECONDS.toMillis(ttl);
-        return ttlMs <= node.leaseCheckpointMs
+        return ttlMs <= config.leaseCheckpointMs()
                 ? LeaseTimers.NEVER
-                : nowMs + Math.max(node.leaseCheckpointMs, ttlMs / INTERVALS_PER_TTL);
+                : nowMs + Math.max(config.leaseCheckpointMs(), ttlMs / INTERVALS_PER_TTL);
     }
 
     /** What a lease has left; written down with others within a second. */
@@ -84,7 +92,7 @@ final class LeaseCheckpoints {
     }
 
     private void put(long leaseId, long seconds) {
-        if (node.machine.findLease(leaseId, record)) {
+        if (state.machine().findLease(leaseId, record)) {
             items.putLong(length, leaseId, LITTLE_ENDIAN);
             items.putLong(length + Long.BYTES, record.grantedIndex(), LITTLE_ENDIAN);
             items.putLong(length + 2 * Long.BYTES, seconds, LITTLE_ENDIAN);
@@ -102,10 +110,9 @@ final class LeaseCheckpoints {
                 .correlationId(0)
                 .sessionId(0)
                 .sequence(0)
-                .term(node.raft.term());
+                .term(raft.term());
         checkpoint.putLeases(items, 0, length);
         length = 0;
-        return node.mayPropose(buffer, 0, checkpoint.limit())
-                && node.raft.propose(Entry.COMMAND, buffer, 0, checkpoint.limit()) > 0;
+        return requests.tryPropose(buffer, checkpoint.limit());
     }
 }

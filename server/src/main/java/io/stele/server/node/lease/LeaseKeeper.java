@@ -1,16 +1,18 @@
 package io.stele.server.node.lease;
 
-import io.stele.consensus.Role;
-import io.stele.consensus.log.Entry;
+import io.stele.consensus.RaftStatus;
 import io.stele.server.machine.StateMachine;
 import io.stele.server.machine.lease.LeaseObserver;
 import io.stele.server.machine.record.LeaseRecord;
+import io.stele.server.node.envelope.InternalRequests;
 import io.stele.server.node.lease.LeaseTimers.State;
-import io.stele.server.node.state.NodeState;
+import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.state.StateView;
 import io.stele.transport.codec.LeaseExpireRequestEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * The leader's side of leases: it alone knows their time, and proposes their end.
@@ -39,7 +41,11 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
     /** What waits for an outcome that does not come is looked at again. */
     private static final long RETRY_MS = 1000;
 
-    private final NodeState node;
+    private final NodeConfig config;
+    private final RaftStatus raft;
+    private final StateView state;
+    private final InternalRequests requests;
+    private final NanoClock cycleTime;
     private final LeaseCheckpoints checkpoints;
     private final LeaseRecord record = new LeaseRecord();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
@@ -56,20 +62,25 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
     private long outcomeCount;
     private boolean hasPaused;
 
-    public LeaseKeeper(NodeState node) {
-        this.node = node;
-        checkpoints = new LeaseCheckpoints(node);
+    public LeaseKeeper(
+            NodeConfig config, RaftStatus raft, StateView state, InternalRequests requests, NanoClock cycleTime) {
+        this.config = config;
+        this.raft = raft;
+        this.state = state;
+        this.requests = requests;
+        this.cycleTime = cycleTime;
+        checkpoints = new LeaseCheckpoints(config, raft, state, requests);
     }
 
     /** Whether this member leads, has applied all that was before, and so knows all leases. */
     @SuppressWarnings("ReferenceEquality") // a state that was healed is another one
     public boolean isActive() {
-        return timers != null && leads() && term == node.raft.term() && machine == node.machine;
+        return timers != null && leads() && term == raft.term() && machine == state.machine();
     }
 
     /** By a state that can be read: its damaged pages are not to be met again in each cycle. */
     private boolean leads() {
-        return node.raft.role() == Role.LEADER && !node.soundness.isLost();
+        return raft.isLeader() && !state.isFenced();
     }
 
     public LeaseTimers timers() {
@@ -97,18 +108,19 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         hasPaused = true;
     }
 
-    public int doWork() {
+    /** {@code polledNs}: when clients were last polled. The lease clock stops while keep-alives are not read. */
+    public int doWork(long polledNs) {
         if (timers != null && !isActive()) {
             end();
         }
         if (timers == null) {
-            if (!leads() || node.machine.appliedTerm() != node.raft.term()) {
+            if (!leads() || state.machine().appliedTerm() != raft.term()) {
                 return 0;
             }
-            begin();
+            begin(polledNs);
         }
-        if (node.soundness.serves()) {
-            hasPaused |= clock.advance(node.listenedNs); // else renewals are not heard: that makes it a pause
+        if (state.serves()) {
+            hasPaused |= clock.advance(polledNs); // else renewals are not heard: that makes it a pause
         }
         int workCount = load();
         workCount += timers.poll(clock.nowMs(), STEPS_PER_CYCLE, this);
@@ -116,17 +128,17 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         return workCount + checkpoints.propose(clock.nowMs());
     }
 
-    private void begin() {
+    private void begin(long polledNs) {
         timers = new LeaseTimers();
-        clock = new LeaseClock(node.electionTimeoutNs / 2, node.listenedNs);
-        term = node.raft.term();
-        graceMs = TimeUnit.NANOSECONDS.toMillis(node.electionTimeoutNs);
+        clock = new LeaseClock(config.electionTimeoutNs() / 2, polledNs);
+        term = raft.term();
+        graceMs = TimeUnit.NANOSECONDS.toMillis(config.electionTimeoutNs());
         nextToLoad = 0;
         isLoaded = false;
         expiringCount = 0;
         hasPaused = false;
         checkpoints.begin();
-        machine = node.machine;
+        machine = state.machine();
         machine.leaseObserver(this);
     }
 
@@ -143,7 +155,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         if (isLoaded) {
             return 0;
         }
-        int count = node.machine.visitLeases(nextToLoad, STEPS_PER_CYCLE, lease -> {
+        int count = state.machine().visitLeases(nextToLoad, STEPS_PER_CYCLE, lease -> {
             nextToLoad = lease.leaseId() + 1;
             takeUp(lease);
         });
@@ -154,7 +166,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
     private int takeUp(LeaseRecord lease) {
         int slot = timers.find(lease.leaseId());
         if (slot == LeaseTimers.NONE) {
-            long nowMs = clock.nowMs(node.nowNs);
+            long nowMs = clock.nowMs(cycleTime.nanoTime());
             long deadlineMs = nowMs + TimeUnit.SECONDS.toMillis(lease.remaining()) + graceMs;
             slot = timers.add(lease.leaseId(), lease.ttl(), deadlineMs, checkpoints.nextMs(nowMs, lease.ttl()));
             timers.checkpointed(slot, lease.remaining() < lease.ttl());
@@ -165,12 +177,14 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
     /** The slot of a lease, which may not have been taken up yet; {@link LeaseTimers#NONE} if there is none. */
     public int find(long leaseId) {
         int slot = timers.find(leaseId);
-        return slot == LeaseTimers.NONE && !isLoaded && node.machine.findLease(leaseId, record) ? takeUp(record) : slot;
+        return slot == LeaseTimers.NONE && !isLoaded && state.machine().findLease(leaseId, record)
+                ? takeUp(record)
+                : slot;
     }
 
     /** Its time begins anew. */
     public void renew(int slot) {
-        long nowMs = clock.nowMs(node.nowNs);
+        long nowMs = clock.nowMs(cycleTime.nanoTime());
         long ttl = timers.ttl(slot);
         timers.renew(slot, nowMs + TimeUnit.SECONDS.toMillis(ttl), checkpoints.nextMs(nowMs, ttl));
     }
@@ -188,7 +202,8 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
 
     /** Seconds that it has left, as etcd counts them. */
     public long secondsLeft(int slot) {
-        return Math.max(0, TimeUnit.MILLISECONDS.toSeconds(timers.deadlineMs(slot) - clock.nowMs(node.nowNs)));
+        return Math.max(
+                0, TimeUnit.MILLISECONDS.toSeconds(timers.deadlineMs(slot) - clock.nowMs(cycleTime.nanoTime())));
     }
 
     @Override
@@ -229,11 +244,11 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
 
     /** Nothing ends by a state that may be wrong. */
     private boolean mayExpire() {
-        return clock.mayExpire() && node.soundness.serves();
+        return clock.mayExpire() && state.serves();
     }
 
     private boolean propose(int slot) {
-        boolean found = node.machine.findLease(timers.leaseId(slot), record);
+        boolean found = state.machine().findLease(timers.leaseId(slot), record);
         assert found : "what ends is told here";
         expire.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(0)
@@ -242,13 +257,12 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
                 .term(term)
                 .leaseId(record.leaseId())
                 .epoch(record.epoch());
-        return node.mayPropose(buffer, 0, expire.limit())
-                && node.raft.propose(Entry.COMMAND, buffer, 0, expire.limit()) > 0;
+        return requests.tryPropose(buffer, expire.limit());
     }
 
     @Override
     public void onGranted(LeaseRecord lease) {
-        long nowMs = clock.nowMs(node.nowNs);
+        long nowMs = clock.nowMs(cycleTime.nanoTime());
         long deadlineMs = nowMs + TimeUnit.SECONDS.toMillis(lease.ttl());
         timers.add(lease.leaseId(), lease.ttl(), deadlineMs, checkpoints.nextMs(nowMs, lease.ttl()));
     }
@@ -278,7 +292,9 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
     @Override
     public long msLeft(LeaseRecord lease) {
         int slot = timers.find(lease.leaseId());
-        return slot == LeaseTimers.NONE ? NONE.msLeft(lease) : timers.deadlineMs(slot) - clock.nowMs(node.nowNs);
+        return slot == LeaseTimers.NONE
+                ? NONE.msLeft(lease)
+                : timers.deadlineMs(slot) - clock.nowMs(cycleTime.nanoTime());
     }
 
     @Override

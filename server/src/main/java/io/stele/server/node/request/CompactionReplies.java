@@ -1,7 +1,12 @@
 package io.stele.server.node.request;
 
-import io.stele.server.node.state.NodeState;
-import io.stele.server.node.state.PeerConnections;
+import io.stele.server.machine.request.RequestType;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Origin;
+import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.envelope.Stage;
+import io.stele.server.node.state.StateView;
+import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.CompactReplyDecoder;
 import io.stele.transport.codec.CompactRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
@@ -10,55 +15,48 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Replies to compactions that asked to wait until the space is free. They are held back, already encoded, by the member
- * whose client asked: each removes the versions at its own pace.
+ * Delays the reply to a physical compaction until the space is free. The member that the client is connected to holds
+ * the reply, because each member removes old versions at its own pace.
  */
-public final class CompactionReplies {
-    private final NodeState node;
+final class CompactionReplies {
+    private record Held(Envelope request, long revision, DirectBuffer reply) {}
+
+    private final StateView state;
+    private final Responder responder;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
-    private final CompactRequestDecoder request = new CompactRequestDecoder();
+    private final CompactRequestDecoder compact = new CompactRequestDecoder();
     private final ArrayDeque<Held> held = new ArrayDeque<>();
 
-    public CompactionReplies(NodeState node) {
-        this.node = node;
+    CompactionReplies(StateView state, Responder responder) {
+        this.state = state;
+        this.responder = responder;
     }
 
-    /** Whether the reply just made, to the entry just applied, was taken to be sent later. */
-    public boolean holdApplied(long connectionId, DirectBuffer entry, int offset) {
-        return !PeerConnections.isPeer(connectionId)
-                && hold(connectionId, awaited(entry, offset), node.reply.buffer(), 0, node.reply.length());
-    }
-
-    /** The compaction that must be done before this request is answered; 0 if it need not wait for one. */
-    long awaited(DirectBuffer source, int offset) {
-        if (header.wrap(source, offset).templateId() != CompactRequestDecoder.TEMPLATE_ID) {
-            return 0;
-        }
-        request.wrapAndApplyHeader(source, offset, header);
-        return request.flags().physical() ? request.revision() : 0;
-    }
-
-    /** Takes a reply to be sent when that compaction is done. False if it says that there is none. */
-    boolean hold(long connectionId, long revision, DirectBuffer source, int offset, int length) {
-        if (revision <= 0 || header.wrap(source, offset).templateId() != CompactReplyDecoder.TEMPLATE_ID) {
+    /** Takes over the request and its encoded reply; false if the reply need not wait. */
+    boolean hold(Envelope request, DirectBuffer reply, int offset, int length, long nowNs) {
+        if (RequestFrame.templateId(reply, offset) != CompactReplyDecoder.TEMPLATE_ID
+                || request.type() != RequestType.COMPACT
+                || request.origin() == Origin.FORWARDED) {
             return false;
         }
-        byte[] reply = new byte[length];
-        source.getBytes(offset, reply);
-        held.add(new Held(connectionId, revision, new UnsafeBuffer(reply)));
+        compact.wrapAndApplyHeader(request.buffer(), request.offset(), header);
+        if (!compact.flags().physical() || compact.revision() <= 0) {
+            return false;
+        }
+        byte[] copy = new byte[length];
+        reply.getBytes(offset, copy);
+        request.enter(Stage.APPLY, nowNs);
+        held.add(new Held(request, compact.revision(), new UnsafeBuffer(copy)));
         return true;
     }
 
-    /** Sends what is due. */
-    public int doWork() {
+    int doWork() {
         int workCount = 0;
-        while (!held.isEmpty() && node.machine.isPhysicallyCompacted(held.peek().revision)) {
+        while (!held.isEmpty() && state.machine().isPhysicallyCompacted(held.peek().revision)) {
             Held due = held.poll();
-            node.replies.send(due.connectionId, due.reply, 0, due.reply.capacity());
+            responder.complete(due.request, due.reply, 0, due.reply.capacity());
             workCount++;
         }
         return workCount;
     }
-
-    private record Held(long connectionId, long revision, DirectBuffer reply) {}
 }

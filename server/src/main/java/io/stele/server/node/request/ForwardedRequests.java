@@ -1,15 +1,19 @@
 package io.stele.server.node.request;
 
-import io.stele.consensus.Role;
-import io.stele.server.node.state.NodeState;
-import io.stele.server.node.state.PeerConnections;
+import io.stele.consensus.RaftStatus;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Origin;
+import io.stele.server.node.envelope.PeerConnections;
+import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.envelope.Stage;
+import io.stele.server.node.member.Peers;
+import io.stele.server.node.state.NodeConfig;
 import io.stele.transport.ApiError;
 import io.stele.transport.MalformedMessageException;
-import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
-import io.stele.transport.client.ClientHandler;
 import io.stele.transport.codec.GoodbyeReason;
+import io.stele.transport.codec.PingReplyDecoder;
 import io.stele.transport.peer.PeerLane;
 import io.stele.transport.peer.codec.ForwardedReplyDecoder;
 import io.stele.transport.peer.codec.ForwardedReplyEncoder;
@@ -19,7 +23,7 @@ import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -29,38 +33,42 @@ import org.agrona.collections.Long2ObjectHashMap;
  * because this one leads.
  *
  * <p>The leader carries out a forwarded request as if its client were connected here, and only once however often the
- * network repeats it, see {@link ForwardedOnce}; {@link PeerConnections} sends the reply back. The member that
+ * network repeats it, see {@link ForwardDeduplication}; {@link PeerConnections} sends the reply back. The member that
  * forwarded it answers its client when the reply comes, when the leader changes, or when its time is up; the outcome is
  * unknown in the latter two cases, and so it says.
  */
-public final class ForwardedRequests {
-    /** As long as etcd's members wait for their own proposals. */
-    public static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(7);
+final class ForwardedRequests {
 
     /** Requests under way to the leader at once. */
     static final int UNDER_WAY_MAX = 16 * 1024;
 
     private static final int LENGTH_LENGTH = Integer.BYTES;
+    private static final int REQUEST_BLOCK_LENGTH_MIN = ForwardedRequestDecoder.bootIdEncodingOffset() + Long.BYTES;
+
+    /** Every reply begins with the fields of a ping reply. */
+    private static final int REPLY_LENGTH_MIN = MessageHeaderDecoder.ENCODED_LENGTH + PingReplyDecoder.BLOCK_LENGTH;
 
     private static final class Waiting {
         private long requestId;
-        private long connectionId;
-        private long correlationId;
+        private Envelope envelope;
         private long deadlineNs;
         private long leaderId;
         private long term;
         private int nextPiece;
-        private long compaction;
     }
 
-    private final NodeState node;
+    private final NodeConfig config;
+    private final RaftStatus raft;
+    private final Peers peers;
+    private final Responder responder;
+    private final Consumer<Envelope> submit;
     private final PeerConnections connections;
     private final CompactionReplies compactions;
     private final Long2ObjectHashMap<Waiting> waiting = new Long2ObjectHashMap<>();
     private final ArrayDeque<Waiting> inOrder = new ArrayDeque<>();
 
     /** What other members have forwarded here, by member. */
-    private final Long2ObjectHashMap<ForwardedOnce> taken = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<ForwardDeduplication> taken = new Long2ObjectHashMap<>();
 
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(4096);
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
@@ -69,24 +77,30 @@ public final class ForwardedRequests {
     private final ForwardedRequestDecoder request = new ForwardedRequestDecoder();
     private final ForwardedReplyEncoder replyEncoder = new ForwardedReplyEncoder();
     private final ForwardedReplyDecoder reply = new ForwardedReplyDecoder();
-    private ClientHandler requests;
+
     private long lastRequestId;
 
-    public ForwardedRequests(NodeState node, PeerConnections connections, CompactionReplies compactions) {
-        this.node = node;
+    ForwardedRequests(
+            NodeConfig config,
+            RaftStatus raft,
+            Peers peers,
+            Responder responder,
+            Consumer<Envelope> submit,
+            PeerConnections connections,
+            CompactionReplies compactions) {
+        this.config = config;
+        this.raft = raft;
+        this.peers = peers;
+        this.responder = responder;
+        this.submit = submit;
         this.connections = connections;
         this.compactions = compactions;
     }
 
-    /** Who carries out what other members forward. */
-    public void requests(ClientHandler handler) {
-        requests = handler;
-    }
-
     /** Sends a request to the leader; null if it is on its way, else why not. */
-    ApiError forward(long connectionId, DirectBuffer source, int offset, int length) {
-        long leaderId = node.raft.leaderId();
-        if (!node.metBy.contains(leaderId) || !node.peers.isHeard(leaderId)) {
+    ApiError forward(Envelope envelope, long nowNs) {
+        long leaderId = raft.leaderId();
+        if (!peers.hasAcknowledged(leaderId) || !peers.isHeard(leaderId)) {
             return ApiError.NO_LEADER; // or it takes this life for a clone as yet, or has no way for the answer
         }
         if (waiting.size() >= UNDER_WAY_MAX) {
@@ -96,41 +110,41 @@ public final class ForwardedRequests {
         requestEncoder
                 .wrapAndApplyHeader(buffer, 0, headerEncoder)
                 .requestId(requestId)
-                .term(node.raft.term())
-                .bootId(node.bootId);
-        requestEncoder.putFrame(source, offset, length);
-        int result = node.peers.send(leaderId, PeerLane.BULK, buffer, 0, requestEncoder.limit());
+                .term(raft.term())
+                .bootId(config.bootId());
+        requestEncoder.putFrame(envelope.buffer(), envelope.offset(), envelope.length());
+        int result = peers.send(leaderId, PeerLane.BULK, buffer, 0, requestEncoder.limit());
         if (result != SendResult.QUEUED) {
             return result == SendResult.BACK_PRESSURED ? ApiError.TOO_MANY_REQUESTS : ApiError.NO_LEADER;
         }
         Waiting added = new Waiting();
         added.requestId = requestId;
-        added.connectionId = connectionId;
-        added.correlationId = ReplySplitter.correlationId(source, offset);
-        added.deadlineNs = node.nowNs + TIMEOUT_NS;
+        envelope.enter(Stage.REPLICATION, nowNs);
+        added.envelope = envelope.keepHead();
+        added.deadlineNs = nowNs + Envelope.TIMEOUT_NS;
         added.leaderId = leaderId;
-        added.term = node.raft.term();
-        added.compaction = compactions.awaited(source, offset);
+        added.term = raft.term();
+
         waiting.put(requestId, added);
         inOrder.add(added);
         return null;
     }
 
     /** Answers those that wait for nothing any more. */
-    public int doWork() {
+    int doWork(long nowNs) {
         int workCount = 0;
         while (!inOrder.isEmpty()) {
             Waiting oldest = inOrder.peek();
-            boolean leaderChanged = oldest.leaderId != node.raft.leaderId() || oldest.term != node.raft.term();
+            boolean leaderChanged = oldest.leaderId != raft.leaderId() || oldest.term != raft.term();
             boolean answered = !waiting.containsKey(oldest.requestId);
-            if (!answered && !leaderChanged && node.nowNs - oldest.deadlineNs < 0) {
+            if (!answered && !leaderChanged && nowNs - oldest.deadlineNs < 0) {
                 break;
             }
             inOrder.poll();
             if (!answered) {
                 waiting.remove(oldest.requestId);
                 ApiError error = leaderChanged ? ApiError.TIMEOUT_LEADER_LOST : ApiError.TIMEOUT;
-                node.sendError(oldest.connectionId, oldest.correlationId, error);
+                responder.fail(oldest.envelope, error);
                 workCount++;
             }
         }
@@ -138,17 +152,18 @@ public final class ForwardedRequests {
     }
 
     /** Another member has a request for the leader, which it takes this one to be. */
-    public void onRequest(long memberId, DirectBuffer source, int offset, int length) {
+    void onRequest(long memberId, DirectBuffer source, int offset, int length, long nowNs) {
         header.wrap(source, offset);
         int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         int frameAt = blockAt + header.blockLength() + LENGTH_LENGTH;
         int frameLength = frameLength(source, frameAt, offset + length);
+        requireBlock(REQUEST_BLOCK_LENGTH_MIN);
         request.wrap(source, blockAt, header.blockLength(), header.version());
-        if (!taken.computeIfAbsent(memberId, id -> new ForwardedOnce())
+        if (!taken.computeIfAbsent(memberId, id -> new ForwardDeduplication())
                 .isFirst(request.bootId(), request.requestId())) {
             return; // not even refused: the first one may have been carried out
         }
-        if (node.raft.role() != Role.LEADER || request.term() != node.raft.term()) {
+        if (!raft.isLeader() || request.term() != raft.term()) {
             replyEncoder
                     .wrapAndApplyHeader(buffer, 0, headerEncoder)
                     .requestId(request.requestId())
@@ -157,38 +172,44 @@ public final class ForwardedRequests {
                     .piece(0)
                     .bootId(request.bootId());
             replyEncoder.putFrame(buffer, 0, 0);
-            node.peers.send(memberId, PeerLane.BULK, buffer, 0, replyEncoder.limit());
+            peers.send(memberId, PeerLane.BULK, buffer, 0, replyEncoder.limit());
             return;
         }
         if (RequestFrame.check(source, frameAt, frameLength) != GoodbyeReason.CLOSING) {
             throw new MalformedMessageException("a forwarded request is none");
         }
         long connectionId = connections.open(memberId, request.bootId(), request.requestId());
-        requests.onRequest(connectionId, source, frameAt, frameLength);
+        submit.accept(responder.open(Origin.FORWARDED, connectionId, source, frameAt, frameLength, nowNs));
     }
 
     /** The leader has answered. */
-    public void onReply(long memberId, DirectBuffer source, int offset, int length) {
+    void onReply(long memberId, DirectBuffer source, int offset, int length, long nowNs) {
         header.wrap(source, offset);
         int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         int frameAt = blockAt + header.blockLength() + LENGTH_LENGTH;
         int frameLength = frameLength(source, frameAt, offset + length);
+        requireBlock(ForwardedReplyDecoder.BLOCK_LENGTH);
         reply.wrap(source, blockAt, header.blockLength(), header.version());
-        Waiting answered = reply.bootId() == node.bootId ? waiting.get(reply.requestId()) : null;
+        if (reply.outcome() == 0 && frameLength < REPLY_LENGTH_MIN) {
+            throw new MalformedMessageException("a forwarded reply is truncated");
+        }
+        Waiting answered = reply.bootId() == config.bootId() ? waiting.get(reply.requestId()) : null;
         if (answered == null || reply.piece() < answered.nextPiece) {
             return; // too late, once more, or for an earlier life
         }
         boolean isWhole = reply.piece() == answered.nextPiece;
         answered.nextPiece++;
-        if (reply.partial() == 0 || !isWhole) {
+        if (reply.partial() == 0 || reply.outcome() != 0 || !isWhole) {
             waiting.remove(answered.requestId);
         }
         if (!isWhole) {
-            node.sendError(answered.connectionId, answered.correlationId, ApiError.TIMEOUT_CONNECTION_LOST);
+            responder.fail(answered.envelope, ApiError.TIMEOUT_CONNECTION_LOST);
         } else if (reply.outcome() != 0) {
-            node.sendError(answered.connectionId, answered.correlationId, ApiError.LEADER_CHANGED);
-        } else if (!compactions.hold(answered.connectionId, answered.compaction, source, frameAt, frameLength)) {
-            node.replies.send(answered.connectionId, source, frameAt, frameLength);
+            responder.fail(answered.envelope, ApiError.LEADER_CHANGED);
+        } else if (reply.partial() != 0) {
+            responder.send(answered.envelope.connectionId(), source, frameAt, frameLength);
+        } else if (!compactions.hold(answered.envelope, source, frameAt, frameLength, nowNs)) {
+            responder.complete(answered.envelope, source, frameAt, frameLength);
         }
     }
 
@@ -203,7 +224,9 @@ public final class ForwardedRequests {
         return frameLength;
     }
 
-    int underWayCount() {
-        return waiting.size();
+    private void requireBlock(int lengthMin) {
+        if (header.blockLength() < lengthMin) {
+            throw new MalformedMessageException("a forwarded message is truncated");
+        }
     }
 }

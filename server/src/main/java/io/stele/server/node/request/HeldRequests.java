@@ -1,118 +1,96 @@
 package io.stele.server.node.request;
 
-import io.stele.consensus.Role;
-import io.stele.server.node.state.NodeState;
+import io.stele.consensus.RaftStatus;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.envelope.Stage;
+import io.stele.server.node.member.Peers;
 import io.stele.transport.ApiError;
-import io.stele.transport.ReplySplitter;
-import io.stele.transport.client.ClientHandler;
 import java.util.ArrayDeque;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+import java.util.function.Consumer;
 
 /**
- * Requests that cannot go to a leader yet, and have not been carried out in any way; in the order in which they came.
+ * Requests that cannot reach a leader yet and have had no effect, in order of arrival.
  *
  * <pre>
- *   none is known        they wait for the election instead of failing, as at etcd; what does not fit is refused
- *   it has no room now   they wait for it; when they are full, nothing more is taken up from clients, so that those are
- *                        slowed down and not refused
- *   it does not do it yet  changes of who the members are, behind another one, or until another member leads
+ *   no leader is known       they wait for the election, as in etcd; requests that do not fit are refused
+ *   the leader link is full  they wait; when this queue is full too, the node applies back pressure to clients
+ *   the leader is not ready  during a leadership transfer, or behind another membership change
  * </pre>
  */
 final class HeldRequests {
+    /** Heap bytes of the held requests. */
     static final int BYTES_MAX = 16 * 1024 * 1024;
 
-    private record Held(long connectionId, UnsafeBuffer request, long deadlineNs) {}
-
-    private final NodeState node;
-    private final ArrayDeque<Held> held = new ArrayDeque<>();
+    private final RaftStatus raft;
+    private final Peers peers;
+    private final PendingProposals pending;
+    private final Responder responder;
+    private final Consumer<Envelope> resubmit;
+    private final ArrayDeque<Envelope> held = new ArrayDeque<>();
     private int bytes;
-    private boolean lacksRoom;
+    private boolean isBackPressured;
 
-    /** The one that is being taken up: if it has to wait on, it keeps its place and its deadline. */
-    private Held takenUp;
+    /** The request being resubmitted: if it is held again, it keeps its place. */
+    private Envelope retried;
 
-    HeldRequests(NodeState node) {
-        this.node = node;
+    HeldRequests(
+            RaftStatus raft, Peers peers, PendingProposals pending, Responder responder, Consumer<Envelope> resubmit) {
+        this.raft = raft;
+        this.peers = peers;
+        this.pending = pending;
+        this.responder = responder;
+        this.resubmit = resubmit;
     }
 
-    /** Keeps a copy of the request; null if it is kept, else why not. */
-    ApiError hold(long connectionId, long deadlineNs, DirectBuffer buffer, int offset, int length) {
-        if (takenUp == null && bytes + length > BYTES_MAX) {
-            return ApiError.NO_LEADER;
+    /** Holds the request, or fails it with {@code ifFull}. */
+    void hold(Envelope request, ApiError ifFull, long nowNs) {
+        if (request != retried && !held.isEmpty() && bytes + request.footprint() > BYTES_MAX) {
+            responder.fail(request, ifFull);
+        } else {
+            keep(request, nowNs);
         }
-        keep(connectionId, deadlineNs, buffer, offset, length);
-        return null;
     }
 
-    /** Until when the request that is being taken up may wait: if it was here before, not longer than it might then. */
-    long deadlineNs() {
-        return takenUp == null ? node.nowNs + ForwardedRequests.TIMEOUT_NS : takenUp.deadlineNs;
+    /** Holds a request for which the link to the leader has no capacity. */
+    void holdBackPressured(Envelope request, long nowNs) {
+        isBackPressured = true;
+        keep(request, nowNs);
     }
 
-    /** Keeps a copy of a request that the leader has no room for. */
-    void holdForRoom(long connectionId, DirectBuffer buffer, int offset, int length) {
-        lacksRoom = true;
-        keep(connectionId, deadlineNs(), buffer, offset, length);
+    /** Removes a request that its client has cancelled; null if it is not here. */
+    Envelope remove(long connectionId, long correlationId) {
+        Envelope found = Envelopes.remove(held, connectionId, correlationId);
+        bytes -= found == null ? 0 : found.footprint();
+        return found;
     }
 
-    private void keep(long connectionId, long deadlineNs, DirectBuffer buffer, int offset, int length) {
-        bytes += length;
-        if (takenUp != null) {
-            held.addFirst(takenUp);
-            takenUp = null;
-            return;
-        }
-        byte[] copy = new byte[length];
-        buffer.getBytes(offset, copy);
-        held.add(new Held(connectionId, new UnsafeBuffer(copy), deadlineNs));
+    /** Whether requests wait for capacity, so that later ones have to queue behind them. */
+    boolean isBackPressured() {
+        return isBackPressured;
     }
 
-    /** Gives up a request that its caller does not want any more; false if it is not here. */
-    boolean cancel(long connectionId, long correlationId) {
-        var requests = held.iterator();
-        while (requests.hasNext()) {
-            Held next = requests.next();
-            if (next.connectionId == connectionId && ReplySplitter.correlationId(next.request, 0) == correlationId) {
-                requests.remove();
-                bytes -= next.request.capacity();
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Whether some wait for room: whatever else goes to the leader has to wait behind them. */
-    boolean lacksRoom() {
-        return lacksRoom;
-    }
-
-    /** Whether so many wait for room that nothing more is to be taken up. */
+    /** Whether the node has to stop polling clients. */
     boolean isFull() {
-        return lacksRoom && bytes >= BYTES_MAX;
+        return isBackPressured && bytes >= BYTES_MAX;
     }
 
-    /** Takes them up again once there is a leader within reach; answers those whose time is up. */
-    int doWork(ClientHandler requests) {
-        lacksRoom = false;
+    /** Resubmits the requests once a leader is reachable, and fails those that have timed out. */
+    int doWork(long nowNs) {
+        isBackPressured = false;
         if (held.isEmpty()) {
             return 0;
         }
+        boolean hasLeader = isLeaderReachable();
         int workCount = 0;
-        long leaderId = node.raft.leaderId();
-        boolean isLed = (node.raft.role() == Role.LEADER && node.raft.transferTarget() == 0)
-                || (node.metBy.contains(leaderId) && node.peers.isConnected(leaderId) && node.peers.isHeard(leaderId));
-        while (!held.isEmpty()) {
-            Held oldest = held.peek();
-            boolean isLate = node.nowNs - oldest.deadlineNs >= 0;
-            if ((!isLed && !isLate) || !node.pending.hasRoomFor(1)) {
-                break;
-            }
-            held.poll();
-            bytes -= oldest.request.capacity();
-            if (isLate) {
-                node.sendError(oldest.connectionId, ReplySplitter.correlationId(oldest.request, 0), ApiError.TIMEOUT);
-            } else if (!takeUp(oldest, requests)) {
+        while (!held.isEmpty()
+                && pending.hasRoomFor(1)
+                && (hasLeader || held.peek().isExpired(nowNs))) {
+            Envelope oldest = held.poll();
+            bytes -= oldest.footprint();
+            if (oldest.isExpired(nowNs)) {
+                responder.fail(oldest, ApiError.TIMEOUT);
+            } else if (!retry(oldest)) {
                 break;
             }
             workCount++;
@@ -120,18 +98,31 @@ final class HeldRequests {
         return workCount;
     }
 
-    /** False if it has to wait on. */
-    private boolean takeUp(Held oldest, ClientHandler requests) {
-        takenUp = oldest;
+    private boolean isLeaderReachable() {
+        long leaderId = raft.leaderId();
+        return (raft.isLeader() && raft.transferTarget() == 0)
+                || (peers.hasAcknowledged(leaderId) && peers.isConnected(leaderId) && peers.isHeard(leaderId));
+    }
+
+    /** False if the request is held again. */
+    private boolean retry(Envelope request) {
+        retried = request;
         try {
-            requests.onRequest(oldest.connectionId, oldest.request, 0, oldest.request.capacity());
-            return takenUp != null;
+            resubmit.accept(request);
+            return retried != null;
         } finally {
-            takenUp = null; // a damaged page may have ended it
+            retried = null;
         }
     }
 
-    int count() {
-        return held.size();
+    private void keep(Envelope request, long nowNs) {
+        request.retain().enter(Stage.QUEUE, nowNs);
+        bytes += request.footprint();
+        if (request == retried) {
+            held.addFirst(request);
+            retried = null;
+        } else {
+            held.add(request);
+        }
     }
 }

@@ -1,7 +1,8 @@
 package io.stele.server.node.request;
 
 import io.stele.server.machine.kv.HistoryHash;
-import io.stele.server.node.state.NodeState;
+import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.HashKvReplyEncoder;
 import io.stele.transport.codec.HashKvRequestDecoder;
@@ -17,7 +18,8 @@ final class HistoryHashes {
     private static final int HASHES_MAX = 4;
     private static final int SLICE_BYTES = 128 * 1024;
 
-    private final NodeState node;
+    private final StateView state;
+    private final Responder responder;
     private final List<Asked> asked = new ArrayList<>();
     private final MessageHeaderDecoder requestHeader = new MessageHeaderDecoder();
     private final HashKvRequestDecoder request = new HashKvRequestDecoder();
@@ -28,17 +30,18 @@ final class HistoryHashes {
 
     private record Asked(long connectionId, long correlationId, HistoryHash hash) {}
 
-    HistoryHashes(NodeState node) {
-        this.node = node;
+    HistoryHashes(StateView state, Responder responder) {
+        this.state = state;
+        this.responder = responder;
     }
 
     void start(long connectionId, DirectBuffer frame, int offset) {
         request.wrapAndApplyHeader(frame, offset, requestHeader);
         long correlationId = request.correlationId();
         long wanted = request.atRevision();
-        long newest = node.machine.revision();
+        long newest = state.machine().revision();
         ApiError error = null;
-        if (wanted > 0 && wanted < node.machine.compactRevision()) {
+        if (wanted > 0 && wanted < state.machine().compactRevision()) {
             error = ApiError.COMPACTED;
         } else if (wanted > newest) {
             error = ApiError.FUTURE_REVISION;
@@ -46,11 +49,11 @@ final class HistoryHashes {
             error = ApiError.TOO_MANY_REQUESTS;
         }
         if (error != null) {
-            node.sendError(connectionId, correlationId, error);
+            responder.sendError(connectionId, correlationId, error);
             return;
         }
         long revision = wanted > 0 ? wanted : newest;
-        asked.add(new Asked(connectionId, correlationId, new HistoryHash(node.store, revision)));
+        asked.add(new Asked(connectionId, correlationId, state.historyHash(revision)));
     }
 
     int doWork() {
@@ -68,20 +71,20 @@ final class HistoryHashes {
     private void answer(Asked done) {
         reply.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(done.correlationId)
-                .revision(node.machine.revision())
-                .raftTerm(node.raft.term())
+                .revision(state.machine().revision())
+                .raftTerm(responder.raftTerm())
                 .hash(Integer.toUnsignedLong(done.hash.value()))
                 .compactRevision(done.hash.compactRevision())
                 .hashRevision(done.hash.hashRevision());
         reply.flags().clear();
-        node.replies.send(done.connectionId, buffer, 0, reply.limit());
+        responder.send(done.connectionId, buffer, 0, reply.limit());
     }
 
     /** False if there is none of that number. */
     boolean cancel(long connectionId, long correlationId) {
         for (Asked each : asked) {
             if (each.connectionId == connectionId && each.correlationId == correlationId) {
-                node.sendError(connectionId, correlationId, ApiError.CANCELLED);
+                responder.sendError(connectionId, correlationId, ApiError.CANCELLED);
                 close(each);
                 return true;
             }
@@ -101,7 +104,7 @@ final class HistoryHashes {
     void failAll() {
         while (!asked.isEmpty()) {
             Asked first = asked.get(0);
-            node.sendError(first.connectionId, first.correlationId, ApiError.LEADER_CHANGED);
+            responder.sendError(first.connectionId, first.correlationId, ApiError.LEADER_CHANGED);
             close(first);
         }
     }

@@ -1,23 +1,27 @@
 package io.stele.server.node.request;
 
+import io.stele.consensus.Leadership;
 import io.stele.consensus.ProposeResult;
-import io.stele.consensus.Role;
+import io.stele.consensus.Proposer;
 import io.stele.consensus.membership.Membership;
 import io.stele.consensus.membership.MembershipChange;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.machine.record.MemberRecord;
-import io.stele.server.node.state.NodeState;
-import io.stele.server.node.state.PeerConnections;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.InternalRequests;
+import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.envelope.Stage;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.Peers;
+import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.state.StateView;
 import io.stele.storage.wal.EntryView;
 import io.stele.transport.ApiError;
-import io.stele.transport.ReplySplitter;
-import io.stele.transport.client.ClientHandler;
 import io.stele.transport.codec.MemberChangeRequestDecoder;
 import io.stele.transport.codec.MemberChangeRequestEncoder;
 import io.stele.transport.codec.MemberItemEncoder;
 import io.stele.transport.codec.MemberListReplyEncoder;
-import io.stele.transport.codec.MemberListRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.MoveLeaderReplyEncoder;
@@ -25,7 +29,6 @@ import io.stele.transport.codec.MoveLeaderRequestDecoder;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /** Who the members are: lists them, checks and proposes changes as etcd does, and hands leadership over. */
@@ -40,9 +43,15 @@ public final class MemberRequests {
     private static final long PUBLISH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** A change that is applied here and could still be forgotten. */
-    private record Unsettled(long connectionId, long correlationId, long memberId, long change, long deadlineNs) {}
+    private record Unsettled(Envelope envelope, long memberId, long change, long deadlineNs) {}
 
-    private final NodeState node;
+    private final NodeConfig config;
+    private final StateView state;
+    private final Peers peers;
+    private final PendingProposals pending;
+    private final Responder responder;
+    private final Proposer raft;
+    private final Leadership leadership;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final ExpandableArrayBuffer context = new ExpandableArrayBuffer();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -52,38 +61,43 @@ public final class MemberRequests {
     private long nextPublishNs;
     private long nextCandidacyNs;
 
-    private long transferConnection;
-    private long transferCorrelation;
+    private Envelope transfer;
     private long transferTarget;
     private long transferDeadlineNs;
 
-    public MemberRequests(NodeState node) {
-        this.node = node;
-        nextCandidacyNs = node.nowNs;
+    MemberRequests(
+            NodeConfig config,
+            ReplicatedLog log,
+            StateView state,
+            Peers peers,
+            PendingProposals pending,
+            Responder responder,
+            long nowNs) {
+        this.config = config;
+        this.state = state;
+        this.peers = peers;
+        this.pending = pending;
+        this.responder = responder;
+        raft = log.proposer();
+        leadership = log.leadership();
+        nextCandidacyNs = nowNs;
     }
 
-    boolean wantsLinearizable(DirectBuffer source, int offset) {
-        return new MemberListRequestDecoder()
-                        .wrapAndApplyHeader(source, offset, header)
-                        .linearizable()
-                != 0;
+    void list(Envelope envelope) {
+        sendList(envelope, 0);
     }
 
-    void list(long connectionId, DirectBuffer source, int offset) {
-        sendList(connectionId, ReplySplitter.correlationId(source, offset), 0);
-    }
-
-    private void sendList(long connectionId, long correlationId, long memberId) {
-        List<MemberRecord> members = node.machine.members().members();
-        Membership membership = node.machine.members().membership();
+    private void sendList(Envelope envelope, long memberId) {
+        List<MemberRecord> members = state.machine().members().members();
+        Membership membership = state.machine().members().membership();
         MemberListReplyEncoder reply = new MemberListReplyEncoder();
         reply.wrapAndApplyHeader(buffer, 0, headerEncoder)
-                .correlationId(correlationId)
+                .correlationId(envelope.correlationId())
                 .revision(0)
-                .raftTerm(node.raft.term())
+                .raftTerm(raft.term())
                 .memberCount(members.size())
                 .memberId(memberId)
-                .leaderId(node.raft.leaderId());
+                .leaderId(raft.leaderId());
         reply.flags().clear();
         int at = reply.limit();
         MemberItemEncoder item = new MemberItemEncoder();
@@ -96,37 +110,37 @@ public final class MemberRequests {
                     .clientUrls(String.join(",", member.clientUrls()));
             at = item.limit();
         }
-        node.replies.send(connectionId, buffer, 0, at);
+        responder.complete(envelope, buffer, 0, at);
     }
 
     /** On the leader. False if it has to wait, for this leader or another one: nothing is done yet. */
-    boolean change(long connectionId, DirectBuffer source, int offset) {
-        if (!node.raft.hasCommittedInTerm()) {
+    boolean change(Envelope envelope, long nowNs) {
+        if (!raft.hasCommittedInTerm()) {
             return false;
         }
         MemberChangeRequestDecoder request = new MemberChangeRequestDecoder();
-        request.wrapAndApplyHeader(source, offset, header);
-        long correlationId = request.correlationId();
+        request.wrapAndApplyHeader(envelope.buffer(), envelope.offset(), header);
+
         int operation = request.operation();
         long memberId = operation == ADD || operation == ADD_LEARNER ? newMemberId() : request.memberId();
         MemberRecord record = record(operation, memberId, request);
-        ApiError error = node.pending.isFull() ? ApiError.TOO_MANY_REQUESTS : refusal(operation, memberId, record);
+        ApiError error = pending.isFull() ? ApiError.TOO_MANY_REQUESTS : refusal(operation, memberId, record);
         if (error == null && operation == REMOVE && handsOverFirst(memberId)) {
             return false;
         }
         if (error == null) {
-            MembershipChange change = change(operation, memberId).context(context, 0, record.encode(context, 0));
-            long result = node.raft.proposeMembership(change);
+            MembershipChange change = toChange(operation, memberId).context(context, 0, record.encode(context, 0));
+            long result = raft.proposeMembership(change);
             if (result > 0) {
-                node.pending.add(result, node.raft.term(), connectionId, correlationId, node.nowNs);
+                pending.add(result, raft.term(), envelope, nowNs);
                 return true;
             }
             if (result == ProposeResult.TRANSFERRING || result == ProposeResult.MEMBERSHIP_PENDING) {
                 return false;
             }
-            error = refusal(result);
+            error = Proposals.error(result);
         }
-        node.sendError(connectionId, correlationId, error);
+        responder.fail(envelope, error);
         return true;
     }
 
@@ -135,13 +149,13 @@ public final class MemberRequests {
      * before anybody is told, and only a leader can say that of itself.
      */
     private boolean handsOverFirst(long memberId) {
-        Membership membership = node.raft.membership();
-        if (memberId != node.identity.memberId() || membership.voterCount() != 2) {
+        Membership membership = raft.membership();
+        if (memberId != raft.memberId() || membership.voterCount() != 2) {
             return false;
         }
         for (long voter : membership.voters()) {
             if (voter != memberId) {
-                node.raft.transferLeadership(voter);
+                leadership.transferLeadership(voter);
             }
         }
         return true;
@@ -151,17 +165,17 @@ public final class MemberRequests {
      * On a follower: whether it has to lead before it can be done, for it will be alone then. A leader that only handed
      * over when it is asked would leave this member's client without an answer.
      */
-    boolean takesOverFirst(DirectBuffer source, int offset) {
+    boolean takesOverFirst(Envelope envelope, long nowNs) {
         MemberChangeRequestDecoder request = new MemberChangeRequestDecoder();
-        request.wrapAndApplyHeader(source, offset, header);
-        Membership membership = node.raft.membership();
-        boolean isLeft = membership.voterCount() == 2 && membership.isVoter(node.identity.memberId());
-        if (!isLeft || request.operation() != REMOVE || request.memberId() != node.raft.leaderId()) {
+        request.wrapAndApplyHeader(envelope.buffer(), envelope.offset(), header);
+        Membership membership = raft.membership();
+        boolean isLeft = membership.voterCount() == 2 && membership.isVoter(raft.memberId());
+        if (!isLeft || request.operation() != REMOVE || request.memberId() != raft.leaderId()) {
             return false;
         }
-        if (node.nowNs - nextCandidacyNs >= 0) {
-            nextCandidacyNs = node.nowNs + node.electionTimeoutNs;
-            node.raft.transferLeadership(node.identity.memberId());
+        if (nowNs - nextCandidacyNs >= 0) {
+            nextCandidacyNs = nowNs + config.electionTimeoutNs();
+            leadership.transferLeadership(raft.memberId());
         }
         return true;
     }
@@ -182,7 +196,7 @@ public final class MemberRequests {
         return urls.isEmpty() ? List.of() : List.of(urls.split(",", -1));
     }
 
-    private static MembershipChange change(int operation, long memberId) {
+    private static MembershipChange toChange(int operation, long memberId) {
         return switch (operation) {
             case ADD, PROMOTE -> MembershipChange.addVoter(memberId);
             case ADD_LEARNER -> MembershipChange.addLearner(memberId);
@@ -193,17 +207,17 @@ public final class MemberRequests {
 
     /** Differs from all ids there were, also from that of a member that was at the same address. */
     private long newMemberId() {
-        long id = (node.bootId ^ ++addedCount) * 0x9E3779B97F4A7C15L ^ node.raft.lastIndex();
+        long id = (config.bootId() ^ ++addedCount) * 0x9E3779B97F4A7C15L ^ raft.lastIndex();
         return id == 0 ? 1 : id;
     }
 
     private ApiError refusal(int operation, long memberId, MemberRecord record) {
-        ReconfigurationCheck check = new ReconfigurationCheck(node);
+        ReconfigurationCheck check = new ReconfigurationCheck(config, raft, state, peers);
         boolean isAdded = operation == ADD || operation == ADD_LEARNER;
         if (operation < ADD || operation > PUBLISH) {
             return ApiError.UNIMPLEMENTED;
         }
-        if (!isAdded && node.machine.members().member(memberId) == null) {
+        if (!isAdded && state.machine().members().member(memberId) == null) {
             return ApiError.MEMBER_NOT_FOUND;
         }
         if (!record.isEncodable()) {
@@ -235,40 +249,30 @@ public final class MemberRequests {
         }
     }
 
-    private static ApiError refusal(long proposeResult) {
-        if (proposeResult == ProposeResult.MEMBERSHIP_INVALID) {
-            return ApiError.UNHEALTHY;
-        }
-        if (proposeResult == ProposeResult.OVERLOADED) {
-            return ApiError.TOO_MANY_REQUESTS;
-        }
-        return proposeResult == ProposeResult.TOO_LARGE ? ApiError.REQUEST_TOO_LARGE : ApiError.NOT_LEADER;
-    }
-
     /**
      * A change that was asked for here has been carried out. If this member is alone from now on then the answer waits
      * for a checkpoint: before that a start would ask for the vote of the one that is said to be gone.
      */
-    public void onApplied(long connectionId, long correlationId, EntryView entry) {
+    void onApplied(Envelope envelope, EntryView entry, long nowNs) {
         MembershipChange change = MembershipChange.decode(entry.buffer(), entry.offset(), entry.length());
         long memberId = change.stepCount() == 0 ? 0 : change.memberId(0);
-        if (node.machine.members().membership().isSoleVoter(node.identity.memberId())) {
-            long deadlineNs = node.nowNs + ForwardedRequests.TIMEOUT_NS;
-            long number = node.machine.members().changeCount();
-            unsettled.add(new Unsettled(connectionId, correlationId, memberId, number, deadlineNs));
+        if (state.machine().members().membership().isSoleVoter(raft.memberId())) {
+            long deadlineNs = nowNs + Envelope.TIMEOUT_NS;
+            long number = state.machine().members().changeCount();
+            unsettled.add(new Unsettled(envelope, memberId, number, deadlineNs));
         } else {
-            sendList(connectionId, correlationId, memberId);
+            sendList(envelope, memberId);
         }
     }
 
-    private int settle() {
+    private int settle(long nowNs) {
         int workCount = 0;
         while (!unsettled.isEmpty()) {
             Unsettled oldest = unsettled.peek();
-            if (oldest.change <= node.memberChangesDurable) {
-                sendList(oldest.connectionId, oldest.correlationId, oldest.memberId);
-            } else if (node.nowNs - oldest.deadlineNs >= 0) {
-                node.sendError(oldest.connectionId, oldest.correlationId, ApiError.TIMEOUT);
+            if (oldest.change <= state.durableMemberChanges()) {
+                sendList(oldest.envelope, oldest.memberId);
+            } else if (nowNs - oldest.deadlineNs >= 0) {
+                responder.fail(oldest.envelope, ApiError.TIMEOUT);
             } else {
                 break;
             }
@@ -278,50 +282,49 @@ public final class MemberRequests {
         return workCount;
     }
 
-    void moveLeader(long connectionId, DirectBuffer source, int offset) {
+    void moveLeader(Envelope envelope, long nowNs) {
         MoveLeaderRequestDecoder request = new MoveLeaderRequestDecoder();
-        request.wrapAndApplyHeader(source, offset, header);
+        request.wrapAndApplyHeader(envelope.buffer(), envelope.offset(), header);
         long target = request.targetId();
         ApiError error = null;
-        if (node.raft.role() != Role.LEADER) {
+        if (!raft.isLeader()) {
             error = ApiError.NOT_LEADER;
-        } else if (!node.raft.membership().isVoter(target)) {
+        } else if (!raft.membership().isVoter(target)) {
             error = ApiError.BAD_LEADER_TRANSFEREE;
         } else if (transferTarget != 0) {
             error = ApiError.TOO_MANY_REQUESTS;
         }
         if (error != null) {
-            node.sendError(connectionId, request.correlationId(), error);
+            responder.fail(envelope, error);
             return;
         }
-        transferConnection = connectionId;
-        transferCorrelation = request.correlationId();
+        transfer = envelope.keepHead();
+        transfer.enter(Stage.REPLICATION, nowNs);
         transferTarget = target;
-        transferDeadlineNs = node.nowNs + ForwardedRequests.TIMEOUT_NS;
-        node.raft.transferLeadership(target);
+        transferDeadlineNs = nowNs + Envelope.TIMEOUT_NS;
+        leadership.transferLeadership(target);
     }
 
-    public int doWork(ClientHandler requests) {
-        return settle() + watchTransfer() + publish(requests);
+    int doWork(InternalRequests requests, long nowNs) {
+        return settle(nowNs) + watchTransfer(nowNs) + publish(requests, nowNs);
     }
 
-    private int watchTransfer() {
+    private int watchTransfer(long nowNs) {
         if (transferTarget == 0) {
             return 0;
         }
-        boolean done = node.raft.leaderId() == transferTarget;
-        boolean failed = node.nowNs - transferDeadlineNs >= 0
-                || (node.raft.role() == Role.LEADER && node.raft.transferTarget() == 0 && !done);
+        boolean done = raft.leaderId() == transferTarget;
+        boolean failed = nowNs - transferDeadlineNs >= 0 || (raft.isLeader() && raft.transferTarget() == 0 && !done);
         if (done) {
             MoveLeaderReplyEncoder reply = new MoveLeaderReplyEncoder();
             reply.wrapAndApplyHeader(buffer, 0, headerEncoder)
-                    .correlationId(transferCorrelation)
+                    .correlationId(transfer.correlationId())
                     .revision(0)
-                    .raftTerm(node.raft.term());
+                    .raftTerm(raft.term());
             reply.flags().clear();
-            node.replies.send(transferConnection, buffer, 0, reply.limit());
+            responder.complete(transfer, buffer, 0, reply.limit());
         } else if (failed) {
-            node.sendError(transferConnection, transferCorrelation, ApiError.TIMEOUT_LEADER_TRANSFER);
+            responder.fail(transfer, ApiError.TIMEOUT_LEADER_TRANSFER);
         }
         if (done || failed) {
             transferTarget = 0;
@@ -331,23 +334,23 @@ public final class MemberRequests {
     }
 
     /** Makes this member's name and client URLs known, again and again until they are. */
-    private int publish(ClientHandler requests) {
-        if (node.nowNs - nextPublishNs < 0 || node.raft.leaderId() == 0) {
+    private int publish(InternalRequests requests, long nowNs) {
+        if (nowNs - nextPublishNs < 0 || raft.leaderId() == 0) {
             return 0;
         }
-        nextPublishNs = node.nowNs + PUBLISH_INTERVAL_NS;
-        MemberRecord known = node.machine.members().member(node.identity.memberId());
+        nextPublishNs = nowNs + PUBLISH_INTERVAL_NS;
+        MemberRecord known = state.machine().members().member(raft.memberId());
         if (known == null
-                || (known.name().equals(node.name) && known.clientUrls().equals(node.clientUrls))) {
+                || (known.name().equals(config.name()) && known.clientUrls().equals(config.clientUrls()))) {
             return 0;
         }
         MemberChangeRequestEncoder request = new MemberChangeRequestEncoder();
         request.wrapAndApplyHeader(buffer, 0, headerEncoder)
                 .correlationId(0)
-                .memberId(node.identity.memberId())
+                .memberId(raft.memberId())
                 .operation((short) PUBLISH);
-        request.name(node.name).peerUrls("").clientUrls(String.join(",", node.clientUrls));
-        requests.onRequest(PeerConnections.NOBODY, buffer, 0, request.limit());
+        request.name(config.name()).peerUrls("").clientUrls(String.join(",", config.clientUrls()));
+        requests.submit(buffer, request.limit());
         return 1;
     }
 }

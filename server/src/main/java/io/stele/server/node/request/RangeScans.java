@@ -1,15 +1,16 @@
 package io.stele.server.node.request;
 
 import io.stele.server.machine.kv.SlicedRead;
-import io.stele.server.node.snapshot.SnapshotStreams;
-import io.stele.server.node.state.NodeState;
-import io.stele.server.node.state.StageTimes;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.envelope.Stage;
+import io.stele.server.node.state.StateView;
 import io.stele.storage.file.StorageException;
 import io.stele.transport.ApiError;
-import io.stele.transport.ReplySplitter;
+import io.stele.transport.codec.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
-import org.agrona.DirectBuffer;
+import java.util.function.Consumer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
 
@@ -22,7 +23,7 @@ import org.agrona.concurrent.NanoClock;
  * room is not even begun: it waits as a request, and is then read as of a later moment, which is as linearizable. A
  * list that its client does not go on taking is given up: it holds back the removal of what is compacted.
  */
-public final class RangeScans {
+final class RangeScans {
     /** Bytes of one slice, roughly: a slice ends with the pair that reaches it. */
     static final int SLICE_BYTES = 128 * 1024;
 
@@ -35,8 +36,8 @@ public final class RangeScans {
     /** Scans open at once; what is compacted is not removed before those that read it are through. */
     static final int SCANS_MAX = 1024;
 
-    /** Bytes of requests that wait to be begun, for all connections together. */
-    static final int WAITING_BYTES_MAX = 16 * 1024 * 1024;
+    /** Heap bytes of the deferred reads of all connections. */
+    static final int WAITING_BYTES_MAX = 32 * 1024 * 1024;
 
     /** Slices sent in one duty cycle: puts come in between. */
     private static final int SLICES_PER_CYCLE = 16;
@@ -46,51 +47,41 @@ public final class RangeScans {
 
     private static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(60);
 
-    private final NodeState node;
+    private final StateView state;
+    private final Responder responder;
     private final NanoClock clock;
     private final Long2ObjectHashMap<ConnectionReads> byConnection = new Long2ObjectHashMap<>();
 
     /** In the order of their turns: whoever asks again comes behind those that have waited. */
     private final ArrayDeque<ConnectionReads> all = new ArrayDeque<>();
 
-    private final SnapshotStreams snapshots;
-    private final HistoryHashes hashes;
     private long cycleNs;
     private long beganInCycleNs;
     private int openCount;
     private int waitingBytes;
 
-    public RangeScans(NodeState node, NanoClock clock) {
-        this.node = node;
+    RangeScans(StateView state, Responder responder, NanoClock clock) {
+        this.state = state;
+        this.responder = responder;
         this.clock = clock;
-        snapshots = new SnapshotStreams(node);
-        hashes = new HistoryHashes(node);
     }
 
-    /** Begins to send a snapshot of the state as it is. */
-    void startSnapshot(long connectionId, long correlationId) {
-        snapshots.start(connectionId, correlationId);
-    }
-
-    /** Begins to make a checksum of history as it is. */
-    void startHash(long connectionId, DirectBuffer buffer, int offset) {
-        hashes.start(connectionId, buffer, offset);
-    }
-
-    /** Answers a read, or sends its first slice; or keeps it until its connection has room. */
-    void start(long connectionId, DirectBuffer buffer, int offset, int length) {
-        ConnectionReads reads = byConnection.get(connectionId);
-        if ((reads != null && reads.hasWaiting()) || !hasRoom(connectionId) || isOver(beganInCycle())) {
-            defer(connectionId, buffer, offset, length);
+    /** Answers a read or sends its first slice, unless its connection or this cycle has no capacity left. */
+    void start(Envelope request, long nowNs) {
+        ConnectionReads reads = byConnection.get(request.connectionId());
+        if (!hasRoom(request.connectionId())) {
+            defer(request, Stage.SEND, nowNs);
+        } else if ((reads != null && reads.hasWaiting()) || isOver(beganInCycle(nowNs))) {
+            defer(request, Stage.QUEUE, nowNs);
         } else {
-            begin(connectionId, buffer, offset, length, node.reads.times());
+            begin(request, nowNs);
         }
     }
 
     /** When the first read of this cycle came, whatever else was done before it. */
-    private long beganInCycle() {
-        if (cycleNs != node.nowNs) {
-            cycleNs = node.nowNs;
+    private long beganInCycle(long nowNs) {
+        if (cycleNs != nowNs) {
+            cycleNs = nowNs;
             beganInCycleNs = clock.nanoTime();
         }
         return beganInCycleNs;
@@ -102,48 +93,38 @@ public final class RangeScans {
 
     private boolean hasRoom(long connectionId) {
         long share = ALL_QUEUED_BYTES / Math.max(1, all.size());
-        return node.replies.hasRoom(connectionId, Math.max(SLICE_BYTES, Math.min(share, QUEUED_BYTES_MAX)));
+        return responder.hasRoom(connectionId, Math.max(SLICE_BYTES, Math.min(share, QUEUED_BYTES_MAX)));
     }
 
-    private void begin(long connectionId, DirectBuffer buffer, int offset, int length, StageTimes times) {
-        if (node.link.frameLengthMax(connectionId) == 0) {
-            return; // the client has gone while it waited: nothing would hold back what is read for it
-        }
-        long correlationId = ReplySplitter.correlationId(buffer, offset);
-        SlicedRead scan = node.machine.read(buffer, offset, length, SLICE_BYTES, node.beginReply());
-        if (scan != null && openCount >= SCANS_MAX) {
-            scan.close();
-            node.sendError(connectionId, correlationId, ApiError.TOO_MANY_REQUESTS);
+    private void begin(Envelope request, long nowNs) {
+        if (!responder.isConnected(request.connectionId())) {
+            responder.release(request, ErrorCode.CANCELLED); // a closed connection would apply no back pressure
             return;
         }
-        send(connectionId, times, scan == null);
-        if (scan != null) {
-            ConnectionReads reads = of(connectionId);
-            reads.open(correlationId, scan, times);
-            reads.servedNs = node.nowNs;
+        SlicedRead scan = state.machine()
+                .read(request.buffer(), request.offset(), request.length(), SLICE_BYTES, responder.beginReply());
+        if (scan == null) {
+            responder.complete(request);
+        } else if (openCount >= SCANS_MAX) {
+            scan.close();
+            responder.fail(request, ApiError.TOO_MANY_REQUESTS);
+        } else {
+            responder.sendPart(request);
+            ConnectionReads reads = of(request.connectionId());
+            reads.open(request, scan);
+            reads.servedNs = nowNs;
             openCount++;
         }
     }
 
-    /** Sends what was read, the last of it with the times, where they are asked for. */
-    private void send(long connectionId, StageTimes times, boolean isLast) {
-        if (times.areWanted()) {
-            long nowNs = clock.nanoTime();
-            times.onExecuted(nowNs);
-            if (isLast) {
-                times.end(node.reply, nowNs);
-            }
-        }
-        node.sendReply(connectionId);
-    }
-
-    private void defer(long connectionId, DirectBuffer buffer, int offset, int length) {
-        if (waitingBytes + length > WAITING_BYTES_MAX) {
-            node.sendError(connectionId, ReplySplitter.correlationId(buffer, offset), ApiError.TOO_MANY_REQUESTS);
+    private void defer(Envelope request, Stage stage, long nowNs) {
+        if (waitingBytes + request.footprint() > WAITING_BYTES_MAX) {
+            responder.fail(request, ApiError.TOO_MANY_REQUESTS);
             return;
         }
-        waitingBytes += length;
-        of(connectionId).defer(buffer, offset, length, node.reads.times());
+        waitingBytes += request.footprint();
+        request.enter(stage, nowNs);
+        of(request.connectionId()).defer(request);
     }
 
     private ConnectionReads of(long connectionId) {
@@ -157,9 +138,9 @@ public final class RangeScans {
     }
 
     /** Goes on with the reads of each connection that has room: begins those that wait, then sends slices in turn. */
-    public int doWork() {
-        int workCount = snapshots.doWork() + hashes.doWork();
-        int sliceCount = workCount;
+    int doWork(long nowNs) {
+        int workCount = 0;
+        int sliceCount = 0;
         long beganNs = clock.nanoTime();
         for (int i = all.size(); i > 0 && sliceCount < SLICES_PER_CYCLE && !isOver(beganNs); i--) {
             ConnectionReads reads = all.poll();
@@ -167,9 +148,9 @@ public final class RangeScans {
             if (hasRoom(reads.connectionId)) {
                 workCount++;
                 sliceCount += reads.hasWaiting() ? 0 : 1; // those that wait are short for the most part
-                reads.servedNs = node.nowNs;
-                goOn(reads, beganNs);
-            } else if (reads.hasScans() && node.nowNs - reads.servedNs >= GIVE_UP_NS) {
+                reads.servedNs = nowNs;
+                goOn(reads, beganNs, nowNs);
+            } else if (reads.hasScans() && nowNs - reads.servedNs >= GIVE_UP_NS) {
                 workCount++;
                 giveUp(reads);
             }
@@ -178,18 +159,17 @@ public final class RangeScans {
     }
 
     /** Begins those that wait, for there may be many short ones; or sends one slice. */
-    private void goOn(ConnectionReads reads, long beganNs) {
+    private void goOn(ConnectionReads reads, long beganNs, long nowNs) {
         if (reads.hasWaiting()) {
             do {
-                ConnectionReads.Waiting waiting = reads.pollWaiting();
-                waitingBytes -= waiting.request.capacity();
-                beginLate(reads.connectionId, waiting);
+                beginDeferred(reads.pollWaiting(), nowNs);
             } while (reads.hasWaiting() && hasRoom(reads.connectionId) && !isOver(beganNs));
         } else {
             ConnectionReads.Scan scan = reads.nextScan();
-            boolean more = scan.read.next(node.beginReply(), SLICE_BYTES);
-            send(reads.connectionId, scan.times, !more);
-            if (!more) {
+            if (scan.read().next(responder.beginReply(), SLICE_BYTES)) {
+                responder.sendPart(scan.request());
+            } else {
+                responder.complete(scan.request());
                 close(reads, scan);
             }
         }
@@ -199,17 +179,18 @@ public final class RangeScans {
     private void giveUp(ConnectionReads reads) {
         for (ConnectionReads.Scan scan = reads.nextScan(); scan != null; scan = reads.nextScan()) {
             close(reads, scan);
-            node.sendError(reads.connectionId, scan.correlationId, ApiError.TIMEOUT);
+            responder.fail(scan.request(), ApiError.TIMEOUT);
         }
         forgetIfEmpty(reads);
     }
 
-    private void beginLate(long connectionId, ConnectionReads.Waiting waiting) {
-        DirectBuffer request = waiting.request;
+    private void beginDeferred(Envelope request, long nowNs) {
+        waitingBytes -= request.footprint();
+        request.enter(Stage.APPLY, nowNs);
         try {
-            begin(connectionId, request, 0, request.capacity(), waiting.times);
-        } catch (StorageException e) { // a damaged page: it waits no more, and is no scan either
-            node.sendError(connectionId, ReplySplitter.correlationId(request, 0), ApiError.UNHEALTHY);
+            begin(request, nowNs);
+        } catch (StorageException e) { // a damaged page: no queue holds the request any more
+            responder.fail(request, ApiError.UNHEALTHY);
             throw e;
         }
     }
@@ -227,67 +208,53 @@ public final class RangeScans {
     }
 
     void cancel(long connectionId, long correlationId) {
-        if (snapshots.cancel(connectionId, correlationId) || hashes.cancel(connectionId, correlationId)) {
-            return;
-        }
+
         ConnectionReads reads = byConnection.get(connectionId);
         if (reads == null) {
             return;
         }
-        int waitingLength = reads.dropWaiting(correlationId);
+        Envelope waiting = reads.removeWaiting(correlationId);
         ConnectionReads.Scan scan = reads.find(correlationId);
-        if (scan != null) {
+        if (waiting != null) {
+            waitingBytes -= waiting.footprint();
+            responder.fail(waiting, ApiError.CANCELLED);
+        } else if (scan != null) {
             close(reads, scan);
-        }
-        if (scan != null || waitingLength > 0) {
-            waitingBytes -= waitingLength;
-            node.sendError(connectionId, correlationId, ApiError.CANCELLED);
+            responder.fail(scan.request(), ApiError.CANCELLED);
         }
         forgetIfEmpty(reads);
     }
 
     void onDisconnected(long connectionId) {
-        snapshots.onDisconnected(connectionId);
-        hashes.onDisconnected(connectionId);
         ConnectionReads reads = byConnection.get(connectionId);
         if (reads != null) {
-            drop(reads, false);
+            drop(reads, request -> responder.release(request, ErrorCode.CANCELLED));
             forgetIfEmpty(reads);
         }
     }
 
     /** The state that they read goes away. */
-    public void failAll() {
-        snapshots.failAll();
-        hashes.failAll();
+    void failAll() {
         for (ConnectionReads reads : all) {
-            drop(reads, true);
+            drop(reads, request -> responder.fail(request, ApiError.LEADER_CHANGED));
         }
         byConnection.clear();
         all.clear();
     }
 
-    private void drop(ConnectionReads reads, boolean answer) {
-        for (var waiting = reads.pollWaiting(); waiting != null; waiting = reads.pollWaiting()) {
-            waitingBytes -= waiting.request.capacity();
-            if (answer) {
-                fail(reads.connectionId, ReplySplitter.correlationId(waiting.request, 0));
-            }
+    private void drop(ConnectionReads reads, Consumer<Envelope> end) {
+        for (Envelope waiting = reads.pollWaiting(); waiting != null; waiting = reads.pollWaiting()) {
+            waitingBytes -= waiting.footprint();
+            end.accept(waiting);
         }
         for (ConnectionReads.Scan scan = reads.nextScan(); scan != null; scan = reads.nextScan()) {
             close(reads, scan);
-            if (answer) {
-                fail(reads.connectionId, scan.correlationId);
-            }
+            end.accept(scan.request());
         }
     }
 
-    private void fail(long connectionId, long correlationId) {
-        node.sendError(connectionId, correlationId, ApiError.LEADER_CHANGED);
-    }
-
     /** Lists that are not over. */
-    public int openCount() {
+    int openCount() {
         return openCount;
     }
 

@@ -1,8 +1,11 @@
 package io.stele.server.node.request;
 
+import io.stele.consensus.RaftStatus;
 import io.stele.consensus.membership.Membership;
 import io.stele.server.machine.record.MemberRecord;
-import io.stele.server.node.state.NodeState;
+import io.stele.server.node.member.Peers;
+import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import java.util.List;
 
@@ -13,14 +16,18 @@ import java.util.List;
 final class ReconfigurationCheck {
     private static final int READY_PERCENT = 90;
 
-    private final NodeState node;
+    private final NodeConfig config;
+    private final RaftStatus raft;
+    private final Peers peers;
     private final List<MemberRecord> members;
     private final Membership membership;
 
-    ReconfigurationCheck(NodeState node) {
-        this.node = node;
-        members = node.machine.members().members();
-        membership = node.machine.members().membership();
+    ReconfigurationCheck(NodeConfig config, RaftStatus raft, StateView state, Peers peers) {
+        this.config = config;
+        this.raft = raft;
+        this.peers = peers;
+        members = state.machine().members().members();
+        membership = state.machine().members().membership();
     }
 
     boolean isTaken(long memberId, List<String> peerUrls) {
@@ -33,10 +40,10 @@ final class ReconfigurationCheck {
     }
 
     ApiError addVoter() {
-        if (!node.listensForPeers && membership.isSoleVoter(node.identity.memberId())) {
+        if (!config.listensForPeers() && membership.isSoleVoter(raft.memberId())) {
             return ApiError.NO_PEER_PORT; // it could not join, and its vote would be needed
         }
-        if (!node.memberRules.isStrict()) {
+        if (!config.memberRules().isStrict()) {
             return null;
         }
         int started = startedVoters(0);
@@ -50,19 +57,19 @@ final class ReconfigurationCheck {
     }
 
     ApiError addLearner() {
-        return membership.learners().length >= node.memberRules.learnersMax() ? ApiError.TOO_MANY_LEARNERS : null;
+        return membership.learners().length >= config.memberRules().learnersMax() ? ApiError.TOO_MANY_LEARNERS : null;
     }
 
     ApiError promote(long memberId) {
         if (!membership.isLearner(memberId)) {
             return ApiError.MEMBER_NOT_LEARNER;
         }
-        long match = node.raft.matchIndex(memberId);
+        long match = raft.matchIndex(memberId);
         // One that is gone would be needed for a quorum from then on.
-        if (match < node.raft.commitIndex() * READY_PERCENT / 100 || !node.peers.isConnected(memberId)) {
+        if (match < raft.commitIndex() * READY_PERCENT / 100 || !peers.isConnected(memberId)) {
             return ApiError.LEARNER_NOT_READY;
         }
-        if (!node.memberRules.isStrict()) {
+        if (!config.memberRules().isStrict()) {
             return null;
         }
         int voters = membership.voterCount() + 1;
@@ -74,23 +81,23 @@ final class ReconfigurationCheck {
             return null;
         }
         int remaining = membership.voterCount() - 1;
-        if (remaining > 0 && !node.memberRules.isStrict()) {
+        if (remaining > 0 && !config.memberRules().isStrict()) {
             return null;
         }
-        if (remaining > 0 && memberId == node.identity.memberId() && !hasSuccessor()) {
+        if (remaining > 0 && memberId == raft.memberId() && !hasSuccessor()) {
             return ApiError.UNHEALTHY;
         }
         if (remaining == 0 || startedVoters(memberId) < remaining / 2 + 1) {
             return ApiError.MEMBERS_NOT_STARTED;
         }
-        boolean isDown = memberId != node.identity.memberId() && !node.peers.isConnected(memberId);
+        boolean isDown = memberId != raft.memberId() && !peers.isConnected(memberId);
         return isDown || connectedVoters(memberId) >= remaining / 2 + 1 ? null : ApiError.UNHEALTHY;
     }
 
     /** Whether somebody else can lead. Of members that have all lost their states none could, nor get another one. */
     private boolean hasSuccessor() {
         for (long voter : membership.voters()) {
-            if (voter != node.identity.memberId() && node.raft.isFit(voter)) {
+            if (voter != raft.memberId() && raft.isFit(voter)) {
                 return true;
             }
         }
@@ -112,7 +119,7 @@ final class ReconfigurationCheck {
         int connected = 0;
         for (MemberRecord member : members) {
             long id = member.memberId();
-            boolean isThere = id == node.identity.memberId() || node.peers.isConnected(id);
+            boolean isThere = id == raft.memberId() || peers.isConnected(id);
             if (id != but && membership.isVoter(id) && isThere) {
                 connected++;
             }

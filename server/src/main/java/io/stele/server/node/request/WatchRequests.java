@@ -1,12 +1,13 @@
 package io.stele.server.node.request;
 
-import io.stele.server.node.state.NodeState;
+import io.stele.consensus.RaftStatus;
+import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.state.StateView;
 import io.stele.server.watch.WatchHub;
 import io.stele.server.watch.WatchLimits;
 import io.stele.server.watch.WatchOutput;
 import io.stele.transport.ApiError;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.SendResult;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.WatchCancelRequestDecoder;
 import io.stele.transport.codec.WatchCreateRequestDecoder;
@@ -19,8 +20,11 @@ import org.agrona.DirectBuffer;
  * later with others; what is read from history for those who are behind waits until everything else of the cycle is
  * done, and takes a bounded share.
  */
-public final class WatchRequests implements WatchOutput {
-    private final NodeState node;
+final class WatchRequests implements WatchOutput {
+    private final NodeConfig config;
+    private final RaftStatus raft;
+    private final StateView state;
+    private final Responder responder;
     private final WatchLimits limits;
     private final WatchHub hub;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -30,29 +34,25 @@ public final class WatchRequests implements WatchOutput {
     private long ledNs;
     private long restingNs;
 
-    public WatchRequests(NodeState node, WatchLimits limits) {
-        this.node = node;
-        this.limits = limits;
-        hub = new WatchHub(node.machine, limits, this, node.bootId);
+    WatchRequests(NodeConfig config, RaftStatus raft, StateView state, Responder responder) {
+        this.config = config;
+        this.raft = raft;
+        this.state = state;
+        this.responder = responder;
+        limits = config.watchLimits();
+        hub = new WatchHub(state.machine(), limits, this, config.bootId());
     }
 
     WatchHub hub() {
         return hub;
     }
 
-    void onRequest(long connectionId, DirectBuffer buffer, int offset) {
-        switch (RequestFrame.templateId(buffer, offset)) {
-            case WatchCreateRequestDecoder.TEMPLATE_ID -> create(connectionId, buffer, offset);
-            case WatchCancelRequestDecoder.TEMPLATE_ID -> {
-                cancel.wrapAndApplyHeader(buffer, offset, header);
-                hub.cancel(connectionId, cancel.correlationId(), cancel.watchId());
-            }
-            case WatchProgressRequestDecoder.TEMPLATE_ID -> progress(connectionId, buffer, offset);
-            default -> throw new IllegalArgumentException("not about watches");
-        }
+    void cancel(long connectionId, DirectBuffer buffer, int offset) {
+        cancel.wrapAndApplyHeader(buffer, offset, header);
+        hub.cancel(connectionId, cancel.correlationId(), cancel.watchId());
     }
 
-    private void create(long connectionId, DirectBuffer buffer, int offset) {
+    void create(long connectionId, DirectBuffer buffer, int offset, long nowNs) {
         create.wrapAndApplyHeader(buffer, offset, header);
         byte[] key = new byte[create.keyLength()];
         create.getKey(key, 0, key.length);
@@ -66,13 +66,13 @@ public final class WatchRequests implements WatchOutput {
                 create.flags(),
                 key,
                 rangeEnd,
-                node.nowNs);
+                nowNs);
     }
 
-    private void progress(long connectionId, DirectBuffer buffer, int offset) {
+    void progress(long connectionId, DirectBuffer buffer, int offset, long nowNs) {
         progress.wrapAndApplyHeader(buffer, offset, header);
-        if (node.soundness.serves()) {
-            hub.handOut(node.nowNs); // who asks wants to hear that all is there, not that some is being gathered
+        if (state.serves()) {
+            hub.handOut(nowNs); // who asks wants to hear that all is there, not that some is being gathered
         }
         int count = progress.watchIdsLength() / Long.BYTES;
         if (count == 0) {
@@ -92,64 +92,61 @@ public final class WatchRequests implements WatchOutput {
     }
 
     /** A snapshot's state has taken the place of the one before. */
-    public void onStateReplaced() {
-        hub.machine(node.machine);
+    void onStateReplaced() {
+        hub.machine(state.machine());
     }
 
     /** Hands out what was applied. */
-    public int deliver() {
+    int deliver(long nowNs) {
         restingNs = 0;
-        if (!node.soundness.serves()) {
+        if (!state.serves()) {
             if (hub.watchCount() > 0) {
-                hub.endAll(node.soundness.isLost() ? ApiError.UNHEALTHY : ApiError.CORRUPT);
+                hub.endAll(state.isFenced() ? ApiError.UNHEALTHY : ApiError.CORRUPT);
             }
             return 0;
         }
-        if (node.raft.leaderId() != 0) {
-            ledNs = node.nowNs;
-        } else if (node.nowNs - ledNs >= node.leaderlessNs) {
-            ledNs = node.nowNs;
+        if (raft.leaderId() != 0) {
+            ledNs = nowNs;
+        } else if (nowNs - ledNs >= config.leaderlessNs()) {
+            ledNs = nowNs;
             hub.endLeaderless();
         }
-        int workCount = hub.deliver(node.nowNs);
-        restingNs = hub.restingNs(node.nowNs);
-        if (restingNs > 0) {
-            node.nodeWaker.sleepAtMost(restingNs);
-        }
+        int workCount = hub.deliver(nowNs);
+        restingNs = hub.restingNs(nowNs);
+
         return workCount;
     }
 
     /** For how long events are held back, if any are. */
-    public long restingNs() {
+    long restingNs() {
         return restingNs;
     }
 
     /** Does something for those who are behind. */
-    public int catchUp(boolean isBusy) {
-        if (hub.sessionsBehind() == 0 || !node.soundness.serves()) {
+    int catchUp(boolean isBusy, long nowNs) {
+        if (hub.sessionsBehind() == 0 || !state.serves()) {
             return 0;
         }
-        return hub.catchUp(limits.catchUpBytes(isBusy), node.nowNs) > 0 ? 1 : 0;
+        return hub.catchUp(limits.catchUpBytes(isBusy), nowNs) > 0 ? 1 : 0;
     }
 
     @Override
     public boolean hasRoom(long connectionId) {
-        return node.replies.hasRoom(connectionId, limits.unsentBytesMax());
+        return responder.hasRoom(connectionId, limits.unsentBytesMax());
     }
 
     @Override
     public boolean send(long connectionId, DirectBuffer buffer, int offset, int length) {
-        return !node.replies.isBackPressured(connectionId)
-                && node.link.send(connectionId, buffer, offset, length) != SendResult.BACK_PRESSURED;
+        return responder.trySend(connectionId, buffer, offset, length);
     }
 
     @Override
     public void reply(long connectionId, DirectBuffer buffer, int offset, int length) {
-        node.replies.send(connectionId, buffer, offset, length);
+        responder.send(connectionId, buffer, offset, length);
     }
 
     @Override
     public long raftTerm() {
-        return node.raft.term();
+        return raft.term();
     }
 }

@@ -1,10 +1,11 @@
 package io.stele.server.node.snapshot;
 
-import io.stele.consensus.Role;
+import io.stele.consensus.RaftStatus;
 import io.stele.consensus.membership.Membership;
-import io.stele.server.node.state.NodeState;
-import io.stele.storage.file.StorageException;
-import io.stele.storage.page.Checkpoint;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.state.NodeCounters;
+import io.stele.server.node.state.StateStore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -21,39 +22,42 @@ public final class Checkpoints {
     /** Likewise while the disk is full: what a checkpoint frees is all that there is. */
     private static final long SCARCE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final NodeState node;
+    private final NodeConfig config;
+    private final ReplicatedLog log;
+    private final StateStore state;
+    private final NodeCounters counters;
+    private final RaftStatus raft;
     private final SnapshotSenders snapshots;
     private long appendedBytesCovered;
     private long appliedIndexCovered;
     private long appliedIndexUnderWay;
     private long appendedBytesUnderWay;
-    private long memberChangesUnderWay;
     private long lastBeginNs;
 
-    public Checkpoints(NodeState node, SnapshotSenders snapshots) {
-        this.node = node;
+    public Checkpoints(
+            NodeConfig config, ReplicatedLog log, StateStore state, NodeCounters counters, SnapshotSenders snapshots) {
+        this.config = config;
+        this.log = log;
+        this.state = state;
+        this.counters = counters;
+        raft = log.status();
         this.snapshots = snapshots;
-        appliedIndexCovered = node.machine.appliedIndex();
-        node.memberChangesDurable = node.machine.members().changeCount();
+        appliedIndexCovered = state.machine().appliedIndex();
     }
 
     public int doWork(long nowNs) {
-        Checkpoint done = node.checkpointAgent.pollDone();
-        if (done != null) {
-            node.store.complete(done);
-            node.counters.onCheckpoint(nowNs - lastBeginNs);
+        if (state.pollCheckpoint()) {
+            counters.onCheckpoint(nowNs - lastBeginNs);
             appliedIndexCovered = appliedIndexUnderWay;
             appendedBytesCovered = appendedBytesUnderWay;
-            node.memberChangesDurable = memberChangesUnderWay;
-            long wantedIndex = snapshots.oldestIndex(appliedIndexCovered);
-            node.wal.releaseTo(Math.min(appliedIndexCovered, wantedIndex), retainedBytes());
-            node.spaceWaker.wake(); // released segments are recycled there
+            long wantedIndex = snapshots.oldestIndex(appliedIndexCovered, nowNs);
+            log.releaseTo(Math.min(appliedIndexCovered, wantedIndex), retainedBytes());
             return 1;
         }
-        if (node.soundness.isLost()) {
+        if (state.isFenced()) {
             return makeRoom(nowNs);
         }
-        if (node.checkpointAgent.isBusy() || node.spaceAgent.isHoldWanted() || !isDue(nowNs)) {
+        if (!state.mayCheckpoint() || !isDue(nowNs)) {
             return 0;
         }
         begin(nowNs);
@@ -65,47 +69,36 @@ public final class Checkpoints {
      * may need it, while a member that lost its state gets a new one from whoever leads.
      */
     private int makeRoom(long nowNs) {
-        boolean isDue = nowNs - lastBeginNs >= SCARCE_INTERVAL_NS && !node.checkpointAgent.isBusy();
-        if (!isDue || !node.space.isExhausted()) {
+        boolean isDue = nowNs - lastBeginNs >= SCARCE_INTERVAL_NS && !state.isCheckpointing();
+        if (!isDue || !state.isDiskFull()) {
             return 0;
         }
         lastBeginNs = nowNs;
-        node.wal.releaseTo(appliedIndexCovered, node.raft.role() == Role.LEADER ? node.walRetainedBytes : 0);
-        node.spaceWaker.wake();
+        log.releaseTo(appliedIndexCovered, raft.isLeader() ? config.walRetainedBytes() : 0);
         return 1;
     }
 
     /** Log is kept for others only while there are any: who joins later gets a snapshot, which holds its own log. */
     private long retainedBytes() {
-        Membership membership = node.raft.membership();
-        boolean isAlone = membership.isSoleVoter(node.identity.memberId()) && membership.learners().length == 0;
-        return isAlone || node.space.isExhausted() ? 0 : node.walRetainedBytes;
+        Membership membership = raft.membership();
+        boolean isAlone = membership.isSoleVoter(raft.memberId()) && membership.learners().length == 0;
+        return isAlone || state.isDiskFull() ? 0 : config.walRetainedBytes();
     }
 
     private boolean isDue(long nowNs) {
-        if (nowNs - lastBeginNs < SCARCE_INTERVAL_NS && node.space.isExhausted()) {
+        if (nowNs - lastBeginNs < SCARCE_INTERVAL_NS && state.isDiskFull()) {
             return false;
         }
-        return node.appendedBytes - appendedBytesCovered >= node.checkpointBytes
-                || node.machine.members().changeCount() != node.memberChangesDurable
-                || ((nowNs - lastBeginNs >= INTERVAL_NS || node.space.isExhausted()) && node.store.checkpointWanted());
+        return log.appendedBytes() - appendedBytesCovered >= config.checkpointBytes()
+                || state.machine().members().changeCount() != state.durableMemberChanges()
+                || ((nowNs - lastBeginNs >= INTERVAL_NS || state.isDiskFull()) && state.isCheckpointUseful());
     }
 
     private void begin(long nowNs) {
         lastBeginNs = nowNs;
-        Checkpoint checkpoint;
-        try {
-            checkpoint = node.store.begin();
-        } catch (StorageException e) {
-            if (e.kind() == StorageException.Kind.NO_SPACE && node.space.isExhausted()) {
-                return; // nothing has changed: again when the disk may have space
-            }
-            throw e;
+        if (state.beginCheckpoint()) {
+            appliedIndexUnderWay = state.machine().appliedIndex();
+            appendedBytesUnderWay = log.appendedBytes();
         }
-        appliedIndexUnderWay = node.machine.appliedIndex();
-        appendedBytesUnderWay = node.appendedBytes;
-        memberChangesUnderWay = node.machine.members().changeCount();
-        node.checkpointAgent.submit(checkpoint);
-        node.checkpointWaker.wake();
     }
 }

@@ -1,9 +1,16 @@
 package io.stele.server.node.snapshot;
 
+import io.stele.consensus.RaftStatus;
+import io.stele.consensus.membership.Membership;
 import io.stele.server.machine.ReceivedState;
 import io.stele.server.machine.StateMachine;
-import io.stele.server.node.state.NodeState;
+import io.stele.server.machine.cluster.MemberTable;
+import io.stele.server.node.agent.CheckpointAgent;
+import io.stele.server.node.agent.SpaceAgent;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.Peers;
 import io.stele.server.node.state.StateExchange;
+import io.stele.server.node.state.StateStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.Checkpoint;
 import io.stele.storage.page.PageStore;
@@ -26,8 +33,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>RECEIVING: chunks are put into a file of their own, which the checkpoint agent makes durable part by part.
- *   <li>FORCING: all are there, and are what the stamp says ({@link ReceivedState}); it makes the rest durable.
- *   <li>EXCHANGING: the space agent lets go of the node's store, no checkpoint is under way; then the core is told, and
+ *   <li>SYNCING: all are there, and are what the stamp says ({@link ReceivedState}); it makes the rest durable.
+ *   <li>INSTALLING: the space agent lets go of the node's store, no checkpoint is under way; then the core is told, and
  *       {@link StateExchange} puts the new file in the place of the old one when the core says so.
  * </ol>
  *
@@ -54,14 +61,19 @@ public final class SnapshotReceiver {
     /** A leader of before takes it for the one above, and offers it again from time to time too. */
     static final int NOT_BELIEVED = 3;
 
-    private enum State {
+    private enum Phase {
         IDLE,
         RECEIVING,
-        FORCING,
-        EXCHANGING
+        SYNCING,
+        INSTALLING
     }
 
-    private final NodeState node;
+    private final ReplicatedLog log;
+    private final StateStore state;
+    private final Peers peers;
+    private final CheckpointAgent checkpointAgent;
+    private final SpaceAgent spaceAgent;
+    private final RaftStatus raft;
     private final StateExchange exchange;
     private final SnapshotRoom room = new SnapshotRoom();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -69,7 +81,7 @@ public final class SnapshotReceiver {
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final SnapshotAckEncoder ack = new SnapshotAckEncoder();
-    private State state = State.IDLE;
+    private Phase phase = Phase.IDLE;
     private PageStore incoming;
     private ReceivedState received;
     private Checkpoint saving;
@@ -86,12 +98,23 @@ public final class SnapshotReceiver {
     private long heardNs;
     private long beganNs;
 
-    public SnapshotReceiver(NodeState node, StateExchange exchange) {
-        this.node = node;
+    public SnapshotReceiver(
+            ReplicatedLog log,
+            StateStore state,
+            Peers peers,
+            CheckpointAgent checkpointAgent,
+            SpaceAgent spaceAgent,
+            StateExchange exchange) {
+        this.log = log;
+        this.state = state;
+        this.peers = peers;
+        this.checkpointAgent = checkpointAgent;
+        this.spaceAgent = spaceAgent;
+        raft = log.status();
         this.exchange = exchange;
     }
 
-    public void onChunk(long from, DirectBuffer source, int offset, int length) {
+    public void onChunk(long from, DirectBuffer source, int offset, int length, long nowNs) {
         header.wrap(source, offset);
         int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         int dataAt = blockAt + header.blockLength() + LENGTH_LENGTH;
@@ -102,34 +125,34 @@ public final class SnapshotReceiver {
             throw new MalformedMessageException("a snapshot's chunk is cut off");
         }
         chunk.wrap(source, blockAt, header.blockLength(), header.version());
-        boolean isLost = node.soundness.isLost();
-        if (chunk.logIndex() < node.raft.appliedIndex() || (chunk.logIndex() <= node.raft.commitIndex() && !isLost)) {
+        boolean isLost = state.isFenced();
+        if (chunk.logIndex() < raft.appliedIndex() || (chunk.logIndex() <= raft.commitIndex() && !isLost)) {
             acknowledge(from, chunk.transferId(), chunk.sequence(), DONE); // it has got as far by itself
             return;
         }
-        if (chunk.transferId() != transferId || state == State.IDLE) {
-            if (chunk.sequence() != 0 || state == State.FORCING || state == State.EXCHANGING) {
+        if (chunk.transferId() != transferId || phase == Phase.IDLE) {
+            if (chunk.sequence() != 0 || phase == Phase.SYNCING || phase == Phase.INSTALLING) {
                 if (chunk.transferId() == refusedId) {
                     acknowledge(from, refusedId, chunk.sequence(), refusal); // it has not heard of it
                 }
                 return;
             }
             discard();
-            if (node.space.isExhausted() || !room.mayBegin(exchange.freeBytes(), node.nowNs)) {
+            if (state.isDiskFull() || !room.mayBegin(exchange.freeBytes(), nowNs)) {
                 acknowledge(from, chunk.transferId(), 0, NO_ROOM);
                 return;
             }
-            begin(from);
+            begin(from, nowNs);
         }
-        heardNs = node.nowNs;
-        if (state == State.RECEIVING && chunk.sequence() == wanted) {
+        heardNs = nowNs;
+        if (phase == Phase.RECEIVING && chunk.sequence() == wanted) {
             wanted += 1 - chunk.last(); // the last one is acknowledged when it is done
-            take(source, dataAt, limit - dataAt);
+            take(source, dataAt, limit - dataAt, nowNs);
         }
-        ackWanted = state != State.IDLE;
+        ackWanted = phase != Phase.IDLE;
     }
 
-    private void begin(long from) {
+    private void begin(long from, long nowNs) {
         sender = from;
         transferId = chunk.transferId();
         logIndex = chunk.logIndex();
@@ -137,26 +160,26 @@ public final class SnapshotReceiver {
         wanted = 0;
         unsavedBytes = 0;
         savesLast = false;
-        beganNs = node.nowNs;
-        state = State.RECEIVING;
+        beganNs = nowNs;
+        phase = Phase.RECEIVING;
         try {
             incoming = exchange.openIncoming();
             received = new ReceivedState(incoming);
         } catch (StorageException e) {
-            refuse(e);
+            refuseIfNoSpace(e, nowNs);
             return;
         }
-        node.checkpointAgent.incoming(incoming);
+        checkpointAgent.incoming(incoming);
         if (!room.isShort()) {
             LOG.info("a snapshot as of entry {} begins to come from member {}", logIndex, Long.toHexString(from));
         }
     }
 
-    private void take(DirectBuffer source, int offset, int length) {
+    private void take(DirectBuffer source, int offset, int length, long nowNs) {
         try {
             put(source, offset, length);
         } catch (StorageException e) {
-            refuse(e);
+            refuseIfNoSpace(e, nowNs);
         }
     }
 
@@ -168,7 +191,7 @@ public final class SnapshotReceiver {
                 save();
             }
             if (incoming.wantsBackgroundWork()) {
-                node.checkpointWaker.wake();
+                checkpointAgent.wake();
             }
             return;
         }
@@ -187,53 +210,53 @@ public final class SnapshotReceiver {
             return;
         }
         StateMachine.markInstalled(incoming);
-        state = State.FORCING;
+        phase = Phase.SYNCING;
     }
 
     /** Makes durable what has come, beside the node's thread. */
     private void save() {
         saving = incoming.begin();
         unsavedBytes = 0;
-        node.checkpointAgent.submitIncoming(saving);
-        node.checkpointWaker.wake();
+        checkpointAgent.submitIncoming(saving);
+        checkpointAgent.wake();
     }
 
-    public int doWork() {
+    public int doWork(long nowNs) {
         if (ackWanted) {
             ackWanted = false; // once a cycle, for all that has come in it
             acknowledge(sender, transferId, wanted, GO_ON);
         }
-        switch (state) {
+        switch (phase) {
             case IDLE -> {
                 return 0;
             }
             case RECEIVING -> {
-                if (node.nowNs - heardNs >= GIVE_UP_NS) {
+                if (nowNs - heardNs >= GIVE_UP_NS) {
                     LOG.info("the snapshot as of entry {} does not go on; what came of it is thrown away", logIndex);
                     discard();
-                } else if (node.space.isExhausted()) {
-                    refuse("it would take what is kept for the log");
+                } else if (state.isDiskFull()) {
+                    refuse("it would take what is kept for the log", nowNs);
                 }
-                return state == State.RECEIVING && hasSaved() ? 1 : 0;
+                return phase == Phase.RECEIVING && hasSaved(nowNs) ? 1 : 0;
             }
-            case FORCING -> {
-                return onAllReceived();
+            case SYNCING -> {
+                return onAllReceived(nowNs);
             }
-            case EXCHANGING -> {
-                return onLetGo();
+            case INSTALLING -> {
+                return onLetGo(nowNs);
             }
         }
         return 0;
     }
 
     /** Whether a part has become durable now; or there was no space for it, and the whole is given up. */
-    private boolean hasSaved() {
-        if (saving == null || !node.checkpointAgent.hasEnded(saving)) {
+    private boolean hasSaved(long nowNs) {
+        if (saving == null || !checkpointAgent.hasEnded(saving)) {
             return false;
         }
-        StorageException failure = node.checkpointAgent.incomingFailure();
+        StorageException failure = checkpointAgent.incomingFailure();
         if (failure != null) {
-            refuse(failure);
+            refuseIfNoSpace(failure, nowNs);
         } else {
             incoming.complete(saving);
             saving = null;
@@ -241,42 +264,42 @@ public final class SnapshotReceiver {
         return true;
     }
 
-    private int onAllReceived() {
-        if (saving != null && !hasSaved()) {
+    private int onAllReceived(long nowNs) {
+        if (saving != null && !hasSaved(nowNs)) {
             return 0;
         }
-        if (state == State.IDLE) {
+        if (phase == Phase.IDLE) {
             return 1;
         }
         if (!savesLast) {
-            saveLast();
+            saveLast(nowNs);
             return 1;
         }
-        if (node.spaceAgent.isHeld()) { // it has not noticed yet that the exchange before this one is over
-            node.spaceWaker.wake();
+        if (spaceAgent.isHeld()) { // it has not noticed yet that the exchange before this one is over
+            spaceAgent.wake();
             return 0;
         }
-        node.spaceAgent.hold(true);
-        node.spaceWaker.wake();
-        state = State.EXCHANGING;
+        spaceAgent.hold(true);
+        spaceAgent.wake();
+        phase = Phase.INSTALLING;
         return 1;
     }
 
-    private void saveLast() {
+    private void saveLast(long nowNs) {
         savesLast = true;
-        node.checkpointAgent.incoming(null);
+        checkpointAgent.incoming(null);
         try {
             save();
         } catch (StorageException e) {
-            refuse(e);
+            refuseIfNoSpace(e, nowNs);
         }
     }
 
-    private int onLetGo() {
-        if (!node.spaceAgent.isHeld() || node.checkpointAgent.isBusy() || isAheadOfLog()) {
+    private int onLetGo(long nowNs) {
+        if (!spaceAgent.isHeld() || checkpointAgent.isBusy() || isAheadOfLog()) {
             return 0;
         }
-        boolean installs = exchange.offer(node, incoming, logIndex, logTerm);
+        boolean installs = offer();
         incoming = null;
         received = null;
         room.onComplete();
@@ -284,21 +307,36 @@ public final class SnapshotReceiver {
             LOG.info(
                     "the snapshot as of entry {} is complete after {} ms",
                     logIndex,
-                    TimeUnit.NANOSECONDS.toMillis(node.nowNs - beganNs));
+                    TimeUnit.NANOSECONDS.toMillis(nowNs - beganNs));
         } else {
-            node.spaceAgent.hold(false);
+            spaceAgent.hold(false);
         }
-        state = State.IDLE;
+        phase = Phase.IDLE;
         acknowledge(sender, transferId, wanted, DONE);
         return 1;
     }
 
+    /** False if the snapshot is obsolete. A fenced member whose log is intact replaces only its state. */
+    private boolean offer() {
+        Membership membership = MemberTable.in(incoming).membership();
+        exchange.stageIncoming(incoming);
+        if (log.offerSnapshot(logIndex, logTerm, membership)) {
+            return true;
+        }
+        if (state.isFenced() && log.skipToSnapshot(logIndex, logTerm, membership)) {
+            state.installSnapshot();
+            return true;
+        }
+        exchange.deleteStaged();
+        return false;
+    }
+
     /** Whether the log has, or will have, the entry that the snapshot ends with, but not durably yet. */
     private boolean isAheadOfLog() {
-        return node.soundness.isLost()
-                && logIndex <= node.raft.lastIndex()
-                && logIndex > node.raft.durableIndex()
-                && (logIndex > node.wal.lastIndex() || node.wal.term(logIndex) == logTerm);
+        return state.isFenced()
+                && logIndex <= raft.lastIndex()
+                && logIndex > raft.durableIndex()
+                && (logIndex > log.appendedIndex() || log.termAt(logIndex) == logTerm);
     }
 
     private void acknowledge(long to, long ofTransfer, long sequence, int outcome) {
@@ -307,18 +345,18 @@ public final class SnapshotReceiver {
                 .sequence(sequence)
                 .outcome((byte) outcome);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + SnapshotAckEncoder.BLOCK_LENGTH;
-        node.peers.send(to, PeerLane.URGENT, buffer, 0, length);
+        peers.send(to, PeerLane.URGENT, buffer, 0, length);
     }
 
     /** Goes on without the snapshot if all that is wrong is that it does not fit. */
-    private void refuse(StorageException e) {
+    private void refuseIfNoSpace(StorageException e, long nowNs) {
         if (e.kind() != StorageException.Kind.NO_SPACE) {
             throw e;
         }
-        refuse(e.getMessage());
+        refuse(e.getMessage(), nowNs);
     }
 
-    private void refuse(String why) {
+    private void refuse(String why, long nowNs) {
         if (!room.isShort()) {
             LOG.warn(
                     "the snapshot as of entry {} does not fit on the disk, {} MB of it had come: {}. This member keeps"
@@ -329,7 +367,7 @@ public final class SnapshotReceiver {
         }
         long givenBack = incoming == null ? 0 : incoming.spaceUsed() + incoming.spaceFree();
         long left = exchange.freeBytes();
-        room.onRefused(left, left + givenBack, node.nowNs);
+        room.onRefused(left, left + givenBack, nowNs);
         giveUp(NO_ROOM);
     }
 
@@ -342,15 +380,15 @@ public final class SnapshotReceiver {
 
     private void discard() {
         if (incoming != null) {
-            node.checkpointAgent.forgetIncoming();
-            node.checkpointAgent.retire(exchange.discarding(incoming));
-            node.checkpointWaker.wake();
+            checkpointAgent.forgetIncoming();
+            checkpointAgent.retire(exchange.discarding(incoming));
+            checkpointAgent.wake();
             incoming = null;
             received = null;
             saving = null;
         }
         ackWanted = false;
-        state = State.IDLE;
+        phase = Phase.IDLE;
     }
 
     /** The checkpoint agent may be at work on what has come: it gives that back, or the node does when it is closed. */

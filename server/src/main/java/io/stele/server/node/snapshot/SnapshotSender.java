@@ -1,7 +1,8 @@
 package io.stele.server.node.snapshot;
 
-import io.stele.consensus.Role;
-import io.stele.server.node.state.NodeState;
+import io.stele.consensus.RaftStatus;
+import io.stele.server.node.member.Peers;
+import io.stele.server.node.state.StateView;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.ReadView;
@@ -63,7 +64,9 @@ final class SnapshotSender {
         }
     }
 
-    private final NodeState node;
+    private final RaftStatus raft;
+    private final StateView state;
+    private final Peers peers;
     private final long memberId;
     private final long transferId;
     private final long raftTerm;
@@ -90,18 +93,27 @@ final class SnapshotSender {
     private long quickestNs = Long.MAX_VALUE;
     private Outcome outcome = Outcome.UNDER_WAY;
 
-    SnapshotSender(NodeState node, SnapshotPace pace, long memberId, long transferId) {
-        this.node = node;
+    SnapshotSender(
+            RaftStatus raft,
+            StateView state,
+            Peers peers,
+            SnapshotPace pace,
+            long memberId,
+            long transferId,
+            long nowNs) {
+        this.raft = raft;
+        this.state = state;
+        this.peers = peers;
         this.pace = pace;
         this.memberId = memberId;
         this.transferId = transferId;
-        raftTerm = node.raft.term();
-        logIndex = node.machine.appliedIndex();
-        logTerm = node.machine.appliedTerm();
-        view = node.store.pin();
-        pace.onBegin(node.nowNs);
-        heardNs = node.nowNs;
-        sentNs = node.nowNs;
+        raftTerm = raft.term();
+        logIndex = state.machine().appliedIndex();
+        logTerm = state.machine().appliedTerm();
+        view = state.pin();
+        pace.onBegin(nowNs);
+        heardNs = nowNs;
+        sentNs = nowNs;
     }
 
     long memberId() {
@@ -116,27 +128,27 @@ final class SnapshotSender {
         return outcome;
     }
 
-    int doWork() {
+    int doWork(long nowNs) {
         if (outcome != Outcome.UNDER_WAY) {
             return 1;
         }
-        if (node.raft.role() != Role.LEADER
-                || node.raft.term() != raftTerm
-                || node.nowNs - heardNs >= GIVE_UP_NS
-                || node.machine.members().member(memberId) == null) {
+        if (!raft.isLeader()
+                || raft.term() != raftTerm
+                || nowNs - heardNs >= GIVE_UP_NS
+                || state.machine().members().member(memberId) == null) {
             outcome = Outcome.FAILED;
             return 1;
         }
-        if (node.space.misses(node.store.spaceAwaiting())) {
+        if (state.arePinnedPagesNeeded()) {
             outcome = Outcome.IN_THE_WAY;
             return 1;
         }
-        if (nextToSend > firstUnacknowledged && node.nowNs - sentNs >= REPEAT_NS) {
+        if (nextToSend > firstUnacknowledged && nowNs - sentNs >= REPEAT_NS) {
             nextToSend = firstUnacknowledged;
         }
-        int sentMax = pace.isBusy(node.nowNs) ? 1 : CHUNKS_PER_CYCLE;
+        int sentMax = pace.isBusy(nowNs) ? 1 : CHUNKS_PER_CYCLE;
         int sent = 0;
-        while (sent < sentMax && pace.allows(node.nowNs) && hasChunk() && send()) {
+        while (sent < sentMax && pace.allows(nowNs) && hasChunk() && send(nowNs)) {
             sent++;
         }
         return sent;
@@ -152,15 +164,15 @@ final class SnapshotSender {
         return nextToSend < nextSequence;
     }
 
-    private boolean send() {
+    private boolean send(long nowNs) {
         Chunk chunk = chunk(nextToSend);
-        int result = node.peers.send(memberId, PeerLane.BULK, chunk.buffer, 0, chunk.length);
+        int result = peers.send(memberId, PeerLane.BULK, chunk.buffer, 0, chunk.length);
         if (result != SendResult.QUEUED) {
             return false;
         }
-        pace.onSent(chunk.length, chunk.entryCount, node.nowNs);
+        pace.onSent(chunk.length, chunk.entryCount, nowNs);
         nextToSend++;
-        sentNs = node.nowNs;
+        sentNs = nowNs;
         chunk.sentNs = sentNs;
         return true;
     }
@@ -209,7 +221,7 @@ final class SnapshotSender {
     }
 
     /** The receiver wants this chunk next. */
-    void onAck(long acknowledgedTransfer, long sequence, int result) {
+    void onAck(long acknowledgedTransfer, long sequence, int result, long nowNs) {
         if (acknowledgedTransfer != transferId || sequence < firstUnacknowledged || sequence > nextSequence) {
             return;
         }
@@ -221,16 +233,16 @@ final class SnapshotSender {
             };
             return;
         }
-        heardNs = node.nowNs;
-        if (sequence == firstUnacknowledged && node.nowNs - sentNs > REPEAT_NS / 10) {
+        heardNs = nowNs;
+        if (sequence == firstUnacknowledged && nowNs - sentNs > REPEAT_NS / 10) {
             nextToSend = sequence; // it has asked for a lost one
         }
         while (firstUnacknowledged < sequence) {
             Chunk chunk = chunk(firstUnacknowledged++);
             unacknowledgedBytes -= chunk.length;
-            long afterNs = node.nowNs - chunk.sentNs;
+            long afterNs = nowNs - chunk.sentNs;
             quickestNs = Math.min(quickestNs, afterNs);
-            pace.onAcknowledged(afterNs - quickestNs, node.nowNs);
+            pace.onAcknowledged(afterNs - quickestNs, nowNs);
             chunk.release();
         }
         nextToSend = Math.max(nextToSend, firstUnacknowledged);

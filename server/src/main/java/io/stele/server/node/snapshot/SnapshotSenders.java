@@ -1,7 +1,10 @@
 package io.stele.server.node.snapshot;
 
-import io.stele.consensus.Role;
-import io.stele.server.node.state.NodeState;
+import io.stele.consensus.RaftStatus;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.Peers;
+import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.state.StateView;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.SnapshotAckDecoder;
@@ -32,9 +35,13 @@ public final class SnapshotSenders {
         }
     }
 
-    private final NodeState node;
+    private final NodeConfig config;
+    private final ReplicatedLog log;
+    private final StateView state;
+    private final Peers peers;
+    private final RaftStatus raft;
     private final SnapshotPace pace;
-    private final Latecomers latecomers;
+    private final CatchUpRetention retention;
     private final List<Refusal> refusals = new ArrayList<>();
     private final List<SnapshotSender> senders = new ArrayList<>();
     private final LongArrayList wanted = new LongArrayList();
@@ -42,10 +49,14 @@ public final class SnapshotSenders {
     private final SnapshotAckDecoder ack = new SnapshotAckDecoder();
     private long startedCount;
 
-    public SnapshotSenders(NodeState node) {
-        this.node = node;
-        pace = new SnapshotPace(node.nowNs);
-        latecomers = new Latecomers(node);
+    public SnapshotSenders(NodeConfig config, ReplicatedLog log, StateView state, Peers peers, long nowNs) {
+        this.config = config;
+        this.log = log;
+        this.state = state;
+        this.peers = peers;
+        raft = log.status();
+        pace = new SnapshotPace(nowNs);
+        retention = new CatchUpRetention(raft);
     }
 
     /** The core says that a member needs one: in the midst of an entry perhaps, when there is no state to send. */
@@ -55,12 +66,13 @@ public final class SnapshotSenders {
         }
     }
 
-    private void begin(long memberId) {
+    private void begin(long memberId, long nowNs) {
         SnapshotSender earlier = sender(memberId);
         if (earlier != null) {
             remove(earlier);
         }
-        SnapshotSender sender = new SnapshotSender(node, pace, memberId, node.bootId + ++startedCount);
+        SnapshotSender sender =
+                new SnapshotSender(raft, state, peers, pace, memberId, config.bootId() + ++startedCount, nowNs);
         senders.add(sender);
         Refusal refusal = refusal(memberId);
         if (refusal != null) {
@@ -79,38 +91,38 @@ public final class SnapshotSenders {
         return wanted.containsLong(memberId) || sender(memberId) != null || (refusal != null && refusal.rests);
     }
 
-    public int doWork() {
-        if (!node.soundness.serves()) { // of states that differ, none is to win by being copied
+    public int doWork(long nowNs) {
+        if (!state.serves()) { // of states that differ, none is to win by being copied
             return giveUpAll();
         }
-        int workCount = offerAgain() + wanted.size();
+        int workCount = offerAgain(nowNs) + wanted.size();
         for (int i = 0; i < wanted.size(); i++) {
-            begin(wanted.getLong(i));
+            begin(wanted.getLong(i), nowNs);
         }
         wanted.clear();
         if (!senders.isEmpty()) {
-            pace.onCycle(node.raft.lastIndex(), node.raft.uncommittedBytes() > 0, node.nowNs);
+            pace.onCycle(raft.lastIndex(), raft.uncommittedBytes() > 0, nowNs);
         }
         for (int i = senders.size() - 1; i >= 0; i--) {
             SnapshotSender sender = senders.get(i);
-            workCount += sender.doWork();
+            workCount += sender.doWork(nowNs);
             if (sender.outcome() != SnapshotSender.Outcome.UNDER_WAY) {
                 remove(sender);
-                onEnd(sender);
+                onEnd(sender, nowNs);
             }
         }
         return workCount;
     }
 
-    private void onEnd(SnapshotSender sender) {
+    private void onEnd(SnapshotSender sender, long nowNs) {
         long memberId = sender.memberId();
         switch (sender.outcome()) {
             case UNDER_WAY -> throw new IllegalStateException("it goes on");
             case INSTALLED -> {
                 LOG.info("the snapshot for member {} is installed", Long.toHexString(memberId));
                 refusals.remove(refusal(memberId));
-                latecomers.add(memberId, sender.logIndex());
-                node.raft.onSnapshotDone(memberId, true);
+                retention.add(memberId, sender.logIndex(), nowNs);
+                log.onSnapshotDone(memberId, true);
             }
             case REFUSED -> {
                 if (refusal(memberId) == null) {
@@ -118,14 +130,14 @@ public final class SnapshotSenders {
                             "member {} has no room for a snapshot: it is offered one again from time to time",
                             Long.toHexString(memberId));
                 }
-                rest(memberId);
+                rest(memberId, nowNs);
             }
             case NOT_BELIEVED -> {
                 LOG.error(
                         "what member {} got as of entry {} is not the state that its digest is of: it is sent again",
                         Long.toHexString(memberId),
                         sender.logIndex());
-                rest(memberId);
+                rest(memberId, nowNs);
             }
             case IN_THE_WAY -> {
                 if (refusal(memberId) == null) {
@@ -134,35 +146,35 @@ public final class SnapshotSenders {
                                     + " time to time",
                             Long.toHexString(memberId));
                 }
-                rest(memberId);
+                rest(memberId, nowNs);
             }
             case FAILED -> {
                 LOG.info("the snapshot for member {} was given up", Long.toHexString(memberId));
-                node.raft.onSnapshotDone(memberId, false);
+                log.onSnapshotDone(memberId, false);
             }
         }
     }
 
-    private void rest(long memberId) {
+    private void rest(long memberId, long nowNs) {
         Refusal refusal = refusal(memberId);
         if (refusal == null) {
             refusal = new Refusal(memberId);
             refusals.add(refusal);
         }
         refusal.restNs = Math.min(REST_NS_MAX, Math.max(REST_NS_MIN, 2 * refusal.restNs));
-        refusal.untilNs = node.nowNs + refusal.restNs;
+        refusal.untilNs = nowNs + refusal.restNs;
         refusal.rests = true;
     }
 
-    private int offerAgain() {
+    private int offerAgain(long nowNs) {
         int workCount = 0;
         for (int i = refusals.size() - 1; i >= 0; i--) {
             Refusal refusal = refusals.get(i);
-            if (node.raft.role() != Role.LEADER || node.machine.members().member(refusal.memberId) == null) {
+            if (!raft.isLeader() || state.machine().members().member(refusal.memberId) == null) {
                 refusals.remove(i);
-            } else if (refusal.rests && node.nowNs - refusal.untilNs >= 0) {
+            } else if (refusal.rests && nowNs - refusal.untilNs >= 0) {
                 refusal.rests = false;
-                node.raft.onSnapshotDone(refusal.memberId, false); // the core asks for another one
+                log.onSnapshotDone(refusal.memberId, false); // the core asks for another one
                 workCount++;
             }
         }
@@ -173,18 +185,18 @@ public final class SnapshotSenders {
     private int giveUpAll() {
         int workCount = senders.size() + wanted.size();
         for (int i = 0; i < wanted.size(); i++) {
-            node.raft.onSnapshotDone(wanted.getLong(i), false);
+            log.onSnapshotDone(wanted.getLong(i), false);
         }
         wanted.clear();
         while (!senders.isEmpty()) {
             SnapshotSender sender = senders.get(senders.size() - 1);
             remove(sender);
-            node.raft.onSnapshotDone(sender.memberId(), false);
+            log.onSnapshotDone(sender.memberId(), false);
         }
         return workCount;
     }
 
-    public void onAck(long memberId, DirectBuffer source, int offset, int length) {
+    public void onAck(long memberId, DirectBuffer source, int offset, int length, long nowNs) {
         header.wrap(source, offset);
         if (length < MessageHeaderDecoder.ENCODED_LENGTH + SnapshotAckDecoder.BLOCK_LENGTH) {
             throw new MalformedMessageException("a snapshot's acknowledgement is cut off");
@@ -192,18 +204,18 @@ public final class SnapshotSenders {
         ack.wrap(source, offset + MessageHeaderDecoder.ENCODED_LENGTH, header.blockLength(), header.version());
         SnapshotSender sender = sender(memberId);
         if (sender != null) {
-            sender.onAck(ack.transferId(), ack.sequence(), ack.outcome());
+            sender.onAck(ack.transferId(), ack.sequence(), ack.outcome(), nowNs);
         }
     }
 
     /** What the member had received of a snapshot is gone. */
-    public void onNewLife(long memberId) {
+    public void onPeerRestarted(long memberId) {
         SnapshotSender sender = sender(memberId);
         if (sender != null) {
             remove(sender);
         }
         if (refusals.remove(refusal(memberId)) || sender != null) {
-            node.raft.onSnapshotDone(memberId, false);
+            log.onSnapshotDone(memberId, false);
         }
     }
 
@@ -211,11 +223,11 @@ public final class SnapshotSenders {
      * The log behind this entry is wanted by those that are receiving a snapshot or have just got one, when all up to
      * {@code coveredIndex} could be released. On a full disk nobody is waited for.
      */
-    long oldestIndex(long coveredIndex) {
-        if (node.space.isExhausted()) {
+    long oldestIndex(long coveredIndex, long nowNs) {
+        if (state.isDiskFull()) {
             return Long.MAX_VALUE;
         }
-        long oldest = latecomers.oldestIndex(coveredIndex);
+        long oldest = retention.oldestIndex(coveredIndex, nowNs);
         for (SnapshotSender sender : senders) {
             oldest = Math.min(oldest, sender.logIndex());
         }

@@ -1,6 +1,8 @@
 package io.stele.server.node.snapshot;
 
-import io.stele.server.node.state.NodeState;
+import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.state.NodeIdentity;
+import io.stele.server.node.state.StateView;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.ReadView;
@@ -32,7 +34,7 @@ final class SnapshotStream {
     /** When the connection took a piece last. */
     long takenNs;
 
-    private final NodeState node;
+    private final Responder responder;
     private final ReadView view;
     private final long revision;
     private final long estimatedBytes;
@@ -47,32 +49,38 @@ final class SnapshotStream {
     private int treeId = -1;
     private boolean onEntry;
 
-    SnapshotStream(NodeState node, long connectionId, long correlationId) {
-        this.node = node;
+    SnapshotStream(
+            NodeIdentity identity,
+            StateView state,
+            Responder responder,
+            long connectionId,
+            long correlationId,
+            long nowNs) {
+        this.responder = responder;
         this.connectionId = connectionId;
         this.correlationId = correlationId;
-        takenNs = node.nowNs;
-        revision = node.machine.revision();
-        estimatedBytes = node.store.spaceUsed();
-        view = node.store.pin();
+        takenNs = nowNs;
+        revision = state.machine().revision();
+        estimatedBytes = state.spaceUsed();
+        view = state.pin();
         long entryCount = 0;
         for (int tree = 0; tree < PageStoreContext.TREE_COUNT; tree++) {
             entryCount += view.entryCount(tree);
         }
         fileHeader = new SnapshotHeader(
-                node.identity.clusterId(),
-                node.identity.memberId(),
-                node.machine.appliedIndex(),
-                node.machine.appliedTerm(),
+                identity.clusterId(),
+                identity.memberId(),
+                state.machine().appliedIndex(),
+                state.machine().appliedTerm(),
                 revision,
-                node.machine.compactRevision(),
-                node.machine.keyCount(),
+                state.machine().compactRevision(),
+                state.machine().keyCount(),
                 entryCount);
     }
 
     /** Sends the next piece; false after the last one. */
-    boolean sendNext() {
-        takenNs = node.nowNs;
+    boolean sendNext(long nowNs) {
+        takenNs = nowNs;
         int length = switch (part) {
             case HEADER -> {
                 part = Part.ENTRIES;
@@ -90,11 +98,11 @@ final class SnapshotStream {
         reply.wrapAndApplyHeader(frame, 0, header)
                 .correlationId(correlationId)
                 .revision(revision)
-                .raftTerm(node.raft.term())
+                .raftTerm(responder.raftTerm())
                 .remainingBytes(remaining);
         reply.flags().clear().partial(!isLast);
         reply.putData(piece, 0, length);
-        node.replies.send(connectionId, frame, 0, reply.limit());
+        responder.send(connectionId, frame, 0, reply.limit());
         return !isLast;
     }
 

@@ -1,6 +1,8 @@
 package io.stele.server.node.snapshot;
 
-import io.stele.server.node.state.NodeState;
+import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.state.NodeIdentity;
+import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,33 +19,37 @@ public final class SnapshotStreams {
     /** More than that on its way to a client is no room. */
     private static final int QUEUED_BYTES_MAX = 512 * 1024;
 
-    private final NodeState node;
+    private final NodeIdentity identity;
+    private final StateView state;
+    private final Responder responder;
     private final List<SnapshotStream> streams = new ArrayList<>();
 
-    public SnapshotStreams(NodeState node) {
-        this.node = node;
+    public SnapshotStreams(NodeIdentity identity, StateView state, Responder responder) {
+        this.identity = identity;
+        this.state = state;
+        this.responder = responder;
     }
 
-    public void start(long connectionId, long correlationId) {
+    public void start(long connectionId, long correlationId, long nowNs) {
         if (streams.size() >= STREAMS_MAX) {
-            node.sendError(connectionId, correlationId, ApiError.TOO_MANY_REQUESTS);
+            responder.sendError(connectionId, correlationId, ApiError.TOO_MANY_REQUESTS);
         } else {
-            streams.add(new SnapshotStream(node, connectionId, correlationId));
+            streams.add(new SnapshotStream(identity, state, responder, connectionId, correlationId, nowNs));
         }
     }
 
     /** One piece for each connection that has room. */
-    public int doWork() {
+    public int doWork(long nowNs) {
         int workCount = 0;
         for (int i = streams.size() - 1; i >= 0; i--) {
             SnapshotStream stream = streams.get(i);
-            if (node.replies.hasRoom(stream.connectionId, QUEUED_BYTES_MAX)) {
+            if (responder.hasRoom(stream.connectionId, QUEUED_BYTES_MAX)) {
                 workCount++;
-                if (!stream.sendNext()) {
+                if (!stream.sendNext(nowNs)) {
                     close(stream);
                 }
-            } else if (node.nowNs - stream.takenNs >= GIVE_UP_NS) {
-                node.sendError(stream.connectionId, stream.correlationId, ApiError.TIMEOUT);
+            } else if (nowNs - stream.takenNs >= GIVE_UP_NS) {
+                responder.sendError(stream.connectionId, stream.correlationId, ApiError.TIMEOUT);
                 close(stream);
             }
         }
@@ -54,7 +60,7 @@ public final class SnapshotStreams {
     public boolean cancel(long connectionId, long correlationId) {
         for (SnapshotStream stream : streams) {
             if (stream.connectionId == connectionId && stream.correlationId == correlationId) {
-                node.sendError(connectionId, correlationId, ApiError.CANCELLED);
+                responder.sendError(connectionId, correlationId, ApiError.CANCELLED);
                 close(stream);
                 return true;
             }
@@ -74,7 +80,7 @@ public final class SnapshotStreams {
     public void failAll() {
         while (!streams.isEmpty()) {
             SnapshotStream stream = streams.get(0);
-            node.sendError(stream.connectionId, stream.correlationId, ApiError.LEADER_CHANGED);
+            responder.sendError(stream.connectionId, stream.correlationId, ApiError.LEADER_CHANGED);
             close(stream);
         }
     }

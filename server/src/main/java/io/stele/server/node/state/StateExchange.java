@@ -1,9 +1,7 @@
 package io.stele.server.node.state;
 
-import io.stele.consensus.membership.Membership;
 import io.stele.index.KeyIndex;
 import io.stele.server.machine.StateMachine;
-import io.stele.server.machine.cluster.MemberTable;
 import io.stele.server.machine.record.MachineLimits;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
@@ -11,6 +9,7 @@ import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.agrona.CloseHelper;
 
 /**
  * Puts the state of a snapshot in the place of the node's own.
@@ -55,22 +54,26 @@ public final class StateExchange {
         }
     }
 
-    public PageStore openPages() {
-        return PageStore.open(files, pages.apply(new PageStoreContext()));
+    public OpenState open() {
+        return open(pages.apply(new PageStoreContext()));
     }
 
-    public StateMachine newMachine(PageStore store, KeyIndex index) {
-        return new StateMachine(store, index, limits);
-    }
-
-    public KeyIndex newIndex() {
-        return indices.get();
+    private OpenState open(PageStoreContext context) {
+        PageStore store = PageStore.open(files, context);
+        KeyIndex index = null;
+        try {
+            index = indices.get();
+            return new OpenState(store, index, new StateMachine(store, index, limits));
+        } catch (RuntimeException e) {
+            CloseHelper.closeAll(e::addSuppressed, index, store);
+            throw e;
+        }
     }
 
     /** An empty store for a member whose own cannot be opened, until another state comes. */
-    public PageStore openPlaceholder() {
+    public OpenState openPlaceholder() {
         placeholderName = PREFIX + openedCount;
-        return PageStore.open(files, pages.apply(new PageStoreContext()).fileName(placeholderName));
+        return open(pages.apply(new PageStoreContext()).fileName(placeholderName));
     }
 
     public long freeBytes() {
@@ -101,48 +104,26 @@ public final class StateExchange {
         };
     }
 
-    /**
-     * Tells the core of a complete snapshot; false if it is of no use any more, and is deleted. The core then asks for
-     * {@link #exchange}; but a member that has lost nothing but its state keeps its log, and is done with this.
-     */
-    public boolean offer(NodeState node, PageStore incoming, long logIndex, long logTerm) {
-        Membership membership = MemberTable.in(incoming).membership();
+    /** Closes a completely received store, which is then either installed or deleted. */
+    public void stageIncoming(PageStore incoming) {
         incoming.close();
         pendingName = openedName;
-        if (node.raft.installSnapshot(logIndex, logTerm, membership)) {
-            return true;
-        }
-        if (node.soundness.isLost() && node.raft.replaceState(logIndex, logTerm, membership)) {
-            exchangeState(node);
-            return true;
-        }
-        files.delete(openedName);
-        return false;
     }
 
-    /** Carries out what the core made of {@link #offer}: the space agent holds still, no checkpoint is under way. */
-    public void exchange(NodeState node, long logIndex, long logTerm) {
-        exchangeState(node);
-        node.wal.reset(logIndex, logTerm);
+    public void deleteStaged() {
+        files.delete(pendingName);
+        pendingName = null;
     }
 
-    private void exchangeState(NodeState node) {
-        node.store.close();
-        node.index.close();
+    /** Renames the staged file over the closed page file, and opens it. */
+    OpenState installIncoming() {
         files.rename(pendingName, new PageStoreContext().fileName());
         pendingName = null;
         if (placeholderName != null) {
             files.delete(placeholderName);
             placeholderName = null;
         }
-        node.store = openPages();
-        node.index = newIndex();
-        node.machine = newMachine(node.store, node.index);
-        node.spaceAgent.exchange(node.store);
-        node.digests.clear();
-        node.noteDigest();
-        node.stateReplaced.run();
-        node.soundness.regain(node.machine.appliedIndex());
+        return open();
     }
 
     /** Whether a crash has come between the exchange of the state and that of the log. */

@@ -12,6 +12,7 @@ import io.stele.server.machine.kv.SlicedRead;
 import io.stele.server.machine.model.Request;
 import io.stele.server.machine.model.RequestCodec;
 import io.stele.server.node.SimCluster;
+import io.stele.server.node.envelope.Envelope;
 import io.stele.transport.codec.CompactRequestEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.peer.PeerLane;
@@ -118,7 +119,7 @@ final class ForwardedRequestsTest {
             jam.isJammed = true;
             long beforeNs = cluster.nowNs;
             assertEquals("etcdserver: request timed out", follower.putNow("key", "value"));
-            assertTrue(cluster.nowNs - beforeNs < 2 * ForwardedRequests.TIMEOUT_NS);
+            assertTrue(cluster.nowNs - beforeNs < 2 * Envelope.TIMEOUT_NS);
             assertEquals("none", follower.getNow("key", true));
         }
     }
@@ -162,7 +163,7 @@ final class ForwardedRequestsTest {
 
     @Test
     void shouldTakeEachRequestOfALifeOnce() {
-        ForwardedOnce once = new ForwardedOnce();
+        ForwardDeduplication once = new ForwardDeduplication();
         assertTrue(once.isFirst(7, 1));
         assertFalse(once.isFirst(7, 1));
         assertTrue(once.isFirst(7, 3));
@@ -178,13 +179,13 @@ final class ForwardedRequestsTest {
 
     @Test
     void shouldTakeNothingFromBehindTheWindow() {
-        ForwardedOnce once = new ForwardedOnce();
-        long far = 10L * ForwardedOnce.WINDOW;
+        ForwardDeduplication once = new ForwardDeduplication();
+        long far = 10L * ForwardDeduplication.WINDOW;
         assertTrue(once.isFirst(7, far));
-        assertFalse(once.isFirst(7, far - ForwardedOnce.WINDOW), "nobody knows any more");
-        assertTrue(once.isFirst(7, far - ForwardedOnce.WINDOW + 1));
-        assertFalse(once.isFirst(7, far - ForwardedOnce.WINDOW + 1));
-        for (long id = far + 1; id <= far + 3L * ForwardedOnce.WINDOW; id++) {
+        assertFalse(once.isFirst(7, far - ForwardDeduplication.WINDOW), "nobody knows any more");
+        assertTrue(once.isFirst(7, far - ForwardDeduplication.WINDOW + 1));
+        assertFalse(once.isFirst(7, far - ForwardDeduplication.WINDOW + 1));
+        for (long id = far + 1; id <= far + 3L * ForwardDeduplication.WINDOW; id++) {
             assertTrue(once.isFirst(7, id));
             assertFalse(once.isFirst(7, id));
         }

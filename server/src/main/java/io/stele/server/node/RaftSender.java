@@ -1,0 +1,129 @@
+package io.stele.server.node;
+
+import io.stele.consensus.Message;
+import io.stele.consensus.MessageType;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.Peers;
+import io.stele.server.node.snapshot.SnapshotSenders;
+import io.stele.server.node.state.RoundTrips;
+import io.stele.server.peer.MessageWriter;
+import io.stele.server.peer.PendingAppend;
+import io.stele.transport.SendResult;
+import io.stele.transport.peer.PeerLane;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.collections.LongArrayList;
+
+/**
+ * Sends Raft messages to peers. Messages that the link refuses are dropped, as Raft allows. Appends are queued instead:
+ * losing one costs a round trip, and queueing is cheap because the entries stay in the WAL.
+ */
+final class RaftSender {
+    /** Appends queued for one peer; Raft keeps fewer in flight. */
+    private static final int APPENDS_WAITING_MAX = 1024;
+
+    private static final class Outbox {
+        private final long memberId;
+        private final ArrayDeque<PendingAppend> appends = new ArrayDeque<>();
+
+        Outbox(long memberId) {
+            this.memberId = memberId;
+        }
+    }
+
+    private final ReplicatedLog log;
+    private final Peers peers;
+    private final SnapshotSenders snapshots;
+    private final RoundTrips roundTrips;
+    private final MessageWriter writer = new MessageWriter();
+    private final List<Outbox> outboxes = new ArrayList<>();
+    private final ArrayDeque<PendingAppend> spare = new ArrayDeque<>();
+
+    /** Reported later, because Raft takes no input while its output is being handled. */
+    private final LongArrayList unreachable = new LongArrayList();
+
+    RaftSender(ReplicatedLog log, Peers peers, SnapshotSenders snapshots, RoundTrips roundTrips) {
+        this.log = log;
+        this.peers = peers;
+        this.snapshots = snapshots;
+        this.roundTrips = roundTrips;
+    }
+
+    /** Sends the queued appends. */
+    int doWork() {
+        int workCount = 0;
+        for (int i = 0; i < outboxes.size(); i++) {
+            workCount += drain(outboxes.get(i));
+        }
+        for (int i = 0; i < unreachable.size(); i++) {
+            log.onPeerUnreachable(unreachable.getLong(i));
+        }
+        unreachable.clear();
+        return workCount;
+    }
+
+    void send(Message message, long nowNs) {
+        if (message.type() == MessageType.APPEND) {
+            append(message);
+            return;
+        }
+        if (message.type() == MessageType.SNAPSHOT) {
+            snapshots.start(message.to());
+            return;
+        }
+        if (message.type() == MessageType.HEARTBEAT) {
+            roundTrips.onSent(message.term(), message.round(), nowNs);
+        }
+        writer.write(message);
+        peers.send(message.to(), PeerLane.URGENT, writer.buffer(), 0, writer.length());
+    }
+
+    private void append(Message message) {
+        Outbox outbox = outbox(message.to());
+        if (outbox.appends.size() >= APPENDS_WAITING_MAX) {
+            return;
+        }
+        PendingAppend append = spare.isEmpty() ? new PendingAppend() : spare.poll();
+        outbox.appends.add(append.set(message));
+        drain(outbox);
+    }
+
+    private Outbox outbox(long memberId) {
+        for (Outbox outbox : outboxes) {
+            if (outbox.memberId == memberId) {
+                return outbox;
+            }
+        }
+        Outbox made = new Outbox(memberId);
+        outboxes.add(made);
+        return made;
+    }
+
+    private int drain(Outbox outbox) {
+        int workCount = 0;
+        while (!outbox.appends.isEmpty()) {
+            PendingAppend append = outbox.appends.peek();
+            boolean wanted = append.term() == log.status().term() && writer.writeAppend(append, log.reader());
+            if (wanted) {
+                int result = peers.send(outbox.memberId, PeerLane.BULK, writer.buffer(), 0, writer.length());
+                if (result == SendResult.BACK_PRESSURED) {
+                    return workCount;
+                }
+                if (result != SendResult.QUEUED) {
+                    forget(outbox);
+                    unreachable.addLong(outbox.memberId);
+                    return workCount;
+                }
+            }
+            spare.add(outbox.appends.poll());
+            workCount++;
+        }
+        return workCount;
+    }
+
+    private void forget(Outbox outbox) {
+        spare.addAll(outbox.appends);
+        outbox.appends.clear();
+    }
+}

@@ -1,0 +1,292 @@
+package io.stele.server.node;
+
+import io.stele.server.config.ClusterConfig;
+import io.stele.server.config.ConfigException;
+import io.stele.server.config.ServerConfig;
+import io.stele.server.config.Version;
+import io.stele.server.machine.record.MachineLimits;
+import io.stele.server.machine.record.MemberRecord;
+import io.stele.server.node.agent.SpaceGuard;
+import io.stele.server.node.log.RaftSetup;
+import io.stele.server.node.state.NodeIdentity;
+import io.stele.server.node.state.OpenState;
+import io.stele.server.node.state.StateExchange;
+import io.stele.server.node.state.StateIntegrity;
+import io.stele.storage.file.BallastedFileStore;
+import io.stele.storage.file.StorageException;
+import io.stele.storage.wal.Superblock;
+import io.stele.storage.wal.Wal;
+import io.stele.storage.wal.WalContext;
+import io.stele.storage.wal.WalSalvage;
+import java.util.List;
+import org.agrona.CloseHelper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens the superblock, the WAL and the state. A member that has other voters starts despite damage:
+ *
+ * <ul>
+ *   <li>Damaged WAL: the member persists the last entry it may have acknowledged as its vote floor, then truncates the
+ *       WAL at the damage. Until its log has reached the floor again, it does not campaign or vote for a shorter log.
+ *   <li>Damaged pages: the member is fenced until it has installed a snapshot, see {@link StateIntegrity}.
+ * </ul>
+ *
+ * A sole voter stops instead, because no other copy exists.
+ */
+final class StorageRecovery implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StorageRecovery.class);
+
+    private static final long BALLAST_PAGE_BYTES = 32L * 1024 * 1024;
+
+    private final NodeContext context;
+    private final ServerConfig config;
+    private final WalContext walContext;
+    private BallastedFileStore files;
+    private Superblock superblock;
+    private NodeIdentity identity;
+    private StateExchange exchange;
+    private Wal wal;
+    private OpenState state;
+    private List<MemberRecord> seedMembers = List.of();
+
+    /**
+     * The opened storage.
+     *
+     * @param seedMembers the members to contact while the state names none
+     * @param appliedIndex where Raft resumes
+     */
+    record Recovered(
+            NodeIdentity identity,
+            Superblock superblock,
+            Wal wal,
+            StateExchange exchange,
+            OpenState state,
+            SpaceGuard space,
+            List<MemberRecord> seedMembers,
+            long appliedIndex) {}
+
+    StorageRecovery(NodeContext context) {
+        this.context = context;
+        config = context.config;
+        walContext = context.log.apply(new WalContext()
+                .segmentLength(config.walSegmentBytes())
+                .entryLengthMax(RaftSetup.ENTRY_BYTES_MAX)
+                .salt(context.seed));
+    }
+
+    Recovered recover() {
+        openSuperblock();
+        files = new BallastedFileStore(context.files, ballastBytes());
+        MachineLimits limits = context.machine.apply(new MachineLimits()
+                .requestLengthMax(config.maxRequestBytes())
+                .txnOperationsMax(config.maxTxnOps())
+                .withFeatureLevelMax(context.featureLevel)
+                .keySeed(context.seed)
+                .clusterVersion(Version.CLUSTER));
+        exchange = new StateExchange(files, context.files, context.pages, context.index, limits);
+        openLogAndState();
+        if (config.cluster().forcesNew()) {
+            new ForcedCluster(superblock, wal, state).begin();
+        }
+        bootstrap();
+        wal.releaseTo(appliedIndex(), context.walRetainedBytes);
+        SpaceGuard space = new SpaceGuard(files, reserveBytes(), ballastBytes() > 0, context.spaceListener);
+        return new Recovered(identity, superblock, wal, exchange, state, space, seedMembers, appliedIndex());
+    }
+
+    /** Closes what was opened; for a start that fails. */
+    @Override
+    public void close() {
+        CloseHelper.closeAll(state, wal, superblock, context.files);
+    }
+
+    private void openSuperblock() {
+        if (Superblock.exists(context.files)) {
+            superblock = Superblock.open(context.files);
+        } else if (context.files.list().stream().anyMatch(name -> name.startsWith("wal") || name.startsWith("pages"))) {
+            throw new StorageException(
+                    StorageException.Kind.CORRUPT,
+                    "the data directory holds a WAL or pages but no superblock, so its member ID is unknown;"
+                            + " start with an empty directory to recover from the other members");
+        } else {
+            NodeIdentity fresh = config.cluster().existing()
+                    ? context.joining.get().identity()
+                    : NodeIdentity.of(config.cluster(), config.name(), context.seed);
+            superblock = Superblock.create(context.files, fresh.clusterId(), fresh.memberId());
+        }
+        superblock.saveLife(superblock.life() + 1);
+        identity = new NodeIdentity(superblock.clusterId(), superblock.memberId());
+    }
+
+    /** No log entry holds the initial membership. It is persisted before peers are contacted, and overrides flags. */
+    private void bootstrap() {
+        if (!hasNoMembers() || superblock.isStateLost()) {
+            return;
+        }
+        if (config.cluster().existing()) {
+            seedMembers = context.joining.get().members();
+            return;
+        }
+        state.machine().members().begin(identity.founders(config.cluster()));
+        if (config.cluster().hasPeers()) {
+            state.store().checkpoint();
+        }
+    }
+
+    private long reserveBytes() {
+        return context.reserveBytes >= 0
+                ? context.reserveBytes
+                : config.walSegmentBytes() + 4L * config.maxRequestBytes();
+    }
+
+    /** Covers the requests and page regions in flight when the disk fills up. The next WAL segment exists already. */
+    private long ballastBytes() {
+        return context.ballastBytes >= 0 ? context.ballastBytes : 4L * config.maxRequestBytes() + BALLAST_PAGE_BYTES;
+    }
+
+    private void openLogAndState() {
+        StorageException logDamage = openLog();
+        StateExchange.clean(files);
+        StorageException stateDamage = openState();
+        boolean isMismatched = false;
+        if (logDamage == null && stateDamage == null) {
+            logDamage = gap();
+            isMismatched = logDamage != null;
+        }
+        StorageException damage = stateDamage == null ? logDamage : stateDamage;
+        if (damage == null) {
+            if (superblock.isStateLost() && hasNoMembers()) { // the damaged pages were deleted
+                seedMembers = discoverMembers();
+            }
+            return;
+        }
+        if (!hasOthers()) {
+            throw damage;
+        }
+        if (stateDamage != null) {
+            LOG.error("the pages of this member are damaged: {}", stateDamage.getMessage());
+            superblock.saveStateLost(true);
+            seedMembers = discoverMembers();
+            state = exchange.openPlaceholder();
+        }
+        if (logDamage != null) {
+            salvageLog(logDamage, isMismatched);
+        }
+    }
+
+    private StorageException openLog() {
+        try {
+            wal = Wal.open(files, walContext);
+            return null;
+        } catch (StorageException e) {
+            return ifDamage(e);
+        }
+    }
+
+    private StorageException openState() {
+        try {
+            state = exchange.open();
+            return null;
+        } catch (StorageException e) {
+
+            return ifDamage(e);
+        }
+    }
+
+    private static StorageException ifDamage(StorageException e) {
+        if (e.kind() != StorageException.Kind.CORRUPT) {
+            throw e;
+        }
+        return e;
+    }
+
+    /** Rule R4: the page store says what it has applied; the log must go on from there without a gap. */
+    private StorageException gap() {
+        long applied = state.machine().appliedIndex();
+        if (StateExchange.logStartsOver(state.machine(), wal.lastIndex(), wal.term(applied))) {
+            startOver();
+        }
+        return continuesState()
+                ? null
+                : new StorageException(
+                        StorageException.Kind.CORRUPT,
+                        "the log holds entries " + wal.firstIndex() + " to " + wal.lastIndex()
+                                + " but the pages hold the state after entry " + applied
+                                + ": one of them is from another time");
+    }
+
+    private boolean continuesState() {
+        long applied = state.machine().appliedIndex();
+        return wal.firstIndex() <= applied + 1
+                && wal.lastIndex() >= applied
+                && (applied < wal.firstIndex()
+                        || wal.term(applied) == state.machine().appliedTerm());
+    }
+
+    private void startOver() {
+        wal.reset(state.machine().appliedIndex(), state.machine().appliedTerm());
+        wal.sync();
+    }
+
+    private boolean hasOthers() {
+        return hasNoMembers()
+                ? config.cluster().hasPeers()
+                : !state.machine().members().membership().isSoleVoter(identity.memberId());
+    }
+
+    private boolean hasNoMembers() {
+        return state == null || state.machine().members().membership().isEmpty();
+    }
+
+    /** Prefers the list of a peer: --initial-cluster may name members that were removed since. */
+    private List<MemberRecord> discoverMembers() {
+        ClusterConfig cluster = config.cluster();
+        try {
+            return context.joining.get().members();
+        } catch (IllegalStateException | ConfigException e) {
+            if (cluster.existing()) {
+                throw e;
+            }
+            LOG.info("taking the members that --initial-cluster names: {}", e.getMessage());
+            return identity.founders(cluster);
+        }
+    }
+
+    private void salvageLog(StorageException damage, boolean isMismatched) {
+        CloseHelper.close(wal);
+        wal = null;
+        WalSalvage salvage = WalSalvage.examine(files);
+        boolean isEndKnown = salvage.lastIndex() != WalSalvage.UNKNOWN && !isMismatched;
+        pledge(
+                isEndKnown ? salvage.lastIndex() : WalSalvage.UNKNOWN,
+                isEndKnown ? salvage.lastTerm() : superblock.term());
+        salvage.cut();
+        wal = Wal.open(files, walContext);
+        boolean endsBeforeState = wal.lastIndex() < state.machine().appliedIndex();
+        if (endsBeforeState || (!superblock.isStateLost() && !continuesState())) {
+            startOver();
+        }
+        LOG.error(
+                "the log of this member was damaged: {}. It goes on after entry {}; others have the rest, up to entry"
+                        + " {} at least",
+                damage.getMessage(),
+                wal.lastIndex(),
+                isEndKnown ? Long.toString(salvage.lastIndex()) : "?");
+    }
+
+    /** Durable before anything is thrown away. */
+    private void pledge(long logIndex, long logTerm) {
+        long term = superblock.pledgeTerm();
+        if (logTerm > term || (logTerm == term && logIndex > superblock.pledgeIndex())) {
+            superblock.savePledge(logIndex, logTerm);
+        }
+    }
+
+    /** What the consensus core takes for applied: without a state, all that the log has released, for it was. */
+    private long appliedIndex() {
+        long applied = state.machine().appliedIndex();
+        assert applied >= wal.firstIndex() - 1 || superblock.isStateLost() : applied;
+        return Math.max(applied, wal.firstIndex() - 1);
+    }
+}

@@ -1,0 +1,202 @@
+package io.stele.server.node.envelope;
+
+import io.stele.server.machine.auth.Principal;
+import io.stele.server.machine.request.RequestType;
+import io.stele.transport.ReplySplitter;
+import io.stele.transport.TimingsFlag;
+import io.stele.transport.client.Caller;
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * One request, from any entry path, from its arrival until its reply.
+ *
+ * <p>Envelopes are pooled by the {@link Responder}. Exactly one queue or handler holds an open envelope, and it must
+ * not be used after it has been completed. The request's bytes belong to the submitter: a holder that keeps the
+ * envelope beyond the call uses {@link #retain} or {@link #keepHead}.
+ */
+public final class Envelope {
+    /** etcd's default request timeout. */
+    public static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(7);
+
+    /** Most reads fit, and are retained without allocation. */
+    private static final int HEAD_LENGTH = 192;
+
+    /** Approximate heap bytes of an envelope with its head. */
+    private static final int FOOTPRINT_BYTES = 416;
+
+    private static final int STAGE_COUNT = Stage.values().length;
+
+    private final UnsafeBuffer head = new UnsafeBuffer(new byte[HEAD_LENGTH]);
+    private final long[] stageNs = new long[STAGE_COUNT];
+    private RequestType type;
+    private Origin origin;
+    private Caller caller;
+    private Principal principal;
+    private long connectionId;
+    private long correlationId;
+    private int offset;
+    private int length;
+    private Stage stage;
+
+    private DirectBuffer buffer;
+    private int availableLength;
+    private boolean ownsBuffer;
+    private boolean wantsTimings;
+    private long receivedNs;
+    private long stageBeganNs;
+    private long deadlineNs;
+
+    /** Begins a request that arrived at {@code nowNs}. */
+    public Envelope open(Origin from, long connection, DirectBuffer request, int at, int requestLength, long nowNs) {
+        assert !isOpen();
+        type = RequestType.of(request, at);
+        origin = from;
+        caller = Caller.ANONYMOUS;
+        principal = from == Origin.INTERNAL ? Principal.INTERNAL : Principal.ANONYMOUS;
+        connectionId = connection;
+        correlationId = ReplySplitter.correlationId(request, at);
+        buffer = request;
+        offset = at;
+        length = requestLength;
+        availableLength = requestLength;
+        ownsBuffer = false;
+        wantsTimings = TimingsFlag.isSet(request, at);
+        Arrays.fill(stageNs, 0);
+        stage = Stage.QUEUE;
+        receivedNs = nowNs;
+        stageBeganNs = nowNs;
+        deadlineNs = nowNs + TIMEOUT_NS;
+        return this;
+    }
+
+    /** Sets the client's credentials, and the time at which the transport read the request (0 if unknown). */
+    public Envelope from(Caller client, long readNs) {
+        caller = client;
+        if (readNs != 0) {
+            receivedNs = readNs;
+            stageBeganNs = readNs;
+        }
+        return this;
+    }
+
+    /** Sets the result of authentication. */
+    public void authenticated(Principal value) {
+        principal = value;
+    }
+
+    public boolean isOpen() {
+        return buffer != null;
+    }
+
+    /** The row of the request table; null if there is none. */
+    public RequestType type() {
+        return type;
+    }
+
+    public Origin origin() {
+        return origin;
+    }
+
+    public Caller caller() {
+        return caller;
+    }
+
+    public Principal principal() {
+        return principal;
+    }
+
+    public long connectionId() {
+        return connectionId;
+    }
+
+    public long correlationId() {
+        return correlationId;
+    }
+
+    public int offset() {
+        return offset;
+    }
+
+    public int length() {
+        return length;
+    }
+
+    public Stage stage() {
+        return stage;
+    }
+
+    public DirectBuffer buffer() {
+        return buffer;
+    }
+
+    /** Bytes of the request that {@link #buffer} holds: all of them, except after {@link #keepHead}. */
+    public int availableLength() {
+        return availableLength;
+    }
+
+    public boolean is(long connection, long correlation) {
+        return connectionId == connection && correlationId == correlation;
+    }
+
+    public boolean isExpired(long nowNs) {
+        return nowNs - deadlineNs >= 0;
+    }
+
+    /** Copies the request, so that it can be executed later. */
+    public Envelope retain() {
+        assert availableLength == length : "the request was dropped";
+        if (!ownsBuffer) {
+            copyTo(length <= HEAD_LENGTH ? head : new UnsafeBuffer(new byte[length]), length);
+        }
+        return this;
+    }
+
+    /** Keeps only the beginning of a request that was proposed or forwarded: its flags, and its key for the log. */
+    public Envelope keepHead() {
+        if (!ownsBuffer || availableLength > HEAD_LENGTH) {
+            copyTo(head, Math.min(length, HEAD_LENGTH));
+        }
+        return this;
+    }
+
+    /** Heap bytes while it is retained; queues are bounded by their sum. */
+    public int footprint() {
+        return FOOTPRINT_BYTES + (length > HEAD_LENGTH ? length : 0);
+    }
+
+    /** Ends the current stage. Cycle time may lag behind an earlier clock reading, so time is kept from going back. */
+    public void enter(Stage next, long nowNs) {
+        long elapsedNs = Math.max(0, nowNs - stageBeganNs);
+        stageNs[stage.index()] += elapsedNs;
+        stageBeganNs += elapsedNs;
+        stage = next;
+    }
+
+    public long stageNs(Stage of) {
+        return stageNs[of.index()];
+    }
+
+    /** The sum of the stages that have ended. */
+    public long totalNs() {
+        return stageBeganNs - receivedNs;
+    }
+
+    boolean wantsTimings() {
+        return wantsTimings;
+    }
+
+    void close() {
+        buffer = null;
+    }
+
+    private void copyTo(UnsafeBuffer target, int count) {
+        target.putBytes(0, buffer, offset, count);
+        buffer = target;
+        offset = 0;
+        availableLength = count;
+        ownsBuffer = true;
+    }
+}

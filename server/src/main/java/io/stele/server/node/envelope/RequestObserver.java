@@ -1,0 +1,10 @@
+package io.stele.server.node.envelope;
+
+import io.stele.transport.codec.ErrorCode;
+
+/** Is told about every request when it ends, successful or not. */
+@FunctionalInterface
+public interface RequestObserver {
+    /** The envelope is valid during the call only. */
+    void onCompleted(Envelope request, ErrorCode outcome, long nowNs);
+}

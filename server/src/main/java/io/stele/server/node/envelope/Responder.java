@@ -1,0 +1,198 @@
+package io.stele.server.node.envelope;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.server.machine.kv.ReplyEncoder;
+import io.stele.server.node.state.StateView;
+import io.stele.transport.ApiError;
+import io.stele.transport.ReplySplitter;
+import io.stele.transport.RequestFrame;
+import io.stele.transport.SendResult;
+import io.stele.transport.client.ClientLink;
+import io.stele.transport.codec.ErrorCode;
+import io.stele.transport.codec.ErrorReplyDecoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.RangeReplyDecoder;
+import java.util.ArrayDeque;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
+
+/** The reply side of the request pipeline: opens envelopes, sends their replies and completes them. */
+public final class Responder {
+    private static final int POOLED_MAX = 8192;
+    private static final int ERROR_CODE_OFFSET =
+            MessageHeaderDecoder.ENCODED_LENGTH + ErrorReplyDecoder.codeEncodingOffset();
+
+    private final ClientLink link;
+    private final RaftStatus raft;
+    private final StateView state;
+    private final int frameLengthMax;
+    private final NanoClock clock;
+    private final RequestObserver observer;
+    private final Replies replies;
+    private final ArrayDeque<Envelope> pool = new ArrayDeque<>();
+    private final ReplyEncoder reply = new ReplyEncoder();
+
+    /** Separate from {@link #reply}: errors are also sent in the middle of a long apply. */
+    private final ReplyEncoder refusal = new ReplyEncoder();
+
+    private final ReplySplitter splitter = new ReplySplitter();
+
+    public Responder(
+            ClientLink link,
+            RaftStatus raft,
+            StateView state,
+            int frameLengthMax,
+            NanoClock clock,
+            RequestObserver observer) {
+        this.link = link;
+        this.raft = raft;
+        this.state = state;
+        this.frameLengthMax = frameLengthMax;
+        this.clock = clock;
+        this.observer = observer;
+        replies = new Replies(link);
+    }
+
+    public Envelope open(Origin origin, long connectionId, DirectBuffer buffer, int offset, int length, long nowNs) {
+        Envelope envelope = pool.isEmpty() ? new Envelope() : pool.pollLast();
+        return envelope.open(origin, connectionId, buffer, offset, length, nowNs);
+    }
+
+    public Envelope openInternal(DirectBuffer buffer, int length, long nowNs) {
+        return open(Origin.INTERNAL, PeerConnections.INTERNAL, buffer, 0, length, nowNs);
+    }
+
+    /** The term for reply headers. */
+    public long raftTerm() {
+        return raft.term();
+    }
+
+    /** Resets and returns the shared encoder. */
+    public ReplyEncoder beginReply() {
+        reply.reset();
+        reply.raftTerm(raft.term());
+        return reply;
+    }
+
+    /** The shared encoder, with the reply that was begun last. */
+    public ReplyEncoder reply() {
+        return reply;
+    }
+
+    /** Sends the shared encoder's content as the final reply. */
+    public void complete(Envelope request) {
+        long nowNs = clock.nanoTime();
+        request.enter(Stage.SEND, nowNs);
+        if (request.wantsTimings()) {
+            reply.timings(
+                    request.stageNs(Stage.QUEUE),
+                    request.stageNs(Stage.FSYNC) + request.stageNs(Stage.REPLICATION),
+                    request.stageNs(Stage.APPLY),
+                    request.stageNs(Stage.SEND));
+        }
+        sendReply(request.connectionId());
+        end(request, outcome(reply.buffer(), 0, reply.length()), nowNs);
+    }
+
+    /** Sends an encoded frame as the final reply. */
+    public void complete(Envelope request, DirectBuffer frame, int offset, int length) {
+        replies.send(request.connectionId(), frame, offset, length);
+        release(request, outcome(frame, offset, length));
+    }
+
+    /** Sends the shared encoder's content as a part of a longer reply. */
+    public void sendPart(Envelope request) {
+        request.enter(Stage.SEND, clock.nanoTime());
+        sendReply(request.connectionId());
+    }
+
+    public void fail(Envelope request, ApiError error) {
+        beginRefusal().error(error, request.correlationId(), state.machine().revision());
+        complete(request, refusal.buffer(), 0, refusal.length());
+    }
+
+    /** Completes a request without a reply: a stream has taken it over, or its client is gone. */
+    public void release(Envelope request, ErrorCode outcome) {
+        long nowNs = clock.nanoTime();
+        request.enter(Stage.SEND, nowNs);
+        end(request, outcome, nowNs);
+    }
+
+    // Streams, which outlive their envelopes
+
+    /** Sends a frame, or queues it under back pressure. */
+    public void send(long connectionId, DirectBuffer frame, int offset, int length) {
+        replies.send(connectionId, frame, offset, length);
+    }
+
+    /** Sends a frame; false, with nothing queued, under back pressure. */
+    public boolean trySend(long connectionId, DirectBuffer frame, int offset, int length) {
+        return !replies.isBackPressured(connectionId)
+                && link.send(connectionId, frame, offset, length) != SendResult.BACK_PRESSURED;
+    }
+
+    public void sendError(long connectionId, long correlationId, ApiError error) {
+        beginRefusal().error(error, correlationId, state.machine().revision());
+        replies.send(connectionId, refusal.buffer(), 0, refusal.length());
+    }
+
+    /** See {@link Replies#hasRoom}. */
+    public boolean hasRoom(long connectionId, long unsentBytesMax) {
+        return replies.hasRoom(connectionId, unsentBytesMax);
+    }
+
+    public boolean isConnected(long connectionId) {
+        return link.frameLengthMax(connectionId) != 0;
+    }
+
+    /** Retries the frames that were queued under back pressure. */
+    public int retry() {
+        return replies.retry();
+    }
+
+    public void onDisconnected(long connectionId) {
+        replies.onDisconnected(connectionId);
+    }
+
+    private ReplyEncoder beginRefusal() {
+        refusal.reset();
+        refusal.raftTerm(raft.term());
+        return refusal;
+    }
+
+    private void sendReply(long connectionId) {
+        if (reply.length() == 0) {
+            return; // a slice of a range without matches
+        }
+        if (!replies.hasPlaceFor(connectionId, reply.length())) {
+            reply.giveUp(state.machine().revision());
+        }
+        // A range slice cannot be split. It exceeds the limit only for a value stored under a higher limit.
+        boolean isSlice = RequestFrame.templateId(reply.buffer(), 0) == RangeReplyDecoder.TEMPLATE_ID;
+        if (isSlice || reply.length() <= frameLengthMax) {
+            replies.send(connectionId, reply.buffer(), 0, reply.length());
+            return;
+        }
+        splitter.wrap(reply.buffer(), 0, reply.length(), frameLengthMax);
+        while (splitter.next()) {
+            replies.send(connectionId, reply.buffer(), splitter.frameOffset(), splitter.frameLength());
+        }
+    }
+
+    private static ErrorCode outcome(DirectBuffer frame, int offset, int length) {
+        boolean isError =
+                length > ERROR_CODE_OFFSET && RequestFrame.templateId(frame, offset) == ErrorReplyDecoder.TEMPLATE_ID;
+        return isError ? ErrorCode.get((short) (frame.getByte(offset + ERROR_CODE_OFFSET) & 0xFF)) : ErrorCode.OK;
+    }
+
+    private void end(Envelope request, ErrorCode outcome, long nowNs) {
+        if (!request.isOpen()) {
+            throw new IllegalStateException("a " + request.type() + " request was completed twice");
+        }
+        observer.onCompleted(request, outcome, nowNs);
+        request.close();
+        if (pool.size() < POOLED_MAX) {
+            pool.addLast(request);
+        }
+    }
+}

@@ -1,0 +1,332 @@
+package io.stele.server.node.health;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.consensus.membership.Membership;
+import io.stele.server.node.member.Peers;
+import io.stele.server.node.state.DigestHistory;
+import io.stele.server.node.state.StateIntegrity;
+import io.stele.server.node.state.StateView;
+import io.stele.transport.MalformedMessageException;
+import io.stele.transport.SendResult;
+import io.stele.transport.peer.PeerLane;
+import io.stele.transport.peer.codec.DigestProbeDecoder;
+import io.stele.transport.peer.codec.DigestProbeEncoder;
+import io.stele.transport.peer.codec.DigestReplyDecoder;
+import io.stele.transport.peer.codec.DigestReplyEncoder;
+import io.stele.transport.peer.codec.DigestVerdictDecoder;
+import io.stele.transport.peer.codec.DigestVerdictEncoder;
+import io.stele.transport.peer.codec.MessageHeaderDecoder;
+import io.stele.transport.peer.codec.MessageHeaderEncoder;
+import java.util.concurrent.TimeUnit;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares the members' state digests. While entries are applied, the leader requests the digest at its own applied
+ * index once per heartbeat.
+ *
+ * <ol>
+ *   <li>If a majority of the voters agrees, the leader sends the majority's digest to each member that differs. That
+ *       member compares it with its own and fences itself.
+ *   <li>If the reachable members differ and no majority agrees, the cluster is corrupt, and the next request says so.
+ * </ol>
+ *
+ * A lagging member responds once it has applied the entry, and not at all if a snapshot took it past that entry. An
+ * idle cluster whose members have agreed is not checked.
+ */
+public final class CorruptionCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(CorruptionCheck.class);
+
+    /** Of what is summed up in the digest, and how. Grows with every change of that. */
+    private static final short DIGEST_VERSION = 2;
+
+    private static final long REPEAT_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Who has not answered at the last entry is asked again after this time, though nothing has changed. */
+    private static final long REST_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long NEVER = -1;
+
+    private final RaftStatus raft;
+    private final StateView state;
+    private final StateIntegrity integrity;
+    private final DigestHistory digests;
+    private final Peers peers;
+    private final long intervalNs;
+    private DigestRound round = new DigestRound();
+    /** The last round in which members differed and no majority agreed; null once that is over. */
+    private DigestRound dispute;
+
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final DigestProbeDecoder probe = new DigestProbeDecoder();
+    private final DigestProbeEncoder probeEncoder = new DigestProbeEncoder();
+    private final DigestReplyDecoder reply = new DigestReplyDecoder();
+    private final DigestReplyEncoder replyEncoder = new DigestReplyEncoder();
+    private final DigestVerdictDecoder verdict = new DigestVerdictDecoder();
+    private final DigestVerdictEncoder verdictEncoder = new DigestVerdictEncoder();
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
+    private long beganNs;
+    private long askedNs;
+    private long agreedIndex = NEVER;
+    private boolean agreedByAll;
+    private long roundCount;
+
+    private long askedIndex = NEVER;
+    private long askedTerm;
+    private long askedBy;
+
+    public CorruptionCheck(
+            RaftStatus raft,
+            StateView state,
+            StateIntegrity integrity,
+            DigestHistory digests,
+            Peers peers,
+            long intervalNs,
+            long nowNs) {
+        this.raft = raft;
+        this.state = state;
+        this.integrity = integrity;
+        this.digests = digests;
+        this.peers = peers;
+        this.intervalNs = intervalNs;
+        beganNs = nowNs;
+    }
+
+    public int doWork(long nowNs) {
+        if (state.isFenced()) {
+            askedIndex = NEVER;
+            round.close();
+            return 0;
+        }
+        return raft.isLeader() ? ask(nowNs) : answer();
+    }
+
+    /** What a member has said of its state in an earlier life says nothing of the present one. */
+    public void onPeerRestarted() {
+        agreedIndex = NEVER;
+    }
+
+    /** Rounds of questions that have come to an end; for tests. */
+    public long roundCount() {
+        return roundCount;
+    }
+
+    // The leader
+
+    private int ask(long nowNs) {
+        Membership membership = raft.membership();
+        if (!membership.contains(raft.memberId())) {
+            round.close(); // it has removed itself, and leads until another does
+            return 0;
+        }
+        if (round.isOpen() && !round.isOf(membership, raft.term())) {
+            round.close();
+        }
+        if (round.isOpen()) {
+            return goOn(nowNs);
+        }
+        if (nowNs - beganNs < intervalNs || !isDue(nowNs)) {
+            return 0;
+        }
+        if (membership.isSoleVoter(raft.memberId()) && membership.learners().length == 0) {
+            integrity.corruptCluster(false, state.machine().appliedIndex());
+            return 0;
+        }
+        beganNs = nowNs;
+        long logIndex = state.machine().appliedIndex();
+        round.open(membership, raft.term(), logIndex);
+        round.answer(
+                raft.memberId(), state.machine().digestLow(), state.machine().digestHigh());
+        sendQuestions(nowNs);
+        return 1;
+    }
+
+    private boolean isDue(long nowNs) {
+        return state.machine().appliedIndex() != agreedIndex || (!agreedByAll && nowNs - beganNs >= REST_NS);
+    }
+
+    private int goOn(long nowNs) {
+        boolean complete = round.isComplete();
+        if (complete || nowNs - beganNs >= PATIENCE_NS) {
+            conclude(complete);
+            return 1;
+        }
+        if (nowNs - askedNs >= REPEAT_NS) {
+            sendQuestions(nowNs);
+        }
+        return 0;
+    }
+
+    private void sendQuestions(long nowNs) {
+        askedNs = nowNs;
+        int self = place(raft.memberId());
+        probeEncoder
+                .wrapAndApplyHeader(buffer, 0, headerEncoder)
+                .term(raft.term())
+                .logIndex(round.logIndex())
+                .digestLow(round.low(self))
+                .digestHigh(round.high(self))
+                .digestVersion(DIGEST_VERSION)
+                .corrupt((byte) (state.isClusterCorrupt() ? 1 : 0));
+        for (int i = 0; i < round.count(); i++) {
+            if (!round.isAnswered(i)) {
+                send(round.member(i), DigestProbeEncoder.BLOCK_LENGTH);
+            }
+        }
+    }
+
+    private int place(long memberId) {
+        int place = 0;
+        while (round.member(place) != memberId) {
+            place++;
+        }
+        return place;
+    }
+
+    private void conclude(boolean complete) {
+        DigestRound ended = round;
+        ended.close();
+        roundCount++;
+        boolean hasMajority = ended.majority() >= 0;
+        if (!hasMajority && ended.hasDifference(true)) {
+            integrity.corruptCluster(true, ended.logIndex());
+            dispute = ended;
+            round = new DigestRound();
+        } else if (hasMajority || (dispute != null && dispute.isSettled(raft.membership()))) {
+            integrity.corruptCluster(false, ended.logIndex());
+            dispute = null;
+        }
+        if (hasMajority && !ended.hasDifference(false)) {
+            agreedIndex = ended.logIndex();
+            agreedByAll = complete;
+        }
+    }
+
+    /** Tells those who differ from a majority, as soon as there is one. */
+    private void tell() {
+        int majority = round.majority();
+        for (int i = 0; majority >= 0 && i < round.count(); i++) {
+            if (!round.isAnswered(i) || round.agree(i, majority)) {
+                continue;
+            }
+            LOG.error(
+                    "the state of member {} as of entry {} differs from that of a majority",
+                    Long.toHexString(round.member(i)),
+                    round.logIndex());
+            if (round.member(i) == raft.memberId()) {
+                integrity.fence(differing(round.logIndex()));
+            } else {
+                verdictEncoder
+                        .wrapAndApplyHeader(buffer, 0, headerEncoder)
+                        .term(raft.term())
+                        .logIndex(round.logIndex())
+                        .digestLow(round.low(majority))
+                        .digestHigh(round.high(majority));
+                send(round.member(i), DigestVerdictEncoder.BLOCK_LENGTH);
+            }
+        }
+    }
+
+    private static String differing(long logIndex) {
+        return "it differs from that of a majority as of entry " + logIndex;
+    }
+
+    public void onReply(long memberId, DirectBuffer source, int offset, int length) {
+        int at = blockAt(source, offset, length, DigestReplyDecoder.BLOCK_LENGTH);
+        reply.wrap(source, at, header.blockLength(), header.version());
+        if (!round.isOpen()
+                || !raft.isLeader()
+                || reply.term() != raft.term()
+                || reply.logIndex() != round.logIndex()
+                || !round.answer(memberId, reply.digestLow(), reply.digestHigh())) {
+            return;
+        }
+        if (round.hasDifference(false)) {
+            tell();
+        }
+    }
+
+    // Who is asked
+
+    public void onProbe(long memberId, DirectBuffer source, int offset, int length) {
+        int at = blockAt(source, offset, length, DigestProbeDecoder.BLOCK_LENGTH);
+        probe.wrap(source, at, header.blockLength(), header.version());
+        if (!isFromLeader(memberId, probe.term()) || probe.digestVersion() != DIGEST_VERSION) {
+            return;
+        }
+        integrity.corruptCluster(probe.corrupt() == 1, probe.logIndex());
+        if (state.isFenced()) {
+            return; // what it says of its state is known to be wrong
+        }
+        dispute = probe.corrupt() == 1 ? differenceFrom(memberId) : null;
+        askedIndex = probe.logIndex();
+        askedTerm = probe.term();
+        askedBy = memberId;
+        answer();
+    }
+
+    /** Whoever leads next has to know who differed, to see when an operator has removed one of them. */
+    private DigestRound differenceFrom(long leaderId) {
+        boolean isKnown = digests.find(probe.logIndex());
+        boolean differs = isKnown && (digests.low() != probe.digestLow() || digests.high() != probe.digestHigh());
+        if (!differs) {
+            return dispute; // not there yet, or it is about others
+        }
+        DigestRound difference = new DigestRound();
+        difference.open(raft.membership(), probe.term(), probe.logIndex());
+        difference.answer(raft.memberId(), digests.low(), digests.high());
+        difference.answer(leaderId, probe.digestLow(), probe.digestHigh());
+        difference.close();
+        return difference;
+    }
+
+    private boolean isFromLeader(long memberId, long term) {
+        return !raft.isLeader() && raft.leaderId() == memberId && raft.term() == term;
+    }
+
+    private int answer() {
+        if (askedIndex == NEVER || state.machine().appliedIndex() < askedIndex) {
+            return 0;
+        }
+        if (digests.find(askedIndex)) {
+            replyEncoder
+                    .wrapAndApplyHeader(buffer, 0, headerEncoder)
+                    .term(askedTerm)
+                    .logIndex(askedIndex)
+                    .digestLow(digests.low())
+                    .digestHigh(digests.high());
+            if (send(askedBy, DigestReplyEncoder.BLOCK_LENGTH) == SendResult.BACK_PRESSURED) {
+                return 0;
+            }
+        }
+        askedIndex = NEVER;
+        return 1;
+    }
+
+    public void onVerdict(long memberId, DirectBuffer source, int offset, int length) {
+        int at = blockAt(source, offset, length, DigestVerdictDecoder.BLOCK_LENGTH);
+        verdict.wrap(source, at, header.blockLength(), header.version());
+        if (!isFromLeader(memberId, verdict.term()) || !digests.find(verdict.logIndex())) {
+            return;
+        }
+        if (digests.low() != verdict.digestLow() || digests.high() != verdict.digestHigh()) {
+            integrity.fence(differing(verdict.logIndex()));
+        }
+    }
+
+    private int blockAt(DirectBuffer source, int offset, int length, int blockLength) {
+        header.wrap(source, offset);
+        if (length < MessageHeaderDecoder.ENCODED_LENGTH + blockLength || header.blockLength() < blockLength) {
+            throw new MalformedMessageException("a message about digests is cut off");
+        }
+        return offset + MessageHeaderDecoder.ENCODED_LENGTH;
+    }
+
+    private int send(long memberId, int blockLength) {
+        return peers.send(memberId, PeerLane.URGENT, buffer, 0, MessageHeaderEncoder.ENCODED_LENGTH + blockLength);
+    }
+}

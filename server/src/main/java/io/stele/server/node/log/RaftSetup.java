@@ -1,0 +1,65 @@
+package io.stele.server.node.log;
+
+import io.stele.consensus.Fitness;
+import io.stele.consensus.HardState;
+import io.stele.consensus.Limits;
+import io.stele.consensus.Raft;
+import io.stele.consensus.RaftConfig;
+import io.stele.consensus.RaftTrace;
+import io.stele.consensus.membership.Membership;
+import io.stele.server.config.ServerConfig;
+import io.stele.server.node.state.NodeConfig;
+import io.stele.storage.wal.Superblock;
+import io.stele.storage.wal.Wal;
+
+/** The limits of the replicated log, and the Raft instance that follows from them and the recovered storage. */
+public final class RaftSetup {
+    /** Beyond this many uncommitted bytes the node stops polling clients; one cycle's requests come on top. */
+    public static final long UNCOMMITTED_BYTES_MAX = 64L * 1024 * 1024;
+
+    /** Proposals that may wait for their entries at once. */
+    public static final int PENDING_MAX = 16 * 1024;
+
+    private static final int ENTRY_SLACK_BYTES = 64 * 1024;
+
+    /** The longest entry of any leader, whatever its --max-request-bytes. */
+    public static final int ENTRY_BYTES_MAX = ServerConfig.MAX_REQUEST_BYTES_MAX + ENTRY_SLACK_BYTES;
+
+    /** Bytes of one append message: heartbeats never wait long behind one, and followers begin to fsync early. */
+    private static final int APPEND_BYTES_MAX = 256 * 1024;
+
+    /** Requests of the greatest length that fit into the ingress ring, and so into one cycle. */
+    private static final int LONGEST_AT_ONCE_MAX = 16;
+
+    private RaftSetup() {}
+
+    public static Raft start(
+            NodeConfig config,
+            Superblock superblock,
+            Wal wal,
+            long appliedIndex,
+            Membership membership,
+            RaftTrace trace) {
+        ServerConfig server = config.server();
+        int cycleBytes =
+                (int) Math.min(Limits.UNSTABLE_BYTES_MAX, (long) LONGEST_AT_ONCE_MAX * config.frameLengthMax());
+        RaftConfig raftConfig = new RaftConfig()
+                .memberId(config.memberId())
+                .seed(config.bootId())
+                .electionTicks(
+                        NodeConfig.TICKS_PER_HEARTBEAT * server.electionTimeoutMs() / server.heartbeatIntervalMs())
+                .heartbeatTicks(NodeConfig.TICKS_PER_HEARTBEAT)
+                .appendBytesMax(APPEND_BYTES_MAX)
+                .entryBytesMax(server.maxRequestBytes() + ENTRY_SLACK_BYTES)
+                .uncommittedEntriesMax(PENDING_MAX)
+                .unstableBytesMax(Math.max(cycleBytes, ENTRY_BYTES_MAX + APPEND_BYTES_MAX))
+                .uncommittedBytesMax(UNCOMMITTED_BYTES_MAX + cycleBytes);
+        HardState hardState = new HardState(superblock.term(), superblock.vote(), appliedIndex);
+        Raft raft = new Raft(raftConfig, new WalLogReader(wal), hardState, membership, trace);
+        raft.pledge(superblock.pledgeIndex(), superblock.pledgeTerm());
+        if (superblock.isStateLost()) {
+            raft.fitness(Fitness.UNFIT);
+        }
+        return raft;
+    }
+}

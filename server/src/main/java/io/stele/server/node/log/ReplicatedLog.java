@@ -1,0 +1,261 @@
+package io.stele.server.node.log;
+
+import io.stele.consensus.Leadership;
+import io.stele.consensus.Message;
+import io.stele.consensus.MessageList;
+import io.stele.consensus.Proposer;
+import io.stele.consensus.Raft;
+import io.stele.consensus.RaftStatus;
+import io.stele.consensus.Ready;
+import io.stele.consensus.log.Entry;
+import io.stele.consensus.log.EntryList;
+import io.stele.consensus.log.LogReader;
+import io.stele.consensus.membership.Membership;
+import io.stele.server.node.agent.Durations;
+import io.stele.server.node.agent.SyncAgent;
+import io.stele.server.node.agent.Wakeable;
+import io.stele.server.node.state.NodeConfig;
+import io.stele.storage.wal.EntryView;
+import io.stele.storage.wal.Superblock;
+import io.stele.storage.wal.Wal;
+import io.stele.storage.wal.WalSalvage;
+
+/**
+ * Owns Raft, the WAL and the fsync progress. Used by the node's thread.
+ *
+ * <p>Durability rests on the order of the steps in {@link #handle}:
+ *
+ * <ol>
+ *   <li>term and vote are synced before any message that depends on them is sent;
+ *   <li>a snapshot replaces the state, durably, before the WAL is reset;
+ *   <li>entries are appended, and the {@link SyncAgent} syncs them concurrently;
+ *   <li>messages are sent: Raft withholds those that depend on an fsync until it has returned;
+ *   <li>entries that are durable on a quorum are reported as committed.
+ * </ol>
+ */
+public final class ReplicatedLog {
+    /** Approximate WAL bytes per entry beyond its payload. */
+    public static final int ENTRY_OVERHEAD_BYTES = 64;
+
+    private final Raft raft;
+    private final Wal wal;
+    private final Superblock superblock;
+    private final SyncAgent sync;
+    private final Wakeable segmentRecycler;
+    private final WalLogReader reader;
+    private final InlineFsync inlineFsync;
+    private long logEpoch;
+    private long fsyncMark;
+    private long appendedBytes;
+
+    public ReplicatedLog(
+            Raft raft, Wal wal, Superblock superblock, SyncAgent sync, Wakeable segmentRecycler, NodeConfig config) {
+        this.raft = raft;
+        this.wal = wal;
+        this.superblock = superblock;
+        this.sync = sync;
+        this.segmentRecycler = segmentRecycler;
+        reader = new WalLogReader(wal);
+        inlineFsync = new InlineFsync(raft, sync, config.inlineFsync());
+        fsyncMark = sync.durable();
+    }
+
+    public RaftStatus status() {
+        return raft;
+    }
+
+    public Leadership leadership() {
+        return raft;
+    }
+
+    public Proposer proposer() {
+        return raft;
+    }
+
+    public LogReader reader() {
+        return reader;
+    }
+
+    public InlineFsync inlineFsync() {
+        return inlineFsync;
+    }
+
+    // Input to Raft
+
+    public void tick() {
+        raft.tick();
+    }
+
+    public void step(Message message) {
+        raft.step(message);
+    }
+
+    public void onApplied(long logIndex) {
+        raft.onApplied(logIndex);
+    }
+
+    public void onPeerUnreachable(long memberId) {
+        raft.onUnreachable(memberId);
+    }
+
+    public void onPeerStopped(long memberId) {
+        raft.onGone(memberId);
+    }
+
+    public void onPeerRestarted(long memberId) {
+        raft.onNewLife(memberId);
+    }
+
+    public void onSnapshotDone(long memberId, boolean installed) {
+        raft.onSnapshotDone(memberId, installed);
+    }
+
+    /** Offers a received snapshot; if true, {@link LogListener#installSnapshot} follows. */
+    public boolean offerSnapshot(long logIndex, long logTerm, Membership membership) {
+        return raft.installSnapshot(logIndex, logTerm, membership);
+    }
+
+    /** For a fenced member that keeps its log: skips to a snapshot's index, if the log holds that entry durably. */
+    public boolean skipToSnapshot(long logIndex, long logTerm, Membership membership) {
+        return raft.replaceState(logIndex, logTerm, membership);
+    }
+
+    /** Tells Raft about completed fsyncs. */
+    public int advanceDurableIndex() {
+        long durable = sync.durable();
+        if (durable == fsyncMark) {
+            return 0;
+        }
+        fsyncMark = durable;
+        raft.onDurable(SyncAgent.index(durable), SyncAgent.epoch(durable, logEpoch));
+        return 1;
+    }
+
+    /** After a disk rollback: durably gives up voting through {@code term}, and sets an unbounded vote floor. */
+    public void abstainThrough(long term) {
+        superblock.save(term, raft.memberId());
+        superblock.savePledge(WalSalvage.UNKNOWN, term);
+        raft.forgoVotes(term);
+        raft.pledge(WalSalvage.UNKNOWN, term);
+    }
+
+    /** Removes the persisted vote floor once the log has reached it; returns whether it did. */
+    public boolean clearReachedVoteFloor() {
+        if (superblock.pledgeTerm() == 0 || raft.isPledged()) {
+            return false;
+        }
+        superblock.savePledge(0, 0);
+        return true;
+    }
+
+    // The WAL
+
+    /** Reads a committed entry. */
+    public void read(long logIndex, EntryView into) {
+        if (!wal.read(logIndex, into)) {
+            throw new IllegalStateException("committed entry " + logIndex + " is not in the WAL, which holds entries "
+                    + wal.firstIndex() + " to " + wal.lastIndex());
+        }
+    }
+
+    /** The term of an entry; negative if the WAL does not hold it. */
+    public long termAt(long logIndex) {
+        return wal.term(logIndex);
+    }
+
+    public long appendedIndex() {
+        return wal.lastIndex();
+    }
+
+    /** Bytes appended since the process started. */
+    public long appendedBytes() {
+        return appendedBytes;
+    }
+
+    public boolean canAppend(int length) {
+        return wal.canAppend(length);
+    }
+
+    public boolean isDamaged() {
+        return wal.isDamaged();
+    }
+
+    /** An opaque value that changes when the durable index advances. */
+    public long fsyncMark() {
+        return fsyncMark;
+    }
+
+    public boolean isFsyncPending() {
+        return SyncAgent.index(fsyncMark) < wal.lastIndex();
+    }
+
+    public Durations fsyncDurations() {
+        return sync.durations();
+    }
+
+    /** Releases the segments that a checkpoint covers, except for the last {@code retainedBytes}. */
+    public void releaseTo(long logIndex, long retainedBytes) {
+        wal.releaseTo(logIndex, retainedBytes);
+        segmentRecycler.wake();
+    }
+
+    // Output of Raft
+
+    /** Persists, sends and reports everything that Raft has ready. */
+    public int drain(LogListener listener) {
+        int workCount = 0;
+        while (raft.hasReady()) {
+            handle(raft.ready(), listener);
+            raft.advance();
+            workCount++;
+        }
+        return workCount;
+    }
+
+    private void handle(Ready ready, LogListener listener) {
+        if (ready.roleChanged()) {
+            listener.onRoleChanged();
+        }
+        if (ready.hardStateChanged()) {
+            superblock.save(ready.term(), ready.vote());
+        }
+        if (ready.snapshotIndex() > 0) {
+            listener.installSnapshot();
+            wal.reset(ready.snapshotIndex(), ready.snapshotTerm());
+        }
+        if (ready.truncateFrom() > 0) {
+            wal.truncateFrom(ready.truncateFrom());
+        }
+        if (ready.lostFrom() > 0) {
+            listener.onOverwritten(ready.lostFrom());
+        }
+        logEpoch = ready.logEpoch();
+        append(ready.entries(), listener);
+        MessageList messages = ready.messages();
+        for (int i = 0; i < messages.count(); i++) {
+            listener.send(messages.get(i));
+        }
+        if (ready.hasCommitted()) {
+            listener.onCommitted(ready.committedTo());
+        }
+        for (int i = 0; i < ready.readCount(); i++) {
+            listener.onReadIndex(ready.readRequestId(i), ready.readIndex(i));
+        }
+        for (int i = 0; i < ready.droppedReadCount(); i++) {
+            listener.onReadIndexFailed(ready.droppedReadId(i));
+        }
+    }
+
+    private void append(EntryList entries, LogListener listener) {
+        for (int i = 0; i < entries.count(); i++) {
+            Entry entry = entries.get(i);
+            wal.append(entry.logIndex(), entry.term(), entry.type(), entry.buffer(), entry.offset(), entry.length());
+            appendedBytes += entry.length() + ENTRY_OVERHEAD_BYTES;
+        }
+        wal.flush();
+        if (sync.request(wal.appendedPosition(), logEpoch)
+                && !inlineFsync.takes(entries.count(), listener.pendingProposalCount())) {
+            sync.wake();
+        }
+    }
+}

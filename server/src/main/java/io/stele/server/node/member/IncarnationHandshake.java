@@ -1,0 +1,284 @@
+package io.stele.server.node.member;
+
+import io.stele.consensus.MessageType;
+import io.stele.consensus.RaftStatus;
+import io.stele.consensus.membership.Membership;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.state.StateView;
+import io.stele.storage.wal.Superblock;
+import io.stele.transport.MalformedMessageException;
+import io.stele.transport.peer.PeerLane;
+import io.stele.transport.peer.codec.IntroductionDecoder;
+import io.stele.transport.peer.codec.IntroductionEncoder;
+import io.stele.transport.peer.codec.MessageHeaderDecoder;
+import io.stele.transport.peer.codec.MessageHeaderEncoder;
+import java.util.concurrent.TimeUnit;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.LongHashSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects a member that was started from an old copy of its data directory, and so has forgotten votes and acknowledged
+ * entries. The superblock and the wire format call the incarnation number "life".
+ *
+ * <ol>
+ *   <li>A member persists an incarnation number and sends it to all peers, which persist it before they acknowledge it.
+ *   <li>A member neither votes nor campaigns until a quorum has acknowledged its incarnation. A lagging member may use
+ *       the newest configuration that its peers report ({@link PeerConfigurations}).
+ *   <li>A new directory has small numbers, and its first handshake raises them above all of those. Peers therefore
+ *       recognise an emptied directory, however often it was started before they hear from it.
+ *   <li>A member whose incarnation, or a later one, is known under another boot ID was rolled back. It gives up voting
+ *       in far more terms than can have passed, sets an unbounded vote floor and takes a new incarnation number.
+ *   <li>A member that peers keep refusing is unreachable or has a duplicate. It logs that and stays out of elections.
+ * </ol>
+ */
+public final class IncarnationHandshake {
+    private static final Logger LOG = LoggerFactory.getLogger(IncarnationHandshake.class);
+    private static final long ASK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long REPEAT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /** An image that was taken of the running machine is known as such if it is older than this when it is started. */
+    private static final long LIFE_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final long TAKEN_FOR_ANOTHER_NS = TimeUnit.SECONDS.toNanos(8);
+    private static final long NEVER = Long.MIN_VALUE;
+
+    /** Each costs an election that somebody began against the others' will, and they ask before they begin one. */
+    private static final long TERMS_LEFT_OUT = 1 << 16;
+
+    private static final int BLOCK_LENGTH_MIN = IntroductionDecoder.appliedIndexEncodingOffset();
+    private static final int BLOCK_LENGTH_WITH_STATE = IntroductionDecoder.voterCountEncodingOffset();
+
+    private final NodeConfig config;
+    private final Superblock superblock;
+    private final ReplicatedLog log;
+    private final StateView state;
+    private final PeerRegistry peers;
+    private final RaftStatus raft;
+    private final LongHashSet acknowledgedBy;
+    private final ProvisionalPeers provisionalPeers;
+    private final PeerConfigurations configurations = new PeerConfigurations();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final IntroductionDecoder introduction = new IntroductionDecoder();
+    private final IntroductionEncoder encoder = new IntroductionEncoder();
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
+    private long nextAskNs;
+    private long nextRepeatNs;
+    private long nextLifeNs;
+    private long takenForAnotherSinceNs = NEVER;
+    private long lastDoubtedBootId;
+    private boolean isComplete;
+
+    public IncarnationHandshake(
+            NodeConfig config,
+            Superblock superblock,
+            ReplicatedLog log,
+            StateView state,
+            PeerRegistry peers,
+            ProvisionalPeers provisionalPeers,
+            long nowNs) {
+        this.config = config;
+        this.superblock = superblock;
+        this.log = log;
+        this.state = state;
+        this.peers = peers;
+        raft = log.status();
+        acknowledgedBy = peers.acknowledgedBy();
+        this.provisionalPeers = provisionalPeers;
+        nextAskNs = nowNs;
+        nextRepeatNs = nowNs;
+        nextLifeNs = nowNs + LIFE_INTERVAL_NS;
+    }
+
+    /** Whether this member may take part in elections. */
+    public boolean isComplete() {
+        return isComplete;
+    }
+
+    /** Whether a message of the core may be stepped now. */
+    public boolean mayStep(MessageType type) {
+        return isComplete || (type != MessageType.VOTE && type != MessageType.PRE_VOTE);
+    }
+
+    public int doWork(long nowNs) {
+        if (nowNs - nextAskNs < 0) {
+            return 0;
+        }
+        nextAskNs = nowNs + ASK_INTERVAL_NS;
+        if (superblock.takeNotes()) {
+            nextRepeatNs = nowNs; // a new life, perhaps
+        }
+        checkComplete(nowNs);
+        advanceIncarnation(nowNs);
+        boolean repeats = nowNs - nextRepeatNs >= 0;
+        if (repeats) {
+            nextRepeatNs = nowNs + REPEAT_INTERVAL_NS;
+        }
+        for (long memberId : knownIds()) {
+            if (memberId != raft.memberId() && (repeats || !acknowledgedBy.contains(memberId))) {
+                introduceTo(memberId, true);
+            }
+        }
+        return 0;
+    }
+
+    /** A long life counts as several: an image of its midst is then as old as one from before its beginning. */
+    private void advanceIncarnation(long nowNs) {
+        if (isComplete && nowNs - nextLifeNs >= 0 && knownIds().length > 1) {
+            nextLifeNs = nowNs + LIFE_INTERVAL_NS;
+            superblock.noteLife(superblock.life() + 1);
+        }
+    }
+
+    /** All members; for one that has no state yet, those that it was told of. */
+    private long[] knownIds() {
+        Membership membership = raft.membership();
+        return membership.isEmpty() ? peers.seedIds() : membership.memberIds();
+    }
+
+    /** A word to a leader whose heartbeat is late: if its process has ended, its host answers, and nobody need wait. */
+    public void probeSilentLeader() {
+        if (raft.leaderSilentTicks() > NodeConfig.TICKS_PER_HEARTBEAT) {
+            introduceTo(raft.leaderId(), false);
+        }
+    }
+
+    /** To a member that has not heard this life before. */
+    public void introduceAgain(long memberId) {
+        introduceTo(memberId, true);
+    }
+
+    private void checkComplete(long nowNs) {
+        if (isComplete || !isMetByQuorum(raft.membership())) {
+            return;
+        }
+        long life = superblock.life();
+        if (life < Superblock.FIRST_VOTING_LIFE) {
+            superblock.saveLife(life + Superblock.FIRST_VOTING_LIFE);
+            acknowledgedBy.clear();
+            nextAskNs = nowNs;
+        }
+        isComplete = isMetByQuorum(raft.membership());
+    }
+
+    private boolean isMetByQuorum(Membership membership) {
+        // Who has no state yet may have lost it, and must not vote before others have looked whether they know it.
+        long[] voters = membership.isEmpty() ? knownIds() : membership.voters();
+        int met = 0;
+        for (long memberId : voters) {
+            met += acknowledgedBy.contains(memberId) ? 1 : 0;
+        }
+        return met >= voters.length / 2
+                || configurations.isMetByQuorum(acknowledgedBy, state.machine().appliedIndex());
+    }
+
+    /** Of this member's configuration, if it is a voter in it. */
+    private int voterCount() {
+        Membership membership = state.machine().members().membership();
+        return membership.isVoter(raft.memberId()) ? membership.voterCount() : 0;
+    }
+
+    private void introduceTo(long memberId, boolean asks) {
+        encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
+                .life(superblock.life())
+                .bootId(config.bootId())
+                .knownLife(superblock.peerLife(memberId))
+                .knownBootId(superblock.peerBoot(memberId))
+                .term(raft.term())
+                .asks((byte) (asks ? 1 : 0))
+                .appliedIndex(state.machine().appliedIndex())
+                .memberDigest(state.machine().members().digestLow())
+                .voterCount(voterCount());
+        int length = MessageHeaderEncoder.ENCODED_LENGTH + IntroductionEncoder.BLOCK_LENGTH;
+        peers.send(memberId, PeerLane.URGENT, buffer, 0, length);
+    }
+
+    public void onIntroduction(long memberId, DirectBuffer source, int offset, int length, long nowNs) {
+        header.wrap(source, offset);
+        if (header.blockLength() < BLOCK_LENGTH_MIN
+                || header.blockLength() > length - MessageHeaderDecoder.ENCODED_LENGTH) {
+            throw new MalformedMessageException("an introduction is cut off");
+        }
+        introduction.wrap(source, offset + MessageHeaderDecoder.ENCODED_LENGTH, header.blockLength(), header.version());
+        recordPeer(memberId, introduction.life(), introduction.bootId());
+        if (header.blockLength() >= IntroductionDecoder.BLOCK_LENGTH) {
+            configurations.put(
+                    memberId, introduction.appliedIndex(), introduction.memberDigest(), introduction.voterCount());
+        }
+        hearOfSelf(memberId, introduction.knownLife(), introduction.knownBootId(), introduction.term(), nowNs);
+        if (introduction.asks() == 1) {
+            introduceTo(memberId, false);
+        }
+        if (header.blockLength() >= BLOCK_LENGTH_WITH_STATE) {
+            provisionalPeers.onState(memberId, introduction.appliedIndex(), introduction.memberDigest());
+        }
+    }
+
+    private void recordPeer(long memberId, long life, long bootId) {
+        long known = superblock.peerLife(memberId);
+        if (life > known && bootId == superblock.peerBoot(memberId)) {
+            superblock.notePeer(memberId, life, bootId); // the same process: it is known, and can wait
+        } else if (life > known) {
+            superblock.savePeer(memberId, life, bootId);
+        } else if (bootId != superblock.peerBoot(memberId) && bootId != lastDoubtedBootId) {
+            lastDoubtedBootId = bootId;
+            LOG.warn(
+                    "member {} comes with life {}, but has had life {} already: it was started from an old copy of its"
+                            + " data directory, or two processes claim to be it",
+                    Long.toHexString(memberId),
+                    life,
+                    known);
+        }
+    }
+
+    private void hearOfSelf(long memberId, long knownLife, long knownBootId, long term, long nowNs) {
+        if (knownBootId == config.bootId()) {
+            if (knownLife > superblock.life()) {
+                throw new WentBackException("this process went back in time, with its machine perhaps: member "
+                        + Long.toHexString(memberId) + " has met its life " + knownLife + ", and this is life "
+                        + superblock.life());
+            }
+            takenForAnotherSinceNs = NEVER;
+            if (knownLife == superblock.life()) {
+                acknowledgedBy.add(memberId);
+                checkComplete(nowNs);
+            }
+            return;
+        }
+        acknowledgedBy.remove(memberId);
+        if (knownLife >= superblock.life()) {
+            onRollback(memberId, knownLife, term);
+        }
+        if (takenForAnotherSinceNs == NEVER) {
+            takenForAnotherSinceNs = nowNs;
+        }
+        boolean isDoubted = knownBootId != 0 && acknowledgedBy.isEmpty();
+        if (isDoubted && nowNs - takenForAnotherSinceNs >= TAKEN_FOR_ANOTHER_NS) {
+            takenForAnotherSinceNs = nowNs;
+            LOG.error(
+                    "member {} is heard but does not listen to this member ({}): another process claims to be it, from"
+                            + " a copy of its data directory, or the network drops what it sends",
+                    Long.toHexString(memberId),
+                    Long.toHexString(raft.memberId()));
+        }
+    }
+
+    private void onRollback(long memberId, long knownLife, long peerTerm) {
+        LOG.error(
+                "this member was started from an old copy of its data directory or an empty one, or another process"
+                        + " claims to be it: member {} has met its life {}, and this is life {}. It helps nobody to be"
+                        + " elected with less than it may have had, until the others have brought it up to date",
+                Long.toHexString(memberId),
+                knownLife,
+                superblock.life());
+        isComplete = false;
+        acknowledgedBy.clear();
+        long term = Math.max(peerTerm, raft.term()) + TERMS_LEFT_OUT;
+        log.abstainThrough(term);
+        superblock.saveLife(knownLife + 1);
+    }
+}

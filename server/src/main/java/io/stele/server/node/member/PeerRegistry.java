@@ -1,0 +1,245 @@
+package io.stele.server.node.member;
+
+import io.stele.server.config.ConfigException;
+import io.stele.server.config.ListenUrl;
+import io.stele.server.machine.cluster.MemberTable;
+import io.stele.server.machine.record.MemberRecord;
+import io.stele.server.node.state.StateView;
+import io.stele.transport.peer.PeerAddress;
+import io.stele.transport.peer.PeerCounters;
+import io.stele.transport.peer.PeerHandler;
+import io.stele.transport.peer.PeerLane;
+import io.stele.transport.peer.PeerLink;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.LongArrayList;
+import org.agrona.collections.LongHashSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Owns the peer link and what is known about each peer, and keeps both in step with the applied membership. */
+public final class PeerRegistry implements Peers, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerRegistry.class);
+
+    /** A removed member may still hold the vote that its successors need, see the core's decisions. */
+    private static final long REMOVED_LONG_NS = TimeUnit.SECONDS.toNanos(3);
+
+    /** How long others listen to it. */
+    private static final long REMOVAL_GRACE_NS = TimeUnit.SECONDS.toNanos(10);
+
+    /** A member's new peer URL, reported by a peer that has applied more. */
+    private record Moved(String peerUrl, long asOfIndex) {}
+
+    private final long selfId;
+    private final PeerLink link;
+    private final StateView state;
+    private final List<MemberRecord> seedMembers;
+    private final LongArrayList connected = new LongArrayList();
+    private final Long2ObjectHashMap<Moved> moved = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<String> names = new Long2ObjectHashMap<>();
+    private final LongHashSet acknowledgedBy = new LongHashSet();
+
+    /** Removed members that stay connected for a while, so that they learn of their removal. */
+    private final LongArrayList removed = new LongArrayList();
+
+    private volatile List<MemberRecord> others = List.of();
+    private MemberTable seen;
+    private long removedSinceNs;
+    private long graceEndNs;
+    private long changesSeen;
+
+    /** Connects to the members. {@code seedMembers} stand in for them until a joining member has a state. */
+    public PeerRegistry(long selfId, PeerLink link, StateView state, List<MemberRecord> seedMembers, long nowNs) {
+        this.selfId = selfId;
+        this.link = link;
+        this.state = state;
+        this.seedMembers = seedMembers;
+        doWork(nowNs);
+    }
+
+    public int doWork(long nowNs) {
+        MemberTable members = state.machine().members();
+        if (isSeen(members)) {
+            return endRemovalGrace(nowNs);
+        }
+        List<MemberRecord> known = members.membership().isEmpty() ? seedMembers : members.members();
+        known.forEach(member -> names.put(member.memberId(), member.name()));
+        others = known.stream().filter(member -> member.memberId() != selfId).toList();
+        others.forEach(this::connect);
+        for (int i = connected.size() - 1; i >= 0; i--) {
+            long memberId = connected.getLong(i);
+            if (!members.membership().isEmpty() && members.member(memberId) == null) {
+                LOG.info("member {} has been removed", Long.toHexString(memberId));
+                connected.fastUnorderedRemove(i);
+                removed.addLong(memberId);
+                graceEndNs = nowNs + REMOVAL_GRACE_NS;
+            }
+        }
+        seen = members;
+        changesSeen = members.changeCount();
+        return 1;
+    }
+
+    /** The other members as last seen; any thread. */
+    public List<MemberRecord> others() {
+        return others;
+    }
+
+    /** Listens to the removed ones no more, once they have had time to learn of it. */
+    private int endRemovalGrace(long nowNs) {
+        if (removed.isEmpty() || nowNs - graceEndNs < 0) {
+            return 0;
+        }
+        for (int i = 0; i < removed.size(); i++) {
+            disconnect(removed.getLong(i));
+        }
+        removed.clear();
+        return 1;
+    }
+
+    /** Whether it is one of the other members as of the applied index, or a seed member. */
+    boolean knows(long memberId) {
+        return connected.containsLong(memberId);
+    }
+
+    /** A member lives elsewhere since an entry that this one has not applied yet: without it, it might never do so. */
+    void onMoved(long memberId, String peerUrl, long asOfIndex) {
+        Moved before = moved.get(memberId);
+        if (before != null && before.asOfIndex >= asOfIndex) {
+            return;
+        }
+        moved.put(memberId, new Moved(peerUrl, asOfIndex));
+        if (before == null || !before.peerUrl.equals(peerUrl)) {
+            connect(memberId, peerUrl);
+        }
+    }
+
+    /** Whether this member itself was removed some time ago. */
+    public boolean isLongRemoved(long nowNs) {
+        MemberTable members = state.machine().members();
+        if (members.membership().isEmpty() || members.membership().contains(selfId)) {
+            removedSinceNs = 0;
+            return false;
+        }
+        if (removedSinceNs == 0) {
+            removedSinceNs = nowNs;
+        }
+        return nowNs - removedSinceNs >= REMOVED_LONG_NS;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a snapshot brings another table
+    private boolean isSeen(MemberTable members) {
+        return members == seen && members.changeCount() == changesSeen;
+    }
+
+    private void connect(MemberRecord member) {
+        if (member.peerUrls().isEmpty()) {
+            return;
+        }
+        Moved later = moved.get(member.memberId());
+        if (later != null && later.asOfIndex > state.machine().appliedIndex()) {
+            connect(member.memberId(), later.peerUrl);
+            return;
+        }
+        moved.remove(member.memberId());
+        connect(member.memberId(), member.peerUrls().get(0));
+    }
+
+    private void connect(long memberId, String peerUrl) {
+        try {
+            addPeer(memberId, peerUrl);
+        } catch (ConfigException | IllegalStateException e) {
+            if (seen == null) {
+                throw e; // at the start, where the operator sees it
+            }
+            LOG.error("member {} cannot be reached: {}", Long.toHexString(memberId), e.getMessage());
+            if (e instanceof ConfigException) {
+                return;
+            } // else the link knows it now, and tries again by itself
+        }
+        if (!connected.containsLong(memberId)) {
+            connected.addLong(memberId);
+        }
+    }
+
+    @Override
+    public int send(long memberId, PeerLane lane, DirectBuffer buffer, int offset, int length) {
+        return link.send(memberId, lane, buffer, offset, length);
+    }
+
+    @Override
+    public boolean isConnected(long memberId) {
+        return link.isConnected(memberId);
+    }
+
+    @Override
+    public boolean isHeard(long memberId) {
+        return link.isHeard(memberId);
+    }
+
+    @Override
+    public boolean hasAcknowledged(long memberId) {
+        return acknowledgedBy.contains(memberId);
+    }
+
+    @Override
+    public int frameLengthMax() {
+        return link.frameLengthMax();
+    }
+
+    @Override
+    public PeerCounters counters() {
+        return link.counters();
+    }
+
+    @Override
+    public String describe(long memberId) {
+        return MemberNames.describe(memberId, names.get(memberId));
+    }
+
+    public boolean isInRemovalGrace(long memberId) {
+        return removed.containsLong(memberId);
+    }
+
+    public int poll(PeerHandler handler, int limit) {
+        return link.poll(handler, limit);
+    }
+
+    public int pollUrgent(PeerHandler handler, int limit) {
+        return link.pollUrgent(handler, limit);
+    }
+
+    public boolean hasArrivals() {
+        return link.hasArrivals();
+    }
+
+    public void flush() {
+        link.flush();
+    }
+
+    @Override
+    public void close() {
+        link.close();
+    }
+
+    long[] seedIds() {
+        return seedMembers.stream().mapToLong(MemberRecord::memberId).toArray();
+    }
+
+    /** Maintained by the {@link IncarnationHandshake}. */
+    LongHashSet acknowledgedBy() {
+        return acknowledgedBy;
+    }
+
+    void addPeer(long memberId, String peerUrl) {
+        ListenUrl url = ListenUrl.parse("member", peerUrl);
+        link.addPeer(memberId, new PeerAddress(url.host(), url.port()));
+    }
+
+    void disconnect(long memberId) {
+        link.removePeer(memberId);
+        names.remove(memberId);
+    }
+}

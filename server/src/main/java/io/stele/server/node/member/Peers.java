@@ -1,0 +1,29 @@
+package io.stele.server.node.member;
+
+import io.stele.transport.peer.PeerCounters;
+import io.stele.transport.peer.PeerLane;
+import org.agrona.DirectBuffer;
+
+/** Sending to other members, and their status. */
+public interface Peers {
+    /** Sends a frame without blocking; returns a {@link io.stele.transport.SendResult}. */
+    int send(long memberId, PeerLane lane, DirectBuffer buffer, int offset, int length);
+
+    /** Whether frames to the member can arrive; true for some time after it has stopped. */
+    boolean isConnected(long memberId);
+
+    /** Whether frames from the member can arrive; likewise. */
+    boolean isHeard(long memberId);
+
+    /** Whether the member has persisted this member's incarnation, and so accepts its requests. */
+    boolean hasAcknowledged(long memberId);
+
+    /** The longest frame that can be sent. */
+    int frameLengthMax();
+
+    /** Traffic counters of the peer link. */
+    PeerCounters counters();
+
+    /** The member's name and ID, for log lines. */
+    String describe(long memberId);
+}

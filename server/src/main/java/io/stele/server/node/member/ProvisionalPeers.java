@@ -1,0 +1,171 @@
+package io.stele.server.node.member;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.server.config.ConfigException;
+import io.stele.server.machine.record.MemberRecord;
+import io.stele.server.node.state.StateView;
+import io.stele.transport.MalformedMessageException;
+import io.stele.transport.peer.PeerLane;
+import io.stele.transport.peer.codec.MessageHeaderDecoder;
+import io.stele.transport.peer.codec.MessageHeaderEncoder;
+import io.stele.transport.peer.codec.NewcomerDecoder;
+import io.stele.transport.peer.codec.NewcomerEncoder;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Members whose addition this member has not applied yet. One of them may be the leader by now, so a lagging member has
+ * to accept their messages in order to catch up.
+ *
+ * <ol>
+ *   <li>The incarnation handshake carries the applied index and a digest of the membership. A peer that has applied
+ *       more and has another membership sends its member list.
+ *   <li>Only known members are trusted, and only about unapplied entries. This member connects to the peers they name;
+ *       configuration and quorums still come from the log alone.
+ *   <li>Changed peer URLs are learned in the same way.
+ *   <li>A provisional peer is dropped once the entry that it was reported for has been applied.
+ * </ol>
+ */
+public final class ProvisionalPeers {
+    private static final Logger LOG = LoggerFactory.getLogger(ProvisionalPeers.class);
+
+    /** Listened to at once. */
+    private static final int NEWCOMERS_MAX = 16;
+
+    private static final int URL_LENGTH_MAX = 1024;
+
+    private record Newcomer(long memberId, String peerUrl, long asOfIndex) {}
+
+    private final RaftStatus raft;
+    private final StateView state;
+    private final PeerRegistry peers;
+
+    private final List<Newcomer> newcomers = new ArrayList<>();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
+    private final NewcomerDecoder decoder = new NewcomerDecoder();
+    private final NewcomerEncoder encoder = new NewcomerEncoder();
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
+
+    public ProvisionalPeers(RaftStatus raft, StateView state, PeerRegistry peers) {
+        this.raft = raft;
+        this.state = state;
+        this.peers = peers;
+    }
+
+    /** A member has told how far it is. */
+    void onState(long memberId, long appliedIndex, long memberDigest) {
+        if (appliedIndex >= state.machine().appliedIndex()
+                || memberDigest == state.machine().members().digestLow()
+                || state.isFenced()) {
+            return;
+        }
+        for (MemberRecord member : state.machine().members().members()) {
+            if (member.memberId() != memberId
+                    && member.memberId() != raft.memberId()
+                    && !member.peerUrls().isEmpty()) {
+                speakFor(member, memberId);
+            }
+        }
+    }
+
+    private void speakFor(MemberRecord member, long to) {
+        byte[] peerUrl = member.peerUrls().get(0).getBytes(StandardCharsets.UTF_8);
+        encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
+                .asOfIndex(state.machine().appliedIndex())
+                .memberId(member.memberId())
+                .putPeerUrl(peerUrl, 0, peerUrl.length);
+        peers.send(to, PeerLane.URGENT, buffer, 0, encoder.limit());
+    }
+
+    /** A member speaks for another one. */
+    public void onNewcomer(long from, DirectBuffer source, int offset, int length) {
+        Newcomer newcomer = decode(source, offset, length);
+        long memberId = newcomer.memberId;
+        if (!peers.knows(from)
+                || memberId == raft.memberId()
+                || newcomer.asOfIndex <= state.machine().appliedIndex()
+                || peers.isInRemovalGrace(memberId)
+                || (!state.isFenced() && state.machine().members().wasRemoved(memberId))) {
+            return;
+        }
+        if (peers.knows(memberId)) {
+            peers.onMoved(memberId, newcomer.peerUrl, newcomer.asOfIndex);
+            return;
+        }
+        int place = place(memberId);
+        if (place < 0 && newcomers.size() < NEWCOMERS_MAX) {
+            if (listenTo(newcomer, from)) {
+                newcomers.add(newcomer);
+            }
+        } else if (place >= 0 && newcomer.asOfIndex > newcomers.get(place).asOfIndex) {
+            boolean moved = !newcomer.peerUrl.equals(newcomers.get(place).peerUrl);
+            if (!moved || listenTo(newcomer, from)) {
+                newcomers.set(place, newcomer);
+            }
+        }
+    }
+
+    private Newcomer decode(DirectBuffer source, int offset, int length) {
+        header.wrap(source, offset);
+        int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;
+        int left = length - MessageHeaderDecoder.ENCODED_LENGTH - header.blockLength();
+        if (header.blockLength() < NewcomerDecoder.BLOCK_LENGTH || left < NewcomerDecoder.peerUrlHeaderLength()) {
+            throw new MalformedMessageException("a newcomer is cut off");
+        }
+        int urlLength = source.getInt(blockAt + header.blockLength(), ByteOrder.LITTLE_ENDIAN);
+        if (urlLength < 0 || urlLength > Math.min(URL_LENGTH_MAX, left - NewcomerDecoder.peerUrlHeaderLength())) {
+            throw new MalformedMessageException("a newcomer's address points outside");
+        }
+        decoder.wrap(source, blockAt, header.blockLength(), header.version());
+        byte[] peerUrl = new byte[urlLength];
+        decoder.getPeerUrl(peerUrl, 0, urlLength);
+        return new Newcomer(decoder.memberId(), new String(peerUrl, StandardCharsets.UTF_8), decoder.asOfIndex());
+    }
+
+    private int place(long memberId) {
+        for (int i = 0; i < newcomers.size(); i++) {
+            if (newcomers.get(i).memberId == memberId) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private boolean listenTo(Newcomer newcomer, long from) {
+        try {
+            peers.addPeer(newcomer.memberId, newcomer.peerUrl);
+        } catch (ConfigException | IllegalStateException e) {
+            LOG.warn("member {} cannot be reached: {}", Long.toHexString(newcomer.memberId), e.getMessage());
+            return false;
+        }
+        LOG.info(
+                "member {} is listened to: member {} knows it as of entry {}",
+                Long.toHexString(newcomer.memberId),
+                Long.toHexString(from),
+                newcomer.asOfIndex);
+        return true;
+    }
+
+    /** Lets go of those whom this member must know by itself now. */
+    public int doWork() {
+        int workCount = 0;
+        for (int i = newcomers.size() - 1; i >= 0; i--) {
+            Newcomer newcomer = newcomers.get(i);
+            if (newcomer.asOfIndex <= state.machine().appliedIndex()) {
+                newcomers.remove(i);
+                workCount++;
+                if (!peers.knows(newcomer.memberId) && !peers.isInRemovalGrace(newcomer.memberId)) {
+                    peers.disconnect(newcomer.memberId);
+                }
+            }
+        }
+        return workCount;
+    }
+}

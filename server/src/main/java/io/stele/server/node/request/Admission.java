@@ -1,0 +1,82 @@
+package io.stele.server.node.request;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.server.machine.request.Route;
+import io.stele.server.machine.request.RouteRule;
+import io.stele.server.machine.request.Router;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Origin;
+import io.stele.server.node.state.StateView;
+import io.stele.transport.ApiError;
+
+/** Decides from the request table whether this member accepts a request, and how it is routed. */
+final class Admission {
+    /** Keys that a read-only transaction may look at between two heartbeats. */
+    private static final int LOOKUPS_AT_ONCE_MAX = 10_000;
+
+    private final RaftStatus raft;
+    private final StateView state;
+    private final Router router = new Router();
+
+    Admission(RaftStatus raft, StateView state) {
+        this.raft = raft;
+        this.state = state;
+    }
+
+    /** Why the request is refused, in etcd's order; null if it is accepted. */
+    ApiError refusal(Envelope request) {
+        ApiError error = unavailability(request);
+        return error != null ? error : state.machine().validate(request.buffer(), request.offset(), request.length());
+    }
+
+    /** Why this member does not serve the request's type now; null if it does. */
+    ApiError unavailability(Envelope request) {
+        if (request.type() == null || !isAllowedFrom(request)) {
+            return request.origin() == Origin.PEER_PORT ? ApiError.NOT_ON_PEER_PORT : ApiError.UNIMPLEMENTED;
+        }
+        if (!state.serves() && !isServedDespiteCorruption(request)) {
+            return state.isFenced() ? ApiError.UNHEALTHY : ApiError.CORRUPT;
+        }
+        boolean asksLearner =
+                request.origin() != Origin.INTERNAL && raft.membership().isLearner(raft.memberId());
+        return asksLearner && !isServedByLearner(request) ? ApiError.NOT_FOR_LEARNER : null;
+    }
+
+    /** A long read-only transaction is proposed, because only an apply yields to heartbeats. */
+    Route route(Envelope request) {
+        Route route = tableRoute(request);
+        boolean isLongRead = route != Route.PROPOSE
+                && request.type().routeRule() == RouteRule.BY_TXN_OPERATIONS
+                && state.machine().lookupCount(request.buffer(), request.offset(), request.length())
+                        > LOOKUPS_AT_ONCE_MAX;
+        return isLongRead ? Route.PROPOSE : route;
+    }
+
+    private Route tableRoute(Envelope request) {
+        return router.route(request.type(), request.buffer(), request.offset(), request.length());
+    }
+
+    private static boolean isAllowedFrom(Envelope request) {
+        return switch (request.type().availability().source()) {
+            case INTERNAL -> request.origin() == Origin.INTERNAL;
+            case CLIENT_PORT -> request.origin() != Origin.PEER_PORT;
+            case ANY_PORT -> true;
+        };
+    }
+
+    private boolean isServedDespiteCorruption(Envelope request) {
+        return switch (request.type().availability().onCorruption()) {
+            case REFUSE -> false;
+            case SERVE_UNLESS_FENCED -> !state.isFenced();
+            case SERVE -> true;
+        };
+    }
+
+    private boolean isServedByLearner(Envelope request) {
+        return switch (request.type().availability().onLearner()) {
+            case REFUSE -> false;
+            case SERVE_IF_LOCAL -> tableRoute(request) == Route.LOCAL;
+            case SERVE -> true;
+        };
+    }
+}

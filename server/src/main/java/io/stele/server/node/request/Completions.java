@@ -1,0 +1,91 @@
+package io.stele.server.node.request;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.kv.ReplyEncoder;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.state.NodeCounters;
+import io.stele.storage.wal.EntryView;
+import io.stele.transport.ApiError;
+
+/** Completes proposed requests when the log has decided their fate, or when it can no longer be learned. */
+public final class Completions {
+    private final RaftStatus raft;
+    private final PendingProposals pending;
+    private final MemberRequests members;
+    private final CompactionReplies compactions;
+    private final Responder responder;
+    private final NodeCounters counters;
+
+    Completions(
+            RaftStatus raft,
+            PendingProposals pending,
+            MemberRequests members,
+            CompactionReplies compactions,
+            Responder responder,
+            NodeCounters counters) {
+        this.raft = raft;
+        this.pending = pending;
+        this.members = members;
+        this.compactions = compactions;
+        this.responder = responder;
+        this.counters = counters;
+    }
+
+    public void onDurable(long logIndex, long nowNs) {
+        pending.onDurable(logIndex, nowNs);
+    }
+
+    public void onCommitted(long logIndex, long nowNs) {
+        pending.onCommitted(logIndex, nowNs);
+    }
+
+    /** Returns the encoder for the entry's reply, or null if no client of this member waits for it. */
+    public ReplyEncoder beforeApply(long logIndex, long term) {
+        while (pending.isOvertaken(logIndex, term)) {
+            fail(pending.removeOldest(), ApiError.LEADER_CHANGED);
+        }
+        return pending.isNext(logIndex, term) ? responder.beginReply() : null;
+    }
+
+    /** Sends the reply, after {@link #beforeApply} has returned an encoder. */
+    public void afterApply(EntryView entry, long nowNs) {
+        counters.onApplied(pending.oldestAgeNs(nowNs));
+        Envelope request = pending.removeOldest();
+        ReplyEncoder reply = responder.reply();
+        if (entry.type() == StateMachine.MEMBERSHIP) {
+            members.onApplied(request, entry, nowNs);
+        } else if (!compactions.hold(request, reply.buffer(), 0, reply.length(), nowNs)) {
+            responder.complete(request);
+        }
+    }
+
+    /** Another leader overwrote these entries. A third may still commit them, so the outcome is unknown. */
+    public void onOverwritten(long logIndex) {
+        while (pending.ends(logIndex)) {
+            fail(pending.removeNewest(), ApiError.TIMEOUT_LEADER_LOST);
+        }
+    }
+
+    /** A snapshot does not show which proposals it includes. */
+    void onSnapshotInstalled(long logIndex) {
+        while (pending.begins(logIndex)) {
+            fail(pending.removeOldest(), ApiError.TIMEOUT_LEADER_LOST);
+        }
+    }
+
+    int expire(long nowNs) {
+        int workCount = 0;
+        while (pending.oldestAgeNs(nowNs) >= Envelope.TIMEOUT_NS) {
+            fail(pending.removeOldest(), raft.isLeader() ? ApiError.TIMEOUT : ApiError.TIMEOUT_LEADER_LOST);
+            workCount++;
+        }
+        return workCount;
+    }
+
+    private void fail(Envelope request, ApiError error) {
+        counters.onProposalFailed();
+        responder.fail(request, error);
+    }
+}

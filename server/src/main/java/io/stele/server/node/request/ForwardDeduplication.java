@@ -1,0 +1,83 @@
+package io.stele.server.node.request;
+
+import java.util.ArrayDeque;
+
+/**
+ * Which requests one member has forwarded here, so that a frame that the network repeats does nothing: the peer port
+ * does not promise that it never does.
+ *
+ * <pre>
+ *     ids:   ... forgotten: refused | ......... WINDOW ids, a bit each ......... | not seen yet: taken
+ *                                                                       newest ^
+ * </pre>
+ *
+ * <p>A member counts its requests up and has fewer under way than the window is wide, so one from behind the window is
+ * a repetition, or so late that its sender has given it up.
+ *
+ * <p>Each of a member's last lives has a window of its own: frames of a dead one may still be on their way, and be
+ * repeated, when the next one speaks.
+ */
+final class ForwardDeduplication {
+    static final int WINDOW = 4 * ForwardedRequests.UNDER_WAY_MAX;
+    static final int LIVES_MAX = 8;
+
+    private static final int MASK = WINDOW - 1;
+
+    private static final class Life {
+        private final long bootId;
+        private final long[] seen = new long[WINDOW / Long.SIZE];
+        private long newest;
+
+        Life(long bootId) {
+            this.bootId = bootId;
+        }
+
+        boolean isFirst(long requestId) {
+            if (requestId <= newest - WINDOW || requestId <= 0) {
+                return false;
+            }
+            if (requestId > newest) {
+                forget(requestId);
+                newest = requestId;
+            }
+            int word = (int) (requestId & MASK) / Long.SIZE;
+            long bit = 1L << requestId;
+            boolean isFirst = (seen[word] & bit) == 0;
+            seen[word] |= bit;
+            return isFirst;
+        }
+
+        /** The places of those between the newest and this one belonged to others, a window earlier. */
+        private void forget(long upTo) {
+            long from = Math.max(newest, upTo - WINDOW);
+            for (long id = from + 1; id <= upTo; id++) {
+                seen[(int) (id & MASK) / Long.SIZE] &= ~(1L << id);
+            }
+        }
+    }
+
+    private final ArrayDeque<Life> earlier = new ArrayDeque<>();
+    private Life latest = new Life(0);
+
+    /** Whether this request has not been seen before; from now on it has. */
+    boolean isFirst(long senderBootId, long requestId) {
+        if (senderBootId != latest.bootId) {
+            earlier.addFirst(latest);
+            latest = life(senderBootId);
+        }
+        return latest.isFirst(requestId);
+    }
+
+    private Life life(long bootId) {
+        for (Life life : earlier) {
+            if (life.bootId == bootId) {
+                earlier.remove(life);
+                return life;
+            }
+        }
+        if (earlier.size() == LIVES_MAX) {
+            earlier.removeLast();
+        }
+        return new Life(bootId);
+    }
+}

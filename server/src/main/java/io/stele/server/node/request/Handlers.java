@@ -1,0 +1,135 @@
+package io.stele.server.node.request;
+
+import io.stele.server.node.diagnostics.Reports;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.snapshot.SnapshotStreams;
+import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.state.NodeCounters;
+import io.stele.server.node.state.StateView;
+import io.stele.transport.ApiError;
+import io.stele.transport.codec.ErrorCode;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
+
+/** Executes the requests that do not go through the log. The state machine executes the others when it applies them. */
+final class Handlers {
+    private final Shared shared;
+    private final Reports reports;
+    private final Responder responder;
+    private final NodeCounters counters;
+    private final RangeScans scans;
+    private final SnapshotStreams snapshots;
+    private final HistoryHashes hashes;
+
+    /** The handlers that the pipeline also drives itself. */
+    record Shared(
+            WatchRequests watches,
+            LeaseRequests leases,
+            MemberRequests members,
+            LinearizableReads reads,
+            HeldRequests held) {}
+
+    Handlers(
+            Shared shared,
+            Reports reports,
+            Responder responder,
+            NodeCounters counters,
+            NodeConfig config,
+            StateView state,
+            NanoClock clock) {
+        this.shared = shared;
+        this.reports = reports;
+        this.responder = responder;
+        this.counters = counters;
+        scans = new RangeScans(state, responder, clock);
+        snapshots = new SnapshotStreams(config.identity(), state, responder);
+        hashes = new HistoryHashes(state, responder);
+    }
+
+    /** Returns the work done, in keys read. The build fails if a request type has no case here. */
+    int execute(Envelope request, long nowNs) {
+        long connectionId = request.connectionId();
+        DirectBuffer buffer = request.buffer();
+        int offset = request.offset();
+        switch (request.type()) {
+            case RANGE, TXN, LEASE_LEASES, AUTH_READ, ACCESS_CHECK, ALARM, DOWNGRADE -> {
+                counters.onRange();
+                scans.start(request, nowNs);
+            }
+            case LEASE_KEEP_ALIVE -> shared.leases.keepAlive(request);
+            case LEASE_TIME_TO_LIVE -> {
+                return shared.leases.timeToLive(request);
+            }
+            case MEMBER_LIST -> shared.members.list(request);
+            case MOVE_LEADER -> shared.members.moveLeader(request, nowNs);
+            case STATUS -> reports.status(request, nowNs);
+            case AUTHENTICATE -> responder.fail(request, ApiError.AUTH_NOT_ENABLED);
+            case DIAGNOSTICS -> responder.fail(request, ApiError.UNIMPLEMENTED);
+            case METRICS -> reports.metrics(request);
+            case DEFRAGMENT -> reports.defragmented(request);
+            case WATCH_CREATE -> stream(request, () -> shared.watches.create(connectionId, buffer, offset, nowNs));
+            case WATCH_CANCEL -> stream(request, () -> shared.watches.cancel(connectionId, buffer, offset));
+            case WATCH_PROGRESS -> stream(request, () -> shared.watches.progress(connectionId, buffer, offset, nowNs));
+            case SNAPSHOT -> stream(request, () -> snapshots.start(connectionId, request.correlationId(), nowNs));
+            case HASH_KV -> stream(request, () -> hashes.start(connectionId, buffer, offset));
+            case CANCEL -> stream(request, () -> cancel(connectionId, request.correlationId()));
+            case PUT,
+                    DELETE_RANGE,
+                    COMPACT,
+                    OPEN_SESSION,
+                    CLOSE_SESSION,
+                    LEASE_GRANT,
+                    LEASE_REVOKE,
+                    LEASE_EXPIRE,
+                    LEASE_CHECKPOINT,
+                    AUTH_CHANGE,
+                    TOKEN,
+                    FEATURE_LEVEL,
+                    MEMBER_CHANGE ->
+                throw new IllegalStateException(request.type() + " must be routed through the log");
+        }
+        return 1;
+    }
+
+    /** Continues long reads by a bounded number of slices. */
+    int doWork(long nowNs) {
+        return snapshots.doWork(nowNs) + hashes.doWork() + scans.doWork(nowNs);
+    }
+
+    void onDisconnected(long connectionId) {
+        snapshots.onDisconnected(connectionId);
+        hashes.onDisconnected(connectionId);
+        scans.onDisconnected(connectionId);
+        shared.watches.onDisconnected(connectionId);
+    }
+
+    /** Fails the long reads, because the pages that they pin are going away. */
+    void abortScans() {
+        snapshots.failAll();
+        hashes.failAll();
+        scans.failAll();
+    }
+
+    int openScanCount() {
+        return scans.openCount();
+    }
+
+    /** Runs a handler that sends its replies by connection, for as long as its stream lasts. */
+    private void stream(Envelope request, Runnable handler) {
+        handler.run();
+        responder.release(request, ErrorCode.OK);
+    }
+
+    private void cancel(long connectionId, long correlationId) {
+        Envelope waiting = shared.reads.remove(connectionId, correlationId);
+        if (waiting == null) {
+            waiting = shared.held.remove(connectionId, correlationId);
+        }
+        if (waiting != null) {
+            responder.fail(waiting, ApiError.CANCELLED);
+        } else if (!snapshots.cancel(connectionId, correlationId) && !hashes.cancel(connectionId, correlationId)) {
+            scans.cancel(connectionId, correlationId);
+        }
+    }
+}

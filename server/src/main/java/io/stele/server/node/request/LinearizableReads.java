@@ -1,0 +1,196 @@
+package io.stele.server.node.request;
+
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Stage;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.function.Consumer;
+
+/**
+ * Reads that wait for their read index.
+ *
+ * <p>The reads of one duty cycle form a batch and share one read index request. A batch is served when Raft has
+ * confirmed its index and the state machine has applied it. Batches are confirmed in any order and served in order.
+ */
+final class LinearizableReads {
+    /** Heap bytes of the waiting reads, not counting the last one added. */
+    static final int BYTES_MAX = 48 * 1024 * 1024;
+
+    /** Reads served in one cycle: after an outage there may be a hundred thousand. */
+    static final int SERVED_AT_ONCE = 4096;
+
+    /** While this many batches wait, further reads gather in the next one. */
+    static final int BATCHES_MAX = 128;
+
+    /** Batches kept for reuse. */
+    static final int FREE_MAX = 128;
+
+    private static final long UNCONFIRMED = Long.MAX_VALUE;
+
+    /** Takes over the reads that leave this queue. */
+    interface Server {
+        /** Returns the work done, in keys read. */
+        int serve(Envelope request);
+
+        /** The leader changed while the read waited; it may be retried. */
+        void drop(Envelope request);
+
+        void expire(Envelope request);
+    }
+
+    private static final class Batch {
+        private final ArrayDeque<Envelope> reads = new ArrayDeque<>();
+        private long requestId;
+        private long readIndex;
+        private long closedNs;
+        private long confirmedNs;
+        private boolean isReusable = true;
+    }
+
+    private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Batch> free = new ArrayDeque<>();
+    private Batch open;
+    private long bytes;
+    private long nextRequestId;
+
+    LinearizableReads(long firstRequestId) {
+        nextRequestId = firstRequestId;
+    }
+
+    /** False if the queue is full. */
+    boolean add(Envelope request, long nowNs) {
+        if (bytes >= BYTES_MAX) {
+            return false;
+        }
+        if (open == null) {
+            open = free.isEmpty() ? new Batch() : free.poll();
+        }
+        request.enter(Stage.REPLICATION, nowNs);
+        open.reads.add(request.retain());
+        bytes += request.footprint();
+        return true;
+    }
+
+    /** Removes a read that its client has cancelled; null if it does not wait here. */
+    Envelope remove(long connectionId, long correlationId) {
+        Envelope found = open == null ? null : Envelopes.remove(open.reads, connectionId, correlationId);
+        for (Iterator<Batch> batches = waiting.iterator(); found == null && batches.hasNext(); ) {
+            found = Envelopes.remove(batches.next().reads, connectionId, correlationId);
+        }
+        bytes -= found == null ? 0 : found.footprint();
+        return found;
+    }
+
+    /** Whether reads were added since the last {@link #closeBatch}, and their batch may end now. */
+    boolean wantsClosing() {
+        return open != null && waiting.size() < BATCHES_MAX;
+    }
+
+    /** Ends the batch, and returns the ID under which to request its read index. */
+    long closeBatch(long nowNs) {
+        open.closedNs = nowNs;
+        open.requestId = nextRequestId;
+        open.readIndex = UNCONFIRMED;
+        open.isReusable = open.reads.size() <= SERVED_AT_ONCE;
+        waiting.add(open);
+        open = null;
+        return nextRequestId++;
+    }
+
+    void onConfirmed(long requestId, long readIndex, long nowNs) {
+        Batch batch = find(requestId);
+        if (batch != null) {
+            batch.readIndex = readIndex;
+            batch.confirmedNs = nowNs;
+        }
+    }
+
+    void onDropped(long requestId, Server server) {
+        Batch dropped = find(requestId);
+        if (dropped != null) {
+            waiting.remove(dropped);
+            drain(dropped, server::drop);
+        }
+    }
+
+    /** Serves the confirmed batches whose index is applied. If a damaged page interrupts it, the rest stays queued. */
+    int serve(long appliedIndex, Server server) {
+        int workCount = 0;
+        Batch batch = waiting.peek();
+        while (batch != null
+                && batch.readIndex != UNCONFIRMED
+                && batch.readIndex <= appliedIndex
+                && workCount < SERVED_AT_ONCE) {
+            if (!batch.reads.isEmpty()) {
+                workCount += server.serve(poll(batch));
+            }
+            if (batch.reads.isEmpty()) {
+                recycle(waiting.poll());
+                batch = waiting.peek();
+            }
+        }
+        return workCount;
+    }
+
+    void dropAll(Server server) {
+        if (open != null) {
+            closeBatch(0);
+        }
+        while (!waiting.isEmpty()) {
+            drain(waiting.poll(), server::drop);
+        }
+    }
+
+    /** Expires the batches that were closed at or before {@code closedNs}. */
+    int expire(long closedNs, Server server) {
+        int workCount = 0;
+        while (!waiting.isEmpty() && waiting.peek().closedNs - closedNs <= 0) {
+            drain(waiting.poll(), server::expire);
+            workCount++;
+        }
+        return workCount;
+    }
+
+    int waitingCount() {
+        return waiting.size();
+    }
+
+    int freeCount() {
+        return free.size();
+    }
+
+    private Batch find(long requestId) {
+        Batch oldest = waiting.peek();
+        if (oldest != null && oldest.requestId == requestId) {
+            return oldest; // the usual case needs no iterator
+        }
+        for (Batch batch : waiting) {
+            if (batch.requestId == requestId) {
+                return batch;
+            }
+        }
+        return null;
+    }
+
+    private Envelope poll(Batch batch) {
+        Envelope request = batch.reads.poll();
+        bytes -= request.footprint();
+        if (batch.readIndex != UNCONFIRMED) {
+            request.enter(Stage.APPLY, batch.confirmedNs);
+        }
+        return request;
+    }
+
+    private void drain(Batch batch, Consumer<Envelope> to) {
+        while (!batch.reads.isEmpty()) {
+            to.accept(poll(batch));
+        }
+        recycle(batch);
+    }
+
+    private void recycle(Batch batch) {
+        if (batch.isReusable && free.size() < FREE_MAX) {
+            free.add(batch);
+        }
+    }
+}

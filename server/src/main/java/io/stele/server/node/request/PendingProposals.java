@@ -1,0 +1,118 @@
+package io.stele.server.node.request;
+
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Stage;
+import org.agrona.BitUtil;
+
+/** The requests that wait for their log entries: a ring in log order, so the oldest is the next to be applied. */
+final class PendingProposals {
+    private final int mask;
+    private final long[] logIndices;
+    private final long[] terms;
+    private final long[] proposedNs;
+    private final Envelope[] requests;
+    private long head;
+    private long tail;
+
+    /** The first proposals that are not known to be durable here, and not known to be committed. */
+    private long firstUnsynced;
+
+    private long firstUncommitted;
+
+    /** @param capacity most proposals in flight; rounded up to a power of two */
+    PendingProposals(int capacity) {
+        int length = BitUtil.findNextPositivePowerOfTwo(capacity);
+        mask = length - 1;
+        logIndices = new long[length];
+        terms = new long[length];
+        proposedNs = new long[length];
+        requests = new Envelope[length];
+    }
+
+    int count() {
+        return (int) (tail - head);
+    }
+
+    boolean isFull() {
+        return count() > mask;
+    }
+
+    boolean hasRoomFor(int proposals) {
+        return mask + 1 - count() >= proposals;
+    }
+
+    void add(long logIndex, long term, Envelope request, long nowNs) {
+        assert !isFull() : "the caller checks isFull before it proposes";
+        assert !ends(logIndex) : "proposals come in log order";
+        request.enter(Stage.FSYNC, nowNs);
+        int slot = slot(tail++);
+        logIndices[slot] = logIndex;
+        terms[slot] = term;
+        proposedNs[slot] = nowNs;
+        requests[slot] = request.keepHead();
+    }
+
+    void onDurable(long logIndex, long nowNs) {
+        firstUnsynced = advance(Math.max(firstUnsynced, firstUncommitted), logIndex, Stage.REPLICATION, nowNs);
+    }
+
+    void onCommitted(long logIndex, long nowNs) {
+        firstUncommitted = advance(firstUncommitted, logIndex, Stage.APPLY, nowNs);
+    }
+
+    /** Whether the oldest proposal is exactly this entry. */
+    boolean isNext(long logIndex, long term) {
+        return head != tail && logIndices[slot(head)] == logIndex && terms[slot(head)] == term;
+    }
+
+    /** Whether another entry has taken the oldest proposal's place in the log. */
+    boolean isOvertaken(long logIndex, long term) {
+        return begins(logIndex) && !isNext(logIndex, term);
+    }
+
+    /** Whether the oldest proposal has this index or a lower one. */
+    boolean begins(long logIndex) {
+        return head != tail && logIndices[slot(head)] <= logIndex;
+    }
+
+    /** Whether the newest proposal has this index or a higher one. */
+    boolean ends(long logIndex) {
+        return head != tail && logIndices[slot(tail - 1)] >= logIndex;
+    }
+
+    /** How long the oldest proposal has waited; 0 if there is none. */
+    long oldestAgeNs(long nowNs) {
+        return head == tail ? 0 : nowNs - proposedNs[slot(head)];
+    }
+
+    Envelope removeOldest() {
+        assert head != tail;
+        return take(head++);
+    }
+
+    Envelope removeNewest() {
+        assert head != tail;
+        tail--;
+        firstUnsynced = Math.min(firstUnsynced, tail);
+        firstUncommitted = Math.min(firstUncommitted, tail);
+        return take(tail);
+    }
+
+    private long advance(long from, long logIndex, Stage stage, long nowNs) {
+        long position = Math.max(from, head);
+        while (position < tail && logIndices[slot(position)] <= logIndex) {
+            requests[slot(position++)].enter(stage, nowNs);
+        }
+        return position;
+    }
+
+    private Envelope take(long position) {
+        Envelope request = requests[slot(position)];
+        requests[slot(position)] = null;
+        return request;
+    }
+
+    private int slot(long position) {
+        return (int) position & mask;
+    }
+}

@@ -1,0 +1,134 @@
+package io.stele.server.node.request;
+
+import io.stele.consensus.ProposeResult;
+import io.stele.consensus.Proposer;
+import io.stele.consensus.log.Entry;
+import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.record.MachineLimits;
+import io.stele.server.machine.request.RequestType;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.state.StateView;
+import io.stele.transport.ApiError;
+import io.stele.transport.codec.LeaseGrantRequestDecoder;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import java.util.concurrent.TimeUnit;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+
+/** The leader's write path: checks alarms, disk space and quota, and proposes the request. */
+final class Proposals {
+    /** Keys that a proposed transaction may look at: several seconds in which no member serves other requests. */
+    private static final long LOOKUPS_MAX = 50_000_000;
+
+    /** The fewest bytes that a comparison or a range takes in a transaction. */
+    private static final int LOOKUP_LENGTH_MIN = 16;
+
+    private static final int TTL_OFFSET =
+            MessageHeaderEncoder.ENCODED_LENGTH + LeaseGrantRequestDecoder.ttlEncodingOffset();
+
+    private final StateView state;
+    private final PendingProposals pending;
+    private final HeldRequests held;
+    private final Responder responder;
+    private final Proposer raft;
+    private final QuotaGuard quota;
+    private final DiskFullAdmission diskFull;
+    private final long ttlMin;
+    private final ExpandableArrayBuffer rewritten = new ExpandableArrayBuffer(128);
+
+    Proposals(
+            StateView state,
+            PendingProposals pending,
+            HeldRequests held,
+            Responder responder,
+            NodeConfig config,
+            ReplicatedLog log) {
+        this.state = state;
+        this.pending = pending;
+        this.held = held;
+        this.responder = responder;
+        raft = log.proposer();
+        quota = new QuotaGuard(state, config.server().quotaBackendBytes());
+        diskFull = new DiskFullAdmission(log, state);
+        ttlMin = (TimeUnit.NANOSECONDS.toMillis(config.electionTimeoutNs()) * 3 / 2 + 999) / 1000;
+    }
+
+    QuotaGuard quota() {
+        return quota;
+    }
+
+    /** Proposes a request whose reply is awaited, or holds or fails it. */
+    void propose(Envelope request, long nowNs) {
+        // Forwarded requests bypass the back pressure on clients, so the ring can be full.
+        ApiError refusal = pending.isFull() ? ApiError.TOO_MANY_REQUESTS : refusal(request);
+        if (refusal != null) {
+            responder.fail(request, refusal);
+            return;
+        }
+        long result = append(request);
+        if (result > 0) {
+            pending.add(result, raft.term(), request, nowNs);
+        } else if (result == ProposeResult.TRANSFERRING) {
+            held.hold(request, ApiError.NO_LEADER, nowNs);
+        } else {
+            responder.fail(request, error(result));
+        }
+    }
+
+    /** Proposes a request without waiting for its reply; the caller keeps the envelope. */
+    boolean tryPropose(Envelope request) {
+        return refusal(request) == null && append(request) > 0;
+    }
+
+    /** The client's error for a negative {@link ProposeResult}. */
+    static ApiError error(long result) {
+        if (result == ProposeResult.MEMBERSHIP_INVALID) {
+            return ApiError.UNHEALTHY;
+        }
+        if (result == ProposeResult.TOO_LARGE) {
+            return ApiError.REQUEST_TOO_LARGE;
+        }
+        if (result == ProposeResult.OVERLOADED) {
+            return ApiError.TOO_MANY_REQUESTS;
+        }
+        return result == ProposeResult.NO_LEADER ? ApiError.NO_LEADER : ApiError.NOT_LEADER;
+    }
+
+    private ApiError refusal(Envelope request) {
+        DirectBuffer buffer = request.buffer();
+        int offset = request.offset();
+        int length = request.length();
+        StateMachine machine = state.machine();
+        if (request.type() == RequestType.TXN
+                && length / LOOKUP_LENGTH_MIN * machine.keyCount() > LOOKUPS_MAX
+                && machine.lookupCount(buffer, offset, length) > LOOKUPS_MAX) {
+            return ApiError.TOO_MANY_OPERATIONS;
+        }
+        ApiError alarm = machine.alarmRefusal(buffer, offset, length);
+        if (alarm != null) {
+            return alarm;
+        }
+        boolean fitsOnDisk = !state.isDiskFull() || diskFull.allows(buffer, offset, length);
+        return fitsOnDisk && !quota.refuses(buffer, offset, length) ? null : ApiError.NO_SPACE;
+    }
+
+    private long append(Envelope request) {
+        if (!isTtlTooShort(request)) {
+            return raft.propose(Entry.COMMAND, request.buffer(), request.offset(), request.length());
+        }
+        rewritten.putBytes(0, request.buffer(), request.offset(), request.length());
+        rewritten.putLong(TTL_OFFSET, ttlMin, LeaseGrantRequestDecoder.BYTE_ORDER);
+        return raft.propose(Entry.COMMAND, rewritten, 0, request.length());
+    }
+
+    /** As in etcd, a lease outlasts this leader's election timeout. The state machine enforces the fixed minimum. */
+    private boolean isTtlTooShort(Envelope request) {
+        return request.type() == RequestType.LEASE_GRANT
+                && ttlMin > MachineLimits.LEASE_TTL_MIN
+                && request.buffer().getLong(request.offset() + TTL_OFFSET, LeaseGrantRequestDecoder.BYTE_ORDER)
+                        < ttlMin;
+    }
+}

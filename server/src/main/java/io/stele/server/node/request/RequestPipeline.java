@@ -1,0 +1,349 @@
+package io.stele.server.node.request;
+
+import io.stele.consensus.Proposer;
+import io.stele.server.node.agent.CycleTime;
+import io.stele.server.node.diagnostics.Diagnostics;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.InternalRequests;
+import io.stele.server.node.envelope.Origin;
+import io.stele.server.node.envelope.PeerConnections;
+import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.envelope.Stage;
+import io.stele.server.node.lease.LeaseKeeper;
+import io.stele.server.node.log.RaftSetup;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.member.Peers;
+import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.state.NodeCounters;
+import io.stele.server.node.state.StateView;
+import io.stele.storage.file.StorageException;
+import io.stele.transport.ApiError;
+import io.stele.transport.client.Caller;
+import io.stele.transport.client.ClientHandler;
+import io.stele.transport.client.ClientLink;
+import io.stele.transport.codec.ErrorCode;
+import org.agrona.DirectBuffer;
+
+/**
+ * Owns the client link and every request until its reply. All entry paths end in {@link #submit(Envelope)}:
+ *
+ * <pre>
+ *   envelope → admit → route
+ *       read:   execute, locally or after a read index
+ *       write:  forward to the leader, or check the quota → propose → WAL → commit → apply → reply
+ * </pre>
+ */
+public final class RequestPipeline implements InternalRequests, AutoCloseable {
+    /** Requests polled in one cycle; bounds how long the other phases wait. */
+    private static final int REQUESTS_PER_CYCLE = 512;
+
+    private final ClientLink clients;
+    private final StateView state;
+    private final CycleTime time;
+    private final Proposer raft;
+    private final NodeCounters counters;
+
+    private final Responder responder;
+    private final Admission admission;
+    private final PendingProposals pending = new PendingProposals(RaftSetup.PENDING_MAX);
+    private final LinearizableReads reads;
+    private final HeldRequests held;
+    private final Proposals proposals;
+    private final ForwardedRequests forwarded;
+    private final CompactionReplies compactions;
+    private final Completions completions;
+    private final MemberRequests members;
+    private final LeaseKeeper leaseKeeper;
+    private final LeaseRequests leases;
+    private final WatchRequests watches;
+    private final Handlers handlers;
+    private final ClientHandler ingress = new Ingress();
+    private final LinearizableReads.Server readServer = new ReadServer();
+    private long polledNs;
+
+    public RequestPipeline(
+            ClientLink clients,
+            StateView state,
+            CycleTime time,
+            NodeConfig config,
+            ReplicatedLog log,
+            Peers peers,
+            Diagnostics diagnostics) {
+        this.clients = clients;
+        this.state = state;
+        this.time = time;
+        raft = log.proposer();
+        counters = diagnostics.counters();
+        PeerConnections connections = new PeerConnections(clients, peers);
+        responder = new Responder(
+                connections,
+                raft,
+                state,
+                config.frameLengthMax(),
+                time.source(),
+                diagnostics.requestObserver(connections));
+        admission = new Admission(raft, state);
+        reads = new LinearizableReads(config.bootId());
+        held = new HeldRequests(raft, peers, pending, responder, this::submit);
+        proposals = new Proposals(state, pending, held, responder, config, log);
+        compactions = new CompactionReplies(state, responder);
+        forwarded = new ForwardedRequests(config, raft, peers, responder, this::submit, connections, compactions);
+        members = new MemberRequests(config, log, state, peers, pending, responder, time.nanoTime());
+        completions = new Completions(raft, pending, members, compactions, responder, counters);
+        leaseKeeper = new LeaseKeeper(config, raft, state, this, time);
+        leases = new LeaseRequests(state, leaseKeeper, reads, responder, counters, this::submit);
+        watches = new WatchRequests(config, raft, state, responder);
+        handlers = new Handlers(
+                new Handlers.Shared(watches, leases, members, reads, held),
+                diagnostics.reports(responder, watches.hub(), pending::count),
+                responder,
+                counters,
+                config,
+                state,
+                time.source());
+    }
+
+    // The path of a request
+
+    /** Takes over an envelope. A request that had to wait for a leader is submitted, and checked, again. */
+    private void submit(Envelope request) {
+        try {
+            ApiError refusal = admission.refusal(request);
+            if (refusal == null) {
+                route(request, time.nanoTime());
+            } else {
+                responder.fail(request, refusal);
+            }
+        } catch (StorageException e) {
+            throw failOnDamage(request, e);
+        }
+    }
+
+    @Override
+    public void submit(DirectBuffer request, int length) {
+        submit(responder.openInternal(request, length, time.nanoTime()));
+    }
+
+    @Override
+    public boolean tryPropose(DirectBuffer buffer, int length) {
+        Envelope request = responder.openInternal(buffer, length, time.nanoTime());
+        boolean isProposed = admission.unavailability(request) == null && proposals.tryPropose(request);
+        responder.release(request, isProposed ? ErrorCode.OK : ErrorCode.UNAVAILABLE);
+        return isProposed;
+    }
+
+    private void route(Envelope request, long nowNs) {
+        switch (admission.route(request)) {
+            case LOCAL -> {
+                request.enter(Stage.APPLY, nowNs);
+                handlers.execute(request, nowNs);
+            }
+            case READ_INDEX -> awaitReadIndex(request, nowNs);
+            case LEADER_READ_INDEX -> {
+                if (raft.isLeader()) {
+                    awaitReadIndex(request, nowNs);
+                } else {
+                    forward(request, nowNs);
+                }
+            }
+            case PROPOSE -> {
+                if (raft.isLeader()) {
+                    proposals.propose(request, nowNs);
+                } else {
+                    forward(request, nowNs);
+                }
+            }
+            case RECONFIGURE -> reconfigure(request, nowNs);
+        }
+    }
+
+    private void awaitReadIndex(Envelope request, long nowNs) {
+        if (!reads.add(request, nowNs)) {
+            responder.fail(request, ApiError.TOO_MANY_REQUESTS);
+        }
+    }
+
+    private void reconfigure(Envelope request, long nowNs) {
+        boolean isLeader = raft.isLeader();
+        if (!isLeader && !members.takesOverFirst(request, nowNs)) {
+            forward(request, nowNs);
+        } else if (!isLeader || !members.change(request, nowNs)) {
+            held.hold(request, ApiError.NO_LEADER, nowNs);
+        }
+    }
+
+    private void forward(Envelope request, long nowNs) {
+        ApiError error = held.isBackPressured() ? ApiError.TOO_MANY_REQUESTS : forwarded.forward(request, nowNs);
+        if (error == ApiError.TOO_MANY_REQUESTS) {
+            held.holdBackPressured(request, nowNs);
+        } else if (error != null) {
+            held.hold(request, error, nowNs);
+        }
+    }
+
+    /** A damaged page interrupted the request while no queue held it. */
+    private StorageException failOnDamage(Envelope request, StorageException damage) {
+        if (request.isOpen()) {
+            responder.fail(request, ApiError.UNHEALTHY);
+        }
+        return damage;
+    }
+
+    // The duty cycle, in order
+
+    /** Polls clients. Under back pressure it does not: the ingress ring fills and clients wait. */
+    public int poll(long nowNs) {
+        if (!pending.hasRoomFor(REQUESTS_PER_CYCLE)
+                || raft.uncommittedBytes() > RaftSetup.UNCOMMITTED_BYTES_MAX
+                || held.isFull()) {
+            return 0;
+        }
+        polledNs = nowNs;
+        return clients.poll(ingress, REQUESTS_PER_CYCLE);
+    }
+
+    /** Resubmits waiting requests, and requests one read index for this cycle's linearizable reads. */
+    public int dispatch(long nowNs) {
+        int workCount = held.doWork(nowNs) + leases.doWork(nowNs);
+        if (reads.wantsClosing()) {
+            raft.requestRead(reads.closeBatch(nowNs));
+            workCount++;
+        }
+        return workCount;
+    }
+
+    /** Acts on what was applied: lease timers, watch events, finished compactions and membership changes. */
+    public int afterApply(long nowNs) {
+        int workCount = compactions.doWork() + leaseKeeper.doWork(polledNs) + watches.deliver(nowNs);
+        return workCount + (state.isFenced() ? 0 : members.doWork(this, nowNs));
+    }
+
+    /** Serves confirmed reads, then slices of long reads and of unsynced watchers. */
+    public int serve(boolean isNodeBusy, long nowNs) {
+        int workCount = reads.serve(state.machine().appliedIndex(), readServer);
+        workCount += forwarded.doWork(nowNs) + responder.retry() + handlers.doWork(nowNs);
+        return workCount + watches.catchUp(isNodeBusy || workCount > 0, nowNs);
+    }
+
+    /** Times requests out. Call after {@link #serve}: after a pause, results and deadlines arrive together. */
+    public int expire(long nowNs) {
+        return completions.expire(nowNs) + reads.expire(nowNs - Envelope.TIMEOUT_NS, readServer) + leases.expire(nowNs);
+    }
+
+    public void flush() {
+        clients.flush();
+    }
+
+    // Events from the log, the peers and the state store
+
+    public Completions completions() {
+        return completions;
+    }
+
+    public void onReadIndex(long requestId, long readIndex, long nowNs) {
+        reads.onConfirmed(requestId, readIndex, nowNs);
+    }
+
+    public void onReadIndexFailed(long requestId) {
+        reads.onDropped(requestId, readServer);
+    }
+
+    public void onForwardedRequest(long memberId, DirectBuffer frame, int offset, int length, long nowNs) {
+        forwarded.onRequest(memberId, frame, offset, length, nowNs);
+    }
+
+    public void onForwardedReply(long memberId, DirectBuffer frame, int offset, int length, long nowNs) {
+        forwarded.onReply(memberId, frame, offset, length, nowNs);
+    }
+
+    public void beforeSnapshotInstall() {
+        handlers.abortScans();
+    }
+
+    public void afterSnapshotInstall() {
+        completions.onSnapshotInstalled(state.machine().appliedIndex());
+        watches.onStateReplaced();
+    }
+
+    public void onFenced() {
+        handlers.abortScans();
+        reads.dropAll(readServer);
+    }
+
+    // Status
+
+    public QuotaGuard quota() {
+        return proposals.quota();
+    }
+
+    public int pendingProposalCount() {
+        return pending.count();
+    }
+
+    public int openScanCount() {
+        return handlers.openScanCount();
+    }
+
+    /** Time until batched watch events are due; 0 if there are none. */
+    public long watchDelayNs() {
+        return watches.restingNs();
+    }
+
+    @Override
+    public void close() {
+        clients.close();
+    }
+
+    private final class Ingress implements ClientHandler {
+        @Override
+        public void onConnected(long connectionId) {
+            counters.onConnected();
+        }
+
+        @Override
+        public void onRequest(long connectionId, DirectBuffer buffer, int offset, int length) {
+            Caller caller = clients.caller();
+            Origin origin = caller.isPeerPort() ? Origin.PEER_PORT : Origin.CLIENT;
+            Envelope request = responder.open(origin, connectionId, buffer, offset, length, time.nanoTime());
+            submit(request.from(caller, clients.receivedNs()));
+        }
+
+        @Override
+        public void onDisconnected(long connectionId) {
+            counters.onDisconnected();
+            handlers.onDisconnected(connectionId);
+            responder.onDisconnected(connectionId);
+        }
+    }
+
+    private final class ReadServer implements LinearizableReads.Server {
+        @Override
+        public int serve(Envelope request) {
+            try {
+                return handlers.execute(request, time.nanoTime());
+            } catch (StorageException e) {
+                throw failOnDamage(request, e);
+            }
+        }
+
+        @Override
+        public void drop(Envelope request) {
+            counters.onReadIndexFailed();
+            if (request.origin() == Origin.INTERNAL) {
+                leases.onConfirmationFailed(request);
+            } else {
+                held.hold(request, ApiError.LEADER_CHANGED, time.nanoTime());
+            }
+        }
+
+        @Override
+        public void expire(Envelope request) {
+            counters.onReadIndexFailed();
+            if (request.origin() == Origin.INTERNAL) {
+                leases.onConfirmationFailed(request);
+            } else {
+                responder.fail(request, ApiError.TIMEOUT);
+            }
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.stele.server.node.state;
+
+import io.stele.storage.wal.Superblock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Whether this member's state may be served. Written by the node's thread.
+ *
+ * <ul>
+ *   <li>Fenced: the state differs from the majority's or is unreadable. The member refuses requests and does not lead
+ *       until it has installed a snapshot. It keeps its log and its vote. Fencing survives a restart.
+ *   <li>Corrupt cluster: the states differ and no majority agrees. All members refuse requests until an operator has
+ *       removed enough of them for a majority to agree.
+ * </ul>
+ */
+public final class StateIntegrity {
+    private static final Logger LOG = LoggerFactory.getLogger(StateIntegrity.class);
+
+    private final Superblock superblock;
+    private volatile boolean fenced;
+    private volatile boolean corrupt;
+    private volatile long fencedCount;
+    private long agreementCount;
+
+    StateIntegrity(Superblock superblock) {
+        this.superblock = superblock;
+        fenced = superblock.isStateLost();
+        if (fenced) {
+            LOG.warn("the state of this member was found wrong in an earlier life: it serves nobody until it has"
+                    + " another one");
+        }
+    }
+
+    /** Any thread: whether another state is needed. */
+    public boolean isFenced() {
+        return fenced;
+    }
+
+    /** Any thread: whether no majority of the members has one state. */
+    public boolean isClusterCorrupt() {
+        return corrupt;
+    }
+
+    /** How often the state was fenced in this life; any thread. */
+    public long fencedCount() {
+        return fencedCount;
+    }
+
+    /** How often a majority was found to have one state. */
+    public long agreementCount() {
+        return agreementCount;
+    }
+
+    public void fence(String why) {
+        if (fenced) {
+            return;
+        }
+        LOG.error(
+                "FENCED: the state of this member cannot be believed: {}. It serves nobody until it has the state of"
+                        + " another member",
+                why);
+        fenced = true;
+        long countBefore = fencedCount; // one thread writes
+        fencedCount = countBefore + 1;
+        superblock.saveStateLost(true);
+    }
+
+    /** Another state has taken the place of the present one, durably. */
+    void unfence(long logIndex) {
+        if (fenced) {
+            superblock.saveStateLost(false);
+            fenced = false;
+            LOG.warn("this member has got another state, as of entry {}: it serves again", logIndex);
+        }
+    }
+
+    public void corruptCluster(boolean found, long logIndex) {
+        if (found && !corrupt) {
+            LOG.error(
+                    "CORRUPT: the members differ in their states as of entry {}, and no majority agrees: nobody serves."
+                            + " Find out who is right, and remove the others",
+                    logIndex);
+        } else if (!found && corrupt) {
+            LOG.warn("a majority of the members has one state again, as of entry {}", logIndex);
+        }
+        corrupt = found;
+        agreementCount += found ? 0 : 1;
+    }
+}

@@ -1,0 +1,260 @@
+package io.stele.server.node.state;
+
+import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.kv.HistoryHash;
+import io.stele.server.machine.kv.Pulse;
+import io.stele.server.machine.kv.ReplyEncoder;
+import io.stele.server.node.agent.BackgroundPace;
+import io.stele.server.node.agent.CheckpointAgent;
+import io.stele.server.node.agent.SpaceAgent;
+import io.stele.server.node.agent.SpaceGuard;
+import io.stele.storage.file.StorageException;
+import io.stele.storage.page.Checkpoint;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.page.ReadView;
+import io.stele.storage.wal.EntryView;
+import io.stele.storage.wal.Superblock;
+import org.agrona.concurrent.NanoClock;
+
+/** Owns the applied state: pages, key index, state machine, digests and fencing. Used by the node's thread. */
+public final class StateStore implements StateView, AutoCloseable {
+    /** Background steps taken at once: compacted versions, index entries, pages. */
+    private static final int BACKGROUND_STEPS = 8;
+
+    /** Removals that one step may cause: two versions, in two trees. */
+    private static final int REMOVALS_PER_STEP = 4;
+
+    private final StateExchange exchange;
+    private final SpaceGuard space;
+    private final CheckpointAgent checkpointAgent;
+    private final SpaceAgent spaceAgent;
+    private final NanoClock clock;
+    private final StateIntegrity integrity;
+    private final DigestHistory digests = new DigestHistory();
+    private final BackgroundPace pace;
+    private OpenState current;
+    private PageStore store;
+    private StateMachine machine;
+    private Pulse applyYield = Pulse.NONE;
+    private Runnable onReplaced = () -> {};
+    private long durableMemberChanges;
+    private long checkpointingMemberChanges;
+
+    public StateStore(
+            StateExchange exchange,
+            SpaceGuard space,
+            CheckpointAgent checkpointAgent,
+            SpaceAgent spaceAgent,
+            NanoClock clock,
+            Superblock superblock,
+            OpenState recovered) {
+        this.exchange = exchange;
+        this.space = space;
+        this.checkpointAgent = checkpointAgent;
+        this.spaceAgent = spaceAgent;
+        this.clock = clock;
+        integrity = new StateIntegrity(superblock);
+        pace = new BackgroundPace(clock.nanoTime());
+        adopt(recovered);
+        durableMemberChanges = machine.members().changeCount();
+    }
+
+    /**
+     * Sets the callbacks into the node.
+     *
+     * @param duringLongApply called repeatedly while a long entry is applied
+     * @param afterInstall called when a snapshot has replaced the state
+     */
+    public void callbacks(Pulse duringLongApply, Runnable afterInstall) {
+        applyYield = duringLongApply;
+        onReplaced = afterInstall;
+        machine.pulse(applyYield);
+    }
+
+    @Override
+    public StateMachine machine() {
+        return machine;
+    }
+
+    @Override
+    public boolean isFenced() {
+        return integrity.isFenced();
+    }
+
+    @Override
+    public boolean isClusterCorrupt() {
+        return integrity.isClusterCorrupt();
+    }
+
+    @Override
+    public boolean isDiskFull() {
+        return space.isExhausted();
+    }
+
+    @Override
+    public boolean arePinnedPagesNeeded() {
+        return space.misses(store.spaceAwaiting());
+    }
+
+    @Override
+    public long fileLength() {
+        return store.fileLength();
+    }
+
+    @Override
+    public long spaceUsed() {
+        return store.spaceUsed();
+    }
+
+    @Override
+    public long spaceObtainable() {
+        return store.spaceObtainable();
+    }
+
+    @Override
+    public long durableMemberChanges() {
+        return durableMemberChanges;
+    }
+
+    @Override
+    public ReadView pin() {
+        return store.pin();
+    }
+
+    @Override
+    public HistoryHash historyHash(long revision) {
+        return new HistoryHash(store, revision);
+    }
+
+    public StateIntegrity integrity() {
+        return integrity;
+    }
+
+    public DigestHistory digests() {
+        return digests;
+    }
+
+    /** For the simulator's and the tests' checks. */
+    public PageStore inspectPages() {
+        return store;
+    }
+
+    /** On a full disk the page store keeps its last free pages for removals. Call once a duty cycle. */
+    public void updateSpacePolicy() {
+        store.onlyRemovals(space.isExhausted());
+    }
+
+    /** Applies the next committed entry. {@code reply} is null if no client of this member waits for it. */
+    public void apply(long logIndex, EntryView entry, ReplyEncoder reply) {
+        machine.apply(logIndex, entry.term(), entry.type(), entry.buffer(), entry.offset(), entry.length(), reply);
+        recordDigest();
+    }
+
+    /** Replaces the state with the received snapshot. The space agent is held and no checkpoint is in progress. */
+    public void installSnapshot() {
+        current.close();
+        adopt(exchange.installIncoming());
+        spaceAgent.exchange(store);
+        onReplaced.run();
+        integrity.unfence(machine.appliedIndex());
+    }
+
+    public boolean isCheckpointing() {
+        return checkpointAgent.isBusy();
+    }
+
+    /** False during another checkpoint, and while a snapshot is about to be installed. */
+    public boolean mayCheckpoint() {
+        return !isCheckpointing() && !spaceAgent.isHoldWanted();
+    }
+
+    /** Whether a checkpoint would persist changes or free space. */
+    public boolean isCheckpointUseful() {
+        return store.checkpointWanted();
+    }
+
+    /** Hands a checkpoint to the checkpoint agent; false, with nothing changed, if the disk is too full. */
+    public boolean beginCheckpoint() {
+        Checkpoint checkpoint;
+        try {
+            checkpoint = store.begin();
+        } catch (StorageException e) {
+            if (e.kind() == StorageException.Kind.NO_SPACE && space.isExhausted()) {
+                return false;
+            }
+            throw e;
+        }
+        checkpointingMemberChanges = machine.members().changeCount();
+        checkpointAgent.submit(checkpoint);
+        checkpointAgent.wake();
+        return true;
+    }
+
+    /** Returns true once for each checkpoint that has become durable. */
+    public boolean pollCheckpoint() {
+        Checkpoint done = checkpointAgent.pollDone();
+        if (done == null) {
+            return false;
+        }
+        store.complete(done);
+        durableMemberChanges = checkpointingMemberChanges;
+        return true;
+    }
+
+    /** Compaction, index warm-up and page reclamation, in a bounded share of a busy node's time. */
+    public int doBackgroundWork(boolean isNodeBusy, long nowNs) {
+        if (spaceAgent.isWanted()) {
+            spaceAgent.wake();
+        }
+        if (isNodeBusy) {
+            pace.onWork(nowNs);
+        }
+        if (isFenced() || !pace.isDue(nowNs)) {
+            return pace.mustStayAwake() ? 1 : 0;
+        }
+        long beginNs = clock.nanoTime();
+        int budget = BACKGROUND_STEPS;
+        if (space.isExhausted()) {
+            // A removal copies pages before it frees any. If they do not fit, the next checkpoint frees some.
+            budget = store.ensureSpace(REMOVALS_PER_STEP, 0) ? 1 : 0;
+        }
+        int steps = budget == 0 ? 0 : machine.doBackgroundWork(budget) + reclaim(budget, nowNs);
+        pace.onDone(beginNs, clock.nanoTime(), steps, machine.isCompacting());
+        return steps;
+    }
+
+    /** Writes a checkpoint on the calling thread, after the agents have stopped. */
+    public void finalCheckpoint() {
+        while (checkpointAgent.isBusy()) {
+            checkpointAgent.doWork();
+            pollCheckpoint();
+        }
+        store.checkpoint();
+    }
+
+    @Override
+    public void close() {
+        current.close();
+    }
+
+    private int reclaim(int budget, long nowNs) {
+        pace.onApplied(machine.appliedIndex(), nowNs);
+        return pace.isFullSpeed() && !store.isReclaimUrgent() ? 0 : store.reclaim(budget, pace.isBusy(nowNs));
+    }
+
+    private void adopt(OpenState state) {
+        current = state;
+        store = state.store();
+        machine = state.machine();
+        machine.pulse(applyYield);
+        digests.clear();
+        recordDigest();
+    }
+
+    /** A joining member has no state before its first snapshot, and so no digest to compare. */
+    private void recordDigest() {
+        if (!machine.members().membership().isEmpty()) {
+            digests.note(machine.appliedIndex(), machine.digestLow(), machine.digestHigh());
+        }
+    }
+}

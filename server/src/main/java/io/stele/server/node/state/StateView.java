@@ -1,0 +1,46 @@
+package io.stele.server.node.state;
+
+import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.kv.HistoryHash;
+import io.stele.storage.page.ReadView;
+
+/** The read side of the {@link StateStore}. */
+public interface StateView {
+    /** The state machine, for reads. A snapshot install replaces it, so callers do not keep it. */
+    StateMachine machine();
+
+    /** Whether the state has diverged or is unreadable, and waits for a snapshot; any thread. */
+    boolean isFenced();
+
+    /** Whether the members' states differ and no majority agrees; any thread. */
+    boolean isClusterCorrupt();
+
+    /** Whether the free disk space is below the reserve; any thread. */
+    boolean isDiskFull();
+
+    /** Whether the disk is full and pinned views keep a significant amount of space from being reused. */
+    boolean arePinnedPagesNeeded();
+
+    /** Bytes of the page file. */
+    long fileLength();
+
+    /** Bytes of the page file that hold data. */
+    long spaceUsed();
+
+    /** Bytes that the page store can still allocate. */
+    long spaceObtainable();
+
+    /** How many membership changes the last checkpoint covers. */
+    long durableMemberChanges();
+
+    /** Pins the current pages until the view is closed. */
+    ReadView pin();
+
+    /** Begins a hash of the history up to a revision. */
+    HistoryHash historyHash(long revision);
+
+    /** Whether clients may be served from this state. */
+    default boolean serves() {
+        return !isFenced() && !isClusterCorrupt();
+    }
+}
