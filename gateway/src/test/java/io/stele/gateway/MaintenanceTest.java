@@ -28,11 +28,13 @@ import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.StatusRequest;
 import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.etcdserverpb.TxnRequest;
+import io.stele.transport.ApiError;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -107,25 +109,11 @@ class MaintenanceTest {
     }
 
     @Test
-    void shouldAnswerDowngradesAsEtcdDoes() {
-        assertFails(
-                Status.Code.INVALID_ARGUMENT,
-                "etcdserver: wrong downgrade target version format",
-                () -> downgrade(DowngradeRequest.DowngradeAction.VALIDATE, "3.x"));
-        assertFails(
-                Status.Code.INVALID_ARGUMENT,
-                "etcdserver: invalid downgrade target version",
-                () -> downgrade(DowngradeRequest.DowngradeAction.ENABLE, "3.5.0"));
-        assertEquals("3.7.0", downgrade(DowngradeRequest.DowngradeAction.VALIDATE, "3.6"));
-        assertFalse(status().getDowngradeInfo().getEnabled());
-        assertEquals("3.7.0", downgrade(DowngradeRequest.DowngradeAction.ENABLE, "3.6.1"));
-        assertEquals("3.6.0", status().getDowngradeInfo().getTargetVersion());
-        assertFails(
-                Status.Code.FAILED_PRECONDITION,
-                "etcdserver: cluster has a downgrade job in progress",
-                () -> downgrade(DowngradeRequest.DowngradeAction.VALIDATE, "3.6.0"));
-        assertEquals("3.7.0", downgrade(DowngradeRequest.DowngradeAction.CANCEL, ""));
-        assertEquals("3.7.0", downgrade(DowngradeRequest.DowngradeAction.CANCEL, ""));
+    void shouldRefuseDowngrades() {
+        for (var action : List.of(DowngradeRequest.DowngradeAction.VALIDATE, DowngradeRequest.DowngradeAction.ENABLE)) {
+            assertFails(
+                    Status.Code.UNIMPLEMENTED, ApiError.DOWNGRADE_UNSUPPORTED.text(), () -> downgrade(action, "3.6"));
+        }
         assertFalse(status().getDowngradeInfo().getEnabled());
     }
 

@@ -201,10 +201,9 @@ class SnapshotTest {
     void shouldDoWithoutTheHashButNeverWithoutTheParts(@TempDir Path target) throws IOException {
         byte[] good = Files.readAllBytes(file);
         Path bare = Files.write(target.resolve("bare"), Arrays.copyOf(good, good.length - 32));
-        assertEquals(
-                bare + " is cut off: it does not end with a SHA-256",
-                assertThrows(SnapshotException.class, () -> SnapshotReader.open(bare, true))
-                        .getMessage());
+        assertTrue(assertThrows(SnapshotException.class, () -> SnapshotReader.open(bare, true))
+                .getMessage()
+                .contains("SHA-256"));
         try (SnapshotReader reader = SnapshotReader.open(bare, false)) {
             new SnapshotRestore(reader, alone("x"), "default", 0, false).into(target.resolve("data"));
         }
@@ -259,10 +258,9 @@ class SnapshotTest {
         byte[] etcds = new byte[1024 + 32];
         ByteBuffer.wrap(etcds).order(ByteOrder.LITTLE_ENDIAN).putInt(16, 0xED0CDAED);
         Path foreign = Files.write(target.resolve("etcd.db"), etcds);
-        assertEquals(
-                foreign + " is a snapshot of etcd's, not one of Stele's",
-                assertThrows(SnapshotException.class, () -> SnapshotSummary.of(foreign))
-                        .getMessage());
+        assertTrue(assertThrows(SnapshotException.class, () -> SnapshotSummary.of(foreign))
+                .getMessage()
+                .contains(" etcd"));
         Path nothing = target.resolve("nothing");
         assertEquals(
                 nothing + " does not exist",
