@@ -26,6 +26,24 @@ public final class AuthClient {
         return ask(AuthQuestion.STATUS, "");
     }
 
+    /** Checks a password and returns a token for {@link ClientContext#token}. This client's user does not change. */
+    public CompletableFuture<String> authenticate(String user, String password) {
+        return client.start(login(user, password));
+    }
+
+    Call<String> login(String user, String password) {
+        Call<String> call = new Call<>(client, client.writer().authenticate(user, password), false) {
+            @Override
+            String decode(ReplyReader reader, MessageSequence reply) {
+                return reader.token(reply);
+            }
+        };
+        call.isLogin = true;
+
+        return call;
+    }
+
+    /** Enables authentication. The user {@code root} must exist and have the role {@code root}. */
     public CompletableFuture<AuthResult> enable() {
         return change(AuthChange.ENABLE, "", "");
     }

@@ -13,7 +13,6 @@ import io.stele.transport.codec.ContinuationDecoder;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.RangeReplyDecoder;
 import io.stele.transport.codec.SnapshotReplyDecoder;
-import java.util.concurrent.CompletableFuture;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -27,8 +26,9 @@ abstract class Call<T> implements ReplyHandler {
     final SteleClient client;
     final UnsafeBuffer request;
     final boolean isWrite;
-    final CompletableFuture<T> future = new CompletableFuture<>();
+    final ReplyFuture<T> future;
     volatile ServerIdentity identity;
+    long startNs;
     long deadlineNs;
     int attemptCount;
 
@@ -37,8 +37,18 @@ abstract class Call<T> implements ReplyHandler {
 
     int onceSlot;
 
-    /** Whether it keeps a lease alive: it finds room where others have to wait. */
-    boolean renewsLease;
+    /** Keep-alives and logins use reserved slots when a connection is full. */
+    boolean hasPriority;
+
+    /** No application code depends on the future, so the network thread completes it. */
+    boolean isInternal;
+
+    boolean isLogin;
+
+    /** The auth token of the current attempt. */
+    Authenticator.Token authToken;
+
+    int tokenRefreshCount;
 
     /** Whether the connection has failed, not the server refused. */
     boolean isLost;
@@ -55,6 +65,12 @@ abstract class Call<T> implements ReplyHandler {
         this.client = client;
         this.request = new UnsafeBuffer(request);
         this.isWrite = isWrite;
+        future = new ReplyFuture<>(client.networkThreadTest());
+    }
+
+    final void begin(long timeoutNs) {
+        startNs = System.nanoTime();
+        deadlineNs = startNs + timeoutNs;
     }
 
     /** Makes the result of a whole reply. The sequence stands on its first message. */
@@ -62,7 +78,7 @@ abstract class Call<T> implements ReplyHandler {
 
     /** One chunk of a range or of a snapshot that is not the last. */
     void chunk(ReplyReader reader, MessageSequence reply) {
-        throw new MalformedMessageException("reply in chunks to a request that is no range");
+        throw new MalformedMessageException("chunked reply to a request that is not a range");
     }
 
     /** Throws away what came so far: it starts from the beginning. False if that cannot be. */
@@ -88,12 +104,12 @@ abstract class Call<T> implements ReplyHandler {
                 }
             }
         } catch (RuntimeException | Error e) { // whatever a handler throws: nobody else knows of this request any more
-            fail(ErrorCode.INTERNAL, Outcome.UNKNOWN, "reply not understood: " + e);
+            fail(ErrorCode.INTERNAL, Outcome.UNKNOWN, "cannot process the reply: " + e);
         }
     }
 
     private void receive(DirectBuffer buffer, int offset, int length, boolean isPartial) {
-        if (future.isDone()) { // cancelled, or its handler has failed: nobody wants the rest
+        if (future.isSettled()) { // cancelled, or its handler has failed: nobody wants the rest
             if (!isPartial) {
                 client.settled(this, false);
             }
@@ -110,7 +126,7 @@ abstract class Call<T> implements ReplyHandler {
             }
             T result = decode(reader, reply);
             client.settled(this, false);
-            future.complete(result);
+            finish(result, null);
         }
     }
 
@@ -133,7 +149,7 @@ abstract class Call<T> implements ReplyHandler {
 
     /** Whether nobody waits for it any more: its time is up, or its caller gave it up. */
     boolean isOver(long nowNs) {
-        return nowNs - deadlineNs > 0 || future.isDone();
+        return nowNs - deadlineNs > 0 || future.isSettled();
     }
 
     /** Whether an attempt may have been carried out of which nothing more will be heard. */
@@ -160,10 +176,17 @@ abstract class Call<T> implements ReplyHandler {
             known = Outcome.UNKNOWN; // this attempt was refused, which says nothing about the one before
         }
         client.settled(this, true);
-        future.completeExceptionally(
+        finish(
+                null,
                 known == Outcome.UNKNOWN
                         ? new UnknownOutcomeException(code, text)
                         : new SteleException(code, known, text));
+    }
+
+    private void finish(T result, SteleException failure) {
+        if (future.settle(result, failure, isInternal ? Runnable::run : client.completions())) {
+            client.callbacks().onFinished(this, failure == null ? ErrorCode.OK : failure.code());
+        }
     }
 
     /** Whether a refusal would have met an earlier attempt too, or shows that none was carried out. */
@@ -171,6 +194,8 @@ abstract class Call<T> implements ReplyHandler {
         return once != null
                 && !text.equals(ApiError.NOT_FOR_LEARNER.text()) // says something of the member, nothing of the write
                 && !text.equals(ApiError.NOT_LEADER.text())
+                && !ApiError.needsNewToken(text)
+                && !text.equals(ApiError.AUTH_FAILED.text())
                 && !text.equals(ApiError.TOO_MANY_OPERATIONS.text()) // limits are set for each member
                 && !text.equals(ApiError.REQUEST_TOO_LARGE.text())
                 && (code == ErrorCode.INVALID_ARGUMENT

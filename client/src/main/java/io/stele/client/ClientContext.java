@@ -1,16 +1,24 @@
 package io.stele.client;
 
 import io.stele.transport.HostAndPort;
+import io.stele.transport.tls.TlsContext;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** How a {@link SteleClient} is to be. */
 public final class ClientContext {
     private static final int PORT_DEFAULT = 2379;
 
-    final List<Endpoint> endpoints = new ArrayList<>();
+    private final List<String> urls = new ArrayList<>();
+    final List<Consumer<ConnectionState>> connectionListeners = new ArrayList<>();
+    final List<RequestListener> requestListeners = new ArrayList<>();
+    List<Endpoint> endpoints = List.of();
     long connectTimeoutNs = Duration.ofSeconds(5).toNanos();
     long requestTimeoutNs = Duration.ofSeconds(10).toNanos();
     int connectionCount = 1;
@@ -19,37 +27,136 @@ public final class ClientContext {
     boolean useEpoll = true;
     boolean failFast;
     long answerTimeoutNs = Duration.ofMillis(500).toNanos();
+    String user;
+    String password;
+    Supplier<String> tokenSupplier;
+    Executor callbackExecutor;
+    boolean directCallbacks;
+    private ClientTls tls;
     private Boolean isCluster;
     private Boolean isExactlyOnce;
 
-    /** Where a server listens. */
-    record Endpoint(String host, int port) {
-        @Override
-        public String toString() {
-            return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    /** A server address. For a Unix domain socket, the host is the path and the port is -1. */
+    record Endpoint(String host, int port, boolean isTls) {
+        boolean isUnix() {
+            return port < 0;
         }
 
-        static Endpoint parse(String text) {
+        @Override
+        public String toString() {
+            return isUnix() ? host : (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+        }
+
+        static Endpoint parse(String text, boolean isTlsDefault) {
+            if (text.startsWith("unix://") || text.startsWith("unixs://")) {
+                String path = text.substring(text.indexOf("//") + 2);
+                if (path.isEmpty() || path.indexOf(0) >= 0) {
+                    throw new IllegalArgumentException("endpoint \"" + text + "\" has no valid socket path");
+                }
+                return new Endpoint(path, -1, text.startsWith("unixs"));
+            }
             URI uri;
             try {
-                uri = URI.create(text.contains("://") ? text : "http://" + text);
+                uri = URI.create(text.contains("://") ? text : (isTlsDefault ? "https://" : "http://") + text);
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException("endpoint \"" + text + "\" is not host:port", e);
             }
             HostAndPort named = HostAndPort.of(uri);
-            if (named == null || !"http".equals(uri.getScheme())) {
+            boolean isTls = "https".equals(uri.getScheme());
+            if (named == null || !(isTls || "http".equals(uri.getScheme()))) {
                 throw new IllegalArgumentException("endpoint \"" + text + "\" is not host:port");
             }
-            return new Endpoint(named.host(), named.port() < 0 ? PORT_DEFAULT : named.port());
+            return new Endpoint(named.host(), named.port() < 0 ? PORT_DEFAULT : named.port(), isTls);
         }
     }
 
     /** Adds servers: {@code host:port} or {@code http://host:port}, several separated by commas. */
     public ClientContext endpoints(String list) {
         for (String text : list.split(",", -1)) {
-            endpoints.add(Endpoint.parse(text.trim()));
+            Endpoint.parse(text.trim(), false);
+            urls.add(text.trim());
         }
         return this;
+    }
+
+    /**
+     * Uses TLS for {@code https://} endpoints and for those without a scheme. The client then ignores plaintext URLs
+     * that members advertise. Without this call, {@code https://} endpoints use {@link ClientTls#DEFAULT}.
+     */
+    public ClientContext tls(ClientTls value) {
+        tls = Objects.requireNonNull(value);
+        return this;
+    }
+
+    /**
+     * Logs in as this user on connecting, and again whenever the token is rejected. The credentials may be set
+     * before the cluster enables authentication. Without TLS, the password is sent in clear text. Replaces {@link
+     * #token}.
+     */
+    public ClientContext credentials(String name, String secret) {
+        if (name.isEmpty()) {
+            throw new IllegalArgumentException("the user name is empty");
+        }
+        user = name;
+        password = Objects.requireNonNull(secret);
+        tokenSupplier = null;
+        return this;
+    }
+
+    /**
+     * Authenticates with tokens issued elsewhere, such as JWTs. The supplier is called on connecting and whenever
+     * its last token is rejected; it may block for up to the request timeout. Replaces {@link #credentials}.
+     */
+    public ClientContext token(Supplier<String> supplier) {
+        tokenSupplier = Objects.requireNonNull(supplier);
+        user = null;
+        password = null;
+        return this;
+    }
+
+    /**
+     * Completes futures and calls lease and connection listeners on this executor. Recipes advance on it too, so it
+     * needs a free thread while a callback waits for a recipe. By default the client uses its own threads, and adds
+     * more when callbacks block.
+     */
+    public ClientContext callbackExecutor(Executor value) {
+        callbackExecutor = Objects.requireNonNull(value);
+        return this;
+    }
+
+    /**
+     * Completes futures and calls stream handlers on the network thread, which saves a thread switch. Callbacks
+     * must then never block: they would stall all requests and keep-alives. Default: false.
+     */
+    public ClientContext directCallbacks(boolean value) {
+        directCallbacks = value;
+        return this;
+    }
+
+    /** Adds a listener that receives every change of the connection state, in order. */
+    public ClientContext connectionListener(Consumer<ConnectionState> listener) {
+        connectionListeners.add(Objects.requireNonNull(listener));
+        return this;
+    }
+
+    /** Adds a listener that receives the outcome and duration of every request. */
+    public ClientContext requestListener(RequestListener listener) {
+        requestListeners.add(Objects.requireNonNull(listener));
+        return this;
+    }
+
+    /** Null if no endpoint uses TLS. */
+    TlsContext loadTls() {
+        for (Endpoint endpoint : endpoints) {
+            if (endpoint.isTls()) {
+                return (tls == null ? ClientTls.DEFAULT : tls).load();
+            }
+        }
+        if (tls != null) {
+            throw new IllegalArgumentException(
+                    "TLS is configured, but all endpoints are plaintext: " + urls + "; use https://");
+        }
+        return null;
     }
 
     /** For one attempt to connect to one server. */
@@ -135,9 +242,12 @@ public final class ClientContext {
     }
 
     void conclude() {
-        if (endpoints.isEmpty()) {
+        if (urls.isEmpty()) {
             endpoints("127.0.0.1:" + PORT_DEFAULT);
         }
+        boolean isTlsDefault = tls != null || urls.stream().anyMatch(url -> url.startsWith("https://"));
+        endpoints = urls.stream().map(url -> Endpoint.parse(url, isTlsDefault)).toList();
+        useEpoll |= endpoints.stream().anyMatch(Endpoint::isUnix);
         if (isCluster == null) {
             isCluster = endpoints.size() > 1;
         }
@@ -145,7 +255,8 @@ public final class ClientContext {
             isExactlyOnce = isCluster;
         }
         if (connectionCount < 1 || inFlightMax < 1 || inFlightMax > 32 * 1024 || threadCount < 1) {
-            throw new IllegalArgumentException("connectionCount, inFlightMax or threadCount out of range");
+            throw new IllegalArgumentException(
+                    "connectionCount and threadCount must be at least 1, and inFlightMax between 1 and 32768");
         }
         if (connectTimeoutNs <= 0 || requestTimeoutNs <= 0 || answerTimeoutNs <= 0) {
             throw new IllegalArgumentException("timeouts must be positive");

@@ -12,4 +12,9 @@ public interface ClientView {
     default ClientView namespace(Bytes prefix) {
         return prefix.isEmpty() ? this : new NamespacedView(this, new Namespace(prefix));
     }
+
+    /** Returns blocking forms of the key-value and lease calls. */
+    default BlockingClient blocking() {
+        return new BlockingClient(this);
+    }
 }

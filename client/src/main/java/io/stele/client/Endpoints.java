@@ -1,6 +1,10 @@
 package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
+import io.stele.transport.client.Dialer;
+import io.stele.transport.client.ServerHandler;
+import io.stele.transport.tls.TlsContext;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,9 +46,22 @@ final class Endpoints {
     private long leaderId;
     private long term;
 
-    Endpoints(List<Endpoint> configured) {
+    /** Null if no configured endpoint uses TLS. */
+    private final TlsContext tls;
+
+    Endpoints(List<Endpoint> configured, TlsContext tls) {
+        this.tls = tls;
         for (Endpoint endpoint : configured) {
             all.add(new Known(endpoint, true, 0));
+        }
+    }
+
+    void dial(Dialer dialer, Endpoint endpoint, ServerHandler handler) {
+        TlsContext security = endpoint.isTls() ? tls : null;
+        if (endpoint.isUnix()) {
+            dialer.dial(Path.of(endpoint.host()), security, handler);
+        } else {
+            dialer.dial(endpoint.host(), endpoint.port(), security, handler);
         }
     }
 
@@ -160,9 +177,13 @@ final class Endpoints {
         told.forEach(this::add);
     }
 
-    private static void tell(String url, long memberId, Map<Endpoint, Long> told) {
+    /** A TLS client never follows a plaintext URL, and a plaintext client has no settings for a TLS one. */
+    private void tell(String url, long memberId, Map<Endpoint, Long> told) {
         try {
-            told.put(Endpoint.parse(url), memberId);
+            Endpoint endpoint = Endpoint.parse(url, false);
+            if (!endpoint.isUnix() && endpoint.isTls() == (tls != null)) {
+                told.put(endpoint, memberId);
+            }
         } catch (IllegalArgumentException e) {
             // an address for others than us
         }

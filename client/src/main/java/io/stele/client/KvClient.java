@@ -95,7 +95,8 @@ public sealed class KvClient permits NamespacedKv {
     /** Pair by pair, as they arrive, all at one revision. Not tried again once a pair was delivered. */
     public CompletableFuture<StreamResult> stream(Bytes key, GetOptions options, KeyValueHandler handler) {
         byte[] request = encoded(new Op.Get(key, options));
-        return client.start(new Call<StreamResult>(client, request, false) {
+        SteleClient streams = client.streams();
+        return streams.start(new Call<StreamResult>(streams, request, false) {
             private boolean isStarted;
 
             @Override

@@ -34,6 +34,9 @@ final class Lane {
     /** How soon it is tried again to reach the leader. */
     private static final long UNREACHABLE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** A login may take this many answer timeouts, because the server hashes the password. */
+    private static final int LOGIN_PATIENCE = 4;
+
     private final SteleClient client;
     private final ClientContext context;
     private final Dialer dialer;
@@ -78,6 +81,10 @@ final class Lane {
         return endpoints.patienceNs(context.answerTimeoutNs, System.nanoTime());
     }
 
+    Authenticator authenticator() {
+        return client.authenticator();
+    }
+
     boolean isOfCluster() {
         return context.isCluster();
     }
@@ -91,7 +98,7 @@ final class Lane {
     private void dial(Endpoint endpoint) {
         Session next = new Session(this, endpoint, context.inFlightMax, context.requestTimeoutNs);
         dialled = next;
-        dialer.dial(endpoint.host(), endpoint.port(), next);
+        endpoints.dial(dialer, endpoint, next);
         if (context.isCluster()) {
             long patienceNs = patienceNs() << Math.min(hastyCount, 5);
             dialer.schedule(() -> giveUp(next), patienceNs);
@@ -132,7 +139,9 @@ final class Lane {
             }
         }
         client.laneOpened();
-        askWhoLeads(opened);
+        if (!authenticator().isLoginPending()) {
+            askWhoLeads(opened);
+        }
     }
 
     void closed(Session closed, String text) {
@@ -140,6 +149,7 @@ final class Lane {
             boolean isOurs = session == closed || dialled == closed;
             if (session == closed) {
                 session = null;
+                client.onConnectionChange();
             }
             if (dialled == closed) {
                 dialled = null;
@@ -154,7 +164,7 @@ final class Lane {
             failureCount++;
             dialer.schedule(this::dial, delayNs());
         }
-        client.laneFailed(text, failureCount);
+        client.laneFailed(text, failureCount, closed.isTlsFailure());
     }
 
     /** A first failure is answered at once by trying the next endpoint, where there is one. */
@@ -202,6 +212,7 @@ final class Lane {
         endpoints.failed(old.endpoint(), System.nanoTime());
         if (session == old) {
             session = null;
+            client.onConnectionChange();
             dial();
         }
     }
@@ -210,7 +221,7 @@ final class Lane {
 
     /** A reply speaks of this term: if it is a new one, somebody else may lead. */
     void onTerm(Session speaker, long term) {
-        if (term > termSeen) {
+        if (term > termSeen && !authenticator().isLoginPending()) {
             termSeen = term;
             askWhoLeads(speaker);
         }
@@ -276,8 +287,11 @@ final class Lane {
         public void onFailure(long token, ErrorCode code, Outcome outcome, String text) {
             if (code == ErrorCode.UNAVAILABLE) {
                 putAgain();
-            } else {
-                done();
+                return;
+            }
+            done();
+            if (Authenticator.isDenial(text)) {
+                onDenied(asked);
             }
         }
 
@@ -298,6 +312,23 @@ final class Lane {
                 }
             }
         }
+    }
+
+    /**
+     * The member is alive but lists the members only after a login, which never finishes if the member has no leader.
+     */
+    private void onDenied(Session asked) {
+        asked.heard();
+        Authenticator.Token rejected = authenticator().token();
+        asked.schedule(
+                () -> {
+                    boolean isStuck =
+                            authenticator().isLoginPending() && authenticator().token() == rejected;
+                    if (isStuck && session == asked && endpoints.count() > 1) {
+                        leave(asked);
+                    }
+                },
+                LOGIN_PATIENCE * patienceNs());
     }
 
     /** Goes to the leader, if that is elsewhere, and asks again until it is there. */

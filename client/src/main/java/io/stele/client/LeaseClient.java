@@ -2,6 +2,7 @@ package io.stele.client;
 
 import io.stele.transport.MessageSequence;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** Leases: keys attached to one are deleted when it ends. */
@@ -48,6 +49,10 @@ public sealed class LeaseClient permits NamespacedLease {
 
     /** Starts a lease's time anew, once. */
     public CompletableFuture<LeaseKeepAliveResult> keepAliveOnce(long leaseId) {
+        return client.start(keepAliveCall(leaseId));
+    }
+
+    private Call<LeaseKeepAliveResult> keepAliveCall(long leaseId) {
         byte[] request = client.writer().leaseKeepAlive(leaseId);
         Call<LeaseKeepAliveResult> call = new Call<>(client, request, false) {
             @Override
@@ -55,14 +60,17 @@ public sealed class LeaseClient permits NamespacedLease {
                 return reader.leaseKeepAlive(reply);
             }
         };
-        call.renewsLease = true;
-        return client.start(call);
+        call.hasPriority = true;
+        return call;
     }
 
     /** The same for the thread that tells when leases are lost: it must not wait for room. */
     CompletableFuture<LeaseKeepAliveResult> renew(long leaseId) {
-        return CompletableFuture.completedFuture(leaseId)
-                .thenComposeAsync(this::keepAliveOnce, task -> client.schedule(task, 0));
+        return client.startInternal(keepAliveCall(leaseId));
+    }
+
+    Executor callbacks() {
+        return client.callbacks();
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -16,18 +17,22 @@ public final class LeaseKeeping implements AutoCloseable {
 
     private static final long PERIOD_NS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int RENEWALS_PER_TTL = 3;
-    private static final System.Logger LOG = System.getLogger(LeaseKeeping.class.getName());
 
     private final LeaseRenewals renewals;
     private final long leaseId;
     private final LeaseListener listener;
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private final AtomicBoolean isOver = new AtomicBoolean();
+    private final Executor callbacks;
+    private final SerialExecutor notifications;
     private boolean isAnswered;
+    private volatile String lastError = "";
     private volatile long deadlineNs;
     private volatile long periodNs = PERIOD_NS_MIN;
 
-    LeaseKeeping(LeaseRenewals renewals, long leaseId, long deadlineNs, LeaseListener listener) {
+    LeaseKeeping(LeaseRenewals renewals, long leaseId, long deadlineNs, LeaseListener listener, Executor callbacks) {
+        this.callbacks = callbacks;
+        notifications = new SerialExecutor(callbacks);
         this.renewals = renewals;
         this.leaseId = leaseId;
         this.listener = listener;
@@ -68,6 +73,7 @@ public final class LeaseKeeping implements AutoCloseable {
         }
         long sentNs = System.nanoTime();
         renewals.send(leaseId).whenComplete((reply, failure) -> {
+            lastError = failure == null ? "" : ": " + failure.getMessage();
             if (reply != null) {
                 onAnswer(sentNs, reply.ttl());
             }
@@ -86,7 +92,9 @@ public final class LeaseKeeping implements AutoCloseable {
                 isAnswered = true;
                 periodNs = Math.max(PERIOD_NS_MIN, ttlNs / RENEWALS_PER_TTL);
             }
-            listener.onRenewed(ttl);
+            if (notifications.isIdle()) { // a blocked listener must not accumulate notifications
+                notifications.execute(() -> listener.onRenewed(ttl));
+            }
         }
     }
 
@@ -96,7 +104,7 @@ public final class LeaseKeeping implements AutoCloseable {
             return;
         }
         if (leftNs <= 0) {
-            lose("lease not renewed in time");
+            lose("lease not renewed in time" + lastError);
         } else {
             renewals.schedule(this::check, Math.min(leftNs, Math.max(periodNs, PERIOD_NS_MIN)));
         }
@@ -105,12 +113,8 @@ public final class LeaseKeeping implements AutoCloseable {
     void lose(String why) {
         if (isOver.compareAndSet(false, true)) {
             renewals.forget(this);
-            lost.completeAsync(() -> why); // what hangs on it may block; this thread renews the other leases
-            try {
-                listener.onLost(why);
-            } catch (RuntimeException | Error e) { // the others' listeners are to hear of it as well
-                LOG.log(System.Logger.Level.ERROR, "the listener of a lease has failed", e);
-            }
+            lost.completeAsync(() -> why, callbacks);
+            notifications.execute(() -> listener.onLost(why));
         }
     }
 }

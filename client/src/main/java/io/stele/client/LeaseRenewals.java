@@ -20,7 +20,7 @@ final class LeaseRenewals implements AutoCloseable {
 
     /** It counts as live until the deadline, or for longer as soon as the server says so. */
     LeaseKeeping keep(long leaseId, long deadlineNs, LeaseListener listener) {
-        LeaseKeeping keeping = new LeaseKeeping(this, leaseId, deadlineNs, listener);
+        LeaseKeeping keeping = new LeaseKeeping(this, leaseId, deadlineNs, listener, leases.callbacks());
         begin(keeping);
         keeping.start();
         return keeping;

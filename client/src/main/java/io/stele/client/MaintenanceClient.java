@@ -24,6 +24,16 @@ public final class MaintenanceClient {
         });
     }
 
+    /** Returns the release and feature levels of the connected member. */
+    public CompletableFuture<VersionResult> version() {
+        return client.start(new Call<VersionResult>(client, client.writer().status(), false) {
+            @Override
+            VersionResult decode(ReplyReader reader, MessageSequence reply) {
+                return reader.version(reply);
+            }
+        });
+    }
+
     /** Alarms raised, of all members. */
     public CompletableFuture<AlarmResult> alarms() {
         return alarm(ASK, 0, 0);
@@ -83,7 +93,8 @@ public final class MaintenanceClient {
      * Not tried again once a piece was delivered.
      */
     public CompletableFuture<SnapshotResult> snapshot(SnapshotHandler handler) {
-        return client.start(new Call<SnapshotResult>(client, client.writer().snapshot(), false) {
+        SteleClient streams = client.streams();
+        return streams.start(new Call<SnapshotResult>(streams, client.writer().snapshot(), false) {
             private long length;
 
             @Override

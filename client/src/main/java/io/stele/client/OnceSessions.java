@@ -182,10 +182,14 @@ final class OnceSessions {
                         return reader.openSession(reply);
                     }
                 };
-        var unused = client.start(call).whenComplete(this::opened);
+        var unused = client.startInternal(call).whenComplete(this::opened);
     }
 
     private void opened(OpenedSession opened, Throwable failure) {
+        if (failure instanceof SteleException e && isAuthFailure(e)) {
+            failWaiting(e);
+            return;
+        }
         List<Call<?>> ready = new ArrayList<>();
         boolean mustOpen;
         synchronized (this) {
@@ -206,5 +210,22 @@ final class OnceSessions {
         } else if (mustOpen) {
             client.schedule(this::open, REOPEN_NS); // at once it might fail at once, again and again
         }
+    }
+
+    private static boolean isAuthFailure(SteleException e) {
+        return e.code() == ErrorCode.UNAUTHENTICATED
+                || e.code() == ErrorCode.PERMISSION_DENIED
+                || e.code() == ErrorCode.INVALID_ARGUMENT;
+    }
+
+    /** The writes would be denied for the same reason, so report it now instead of a timeout later. */
+    private void failWaiting(SteleException cause) {
+        List<Call<?>> denied;
+        synchronized (this) {
+            isOpening = false;
+            denied = List.copyOf(waiting);
+            waiting.clear();
+        }
+        denied.forEach(call -> client.failWaiting(call, cause));
     }
 }

@@ -10,6 +10,7 @@ import io.stele.transport.codec.AlarmReplyDecoder;
 import io.stele.transport.codec.AuthNameDecoder;
 import io.stele.transport.codec.AuthPermissionDecoder;
 import io.stele.transport.codec.AuthReplyDecoder;
+import io.stele.transport.codec.AuthenticateReplyDecoder;
 import io.stele.transport.codec.CompactReplyDecoder;
 import io.stele.transport.codec.DefragmentReplyDecoder;
 import io.stele.transport.codec.DeleteRangeReplyDecoder;
@@ -180,6 +181,25 @@ final class ReplyReader implements KeyValueView {
                 decoder.keyCount(),
                 decoder.flags().learner(),
                 errors.isEmpty() ? List.of() : List.of(errors.split("\n", -1)));
+    }
+
+    VersionResult version(MessageSequence reply) {
+        expect(reply, StatusReplyDecoder.TEMPLATE_ID);
+        StatusReplyDecoder decoder =
+                new StatusReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        boolean hasLevels = reply.version() >= StatusReplyDecoder.memberFeatureLevelSinceVersion();
+        return new VersionResult(
+                header(decoder.revision(), decoder.raftTerm()),
+                decoder.serverVersion(),
+                hasLevels ? decoder.memberFeatureLevel() : 1,
+                hasLevels ? decoder.clusterFeatureLevel() : 1);
+    }
+
+    String token(MessageSequence reply) {
+        expect(reply, AuthenticateReplyDecoder.TEMPLATE_ID);
+        return new AuthenticateReplyDecoder()
+                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version())
+                .token();
     }
 
     AlarmResult alarms(MessageSequence reply) {

@@ -5,6 +5,7 @@ import io.stele.transport.codec.AlarmRequestEncoder;
 import io.stele.transport.codec.AuthChangeRequestEncoder;
 import io.stele.transport.codec.AuthQuestion;
 import io.stele.transport.codec.AuthReadRequestEncoder;
+import io.stele.transport.codec.AuthenticateRequestEncoder;
 import io.stele.transport.codec.CloseSessionRequestEncoder;
 import io.stele.transport.codec.CompactRequestEncoder;
 import io.stele.transport.codec.CompareEncoder;
@@ -103,6 +104,14 @@ final class RequestWriter {
         encoder.putName(name, 0, name.length).putRole(role, 0, role.length);
         encoder.putPasswordHash(hash, 0, hash.length);
         encoder.putKey(key, 0, key.length).putRangeEnd(rangeEnd, 0, rangeEnd.length);
+        return encoded(encoder.limit());
+    }
+
+    byte[] authenticate(String user, String password) {
+        AuthenticateRequestEncoder encoder = new AuthenticateRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        byte[] name = user.getBytes(StandardCharsets.UTF_8);
+        byte[] secret = password.getBytes(StandardCharsets.UTF_8);
+        encoder.correlationId(0).putName(name, 0, name.length).putPassword(secret, 0, secret.length);
         return encoded(encoder.limit());
     }
 

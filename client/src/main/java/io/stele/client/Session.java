@@ -51,6 +51,7 @@ final class Session implements ServerHandler {
         long deadlineNs;
         boolean isWrite;
         boolean isSent;
+        Authenticator.Token authToken;
         ReplyHandler handler;
 
         Pending(int slot) {
@@ -82,6 +83,7 @@ final class Session implements ServerHandler {
     private ServerConnection connection;
 
     private ServerIdentity identity;
+    private ConnectionToken credentials;
     private int sentCount;
     private boolean isSweeping;
 
@@ -96,6 +98,7 @@ final class Session implements ServerHandler {
     private boolean hasWaited;
     private long patienceNs;
     private boolean isRetired;
+    private boolean isTlsFailure;
 
     Session(Lane lane, Endpoint endpoint, int inFlightMax, long timeoutNs) {
         this.lane = lane;
@@ -122,6 +125,10 @@ final class Session implements ServerHandler {
         return identity;
     }
 
+    boolean supportsAuth() {
+        return credentials.isSupported();
+    }
+
     // ---- any thread
 
     /** Sends a request that is encoded but for its correlation id. Returns a SendResult. */
@@ -141,9 +148,11 @@ final class Session implements ServerHandler {
     }
 
     private int send(DirectBuffer request, int offset, int length, Pending pending) {
-        int result;
+        int result = presentToken(pending);
         try {
-            result = connection.send(request, offset, length, pending.correlationId);
+            if (result == SendResult.QUEUED) {
+                result = connection.send(request, offset, length, pending.correlationId);
+            }
         } catch (OutOfMemoryError e) { // for a long one; there is some when others have left
             result = SendResult.BACK_PRESSURED;
         }
@@ -174,7 +183,8 @@ final class Session implements ServerHandler {
         if (pending == null) {
             return SendResult.BACK_PRESSURED;
         }
-        int index = connection.claim(length);
+        int presented = presentToken(pending);
+        int index = presented == SendResult.QUEUED ? connection.claim(length) : presented;
         if (index < 0) {
             giveBack(pending);
             return index;
@@ -192,6 +202,12 @@ final class Session implements ServerHandler {
         return SendResult.QUEUED;
     }
 
+    private int presentToken(Pending pending) {
+        int result = credentials.present();
+        pending.authToken = credentials.presented();
+        return result;
+    }
+
     private static DirectBuffer putStart() {
         UnsafeBuffer start =
                 new UnsafeBuffer(new byte[MessageHeaderEncoder.ENCODED_LENGTH + PutRequestEncoder.BLOCK_LENGTH]);
@@ -203,7 +219,7 @@ final class Session implements ServerHandler {
 
     private Pending take(boolean isWrite, ReplyHandler handler, long token) {
         Pending pending = freeSlots.poll();
-        if (pending == null && handler instanceof Call<?> call && call.renewsLease) {
+        if (pending == null && handler instanceof Call<?> call && call.hasPriority) {
             pending = renewalSlots.poll();
         }
         if (pending != null) {
@@ -248,6 +264,10 @@ final class Session implements ServerHandler {
         }
     }
 
+    void schedule(Runnable task, long delayNs) {
+        connection.schedule(task, delayNs);
+    }
+
     /** Takes nothing new any more and ends with the last reply that is waited for. */
     void retire() {
         connection.schedule(this::retireNow, 0);
@@ -282,6 +302,7 @@ final class Session implements ServerHandler {
     public void onConnected(ServerConnection value, ServerIdentity server) {
         connection = value;
         identity = server;
+        credentials = new ConnectionToken(lane.authenticator(), value);
         lane.opened(this);
     }
 
@@ -323,6 +344,9 @@ final class Session implements ServerHandler {
             String text = errorDecoder.text();
             if (code == ErrorCode.UNAVAILABLE) {
                 lane.doubted(this);
+            } else if (!(handler instanceof Call) && lane.authenticator().canRecover(pending.authToken, text)) {
+                // Raw requests are not retried, but later ones need a valid token.
+                var unused = lane.authenticator().refresh(pending.authToken);
             }
             done(pending);
             handler.onFailure(token, code, outcome, text);
@@ -393,7 +417,17 @@ final class Session implements ServerHandler {
         if (handler instanceof Call<?> call) {
             call.isLost = true;
         }
-        handler.onFailure(token, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, "connection lost before the request left");
+        handler.onFailure(
+                token, ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, "connection lost before the request was sent");
+    }
+
+    @Override
+    public void onTlsFailure(String text) {
+        isTlsFailure = true;
+    }
+
+    boolean isTlsFailure() {
+        return isTlsFailure;
     }
 
     @Override

@@ -13,11 +13,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -75,7 +78,18 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private final AuthClient auth = new AuthClient(this);
     private final WatchClient watch;
     private final RawClient raw;
+    private final Callbacks callbacks;
+    private final Authenticator authenticator;
+    private final BooleanSupplier networkThreadTest;
+    private final boolean isForStreams;
+    private final Shutdown shutdown = new Shutdown("stele-client-close", this::end);
+    private final Object streamsLock = new Object();
+
+    /** Carries streamed ranges and snapshots, whose handlers may block its network thread. Created on first use. */
+    private volatile SteleClient streams;
+
     private volatile String lastFailure;
+    private volatile boolean hasTlsFailed;
     private volatile boolean isClosed;
 
     /** Connects to {@code host:port}, or to several, separated by commas. */
@@ -87,9 +101,12 @@ public final class SteleClient implements ClientView, AutoCloseable {
     public static SteleClient connect(ClientContext context) {
         checkJvm();
         context.conclude();
-        SteleClient client = new SteleClient(context);
+        SteleClient client = new SteleClient(context, null);
         try {
             client.awaitFirst();
+            if (client.authenticator.hasCredentials()) {
+                BlockingClient.await(client.authenticator.refresh(Authenticator.Token.NONE));
+            }
             return client;
         } catch (RuntimeException e) {
             client.close();
@@ -104,21 +121,26 @@ public final class SteleClient implements ClientView, AutoCloseable {
         }
     }
 
-    private SteleClient(ClientContext context) {
+    /** With a parent, creates the parent's client for streams. */
+    private SteleClient(ClientContext context, SteleClient parent) {
         this.context = context;
         lastFailure = context.endpoints.get(0) + ": no answer in time";
+        isForStreams = parent != null;
+        endpoints = isForStreams ? parent.endpoints : new Endpoints(context.endpoints, context.loadTls());
+        callbacks = isForStreams ? parent.callbacks : new Callbacks(context);
+        authenticator = isForStreams ? parent.authenticator : new Authenticator(tokenSource(), this::findLeader);
         dialer = new Dialer(new DialerContext()
                 .loopCount(context.threadCount)
                 .useEpoll(context.useEpoll)
                 .connectTimeoutNs(context.connectTimeoutNs));
-        endpoints = new Endpoints(context.endpoints);
+        networkThreadTest = dialer::inNetworkThread;
         once = context.isExactlyOnce() ? new OnceSessions(this, context) : null;
         lanes = new Lane[context.connectionCount];
         for (int i = 0; i < lanes.length; i++) {
             lanes[i] = new Lane(this, context, dialer, endpoints, i);
         }
         raw = new RawClient(lanes);
-        watch = new WatchClient(context, endpoints);
+        watch = new WatchClient(context, endpoints, authenticator);
         for (Lane lane : lanes) {
             lane.dial();
         }
@@ -130,11 +152,26 @@ public final class SteleClient implements ClientView, AutoCloseable {
     /** Asks now and then who the members are, for addresses come and go. */
     private void refresh() {
         if (!isClosed) {
-            for (Lane lane : lanes) {
-                lane.refresh();
-            }
+            findLeader();
             dialer.schedule(this::refresh, REFRESH_NS);
         }
+    }
+
+    private void findLeader() {
+        for (Lane lane : lanes) {
+            lane.refresh();
+        }
+    }
+
+    private Supplier<CompletableFuture<String>> tokenSource() {
+        String user = context.user;
+        String password = context.password;
+        Supplier<String> supplier = context.tokenSupplier;
+        if (supplier != null) {
+            return () -> CompletableFuture.supplyAsync(() -> Authenticator.checked(supplier.get()), callbacks.threads())
+                    .orTimeout(context.requestTimeoutNs, TimeUnit.NANOSECONDS);
+        }
+        return user == null ? null : () -> startInternal(auth.login(user, password));
     }
 
     private void awaitFirst() {
@@ -144,7 +181,9 @@ public final class SteleClient implements ClientView, AutoCloseable {
             throw new SteleException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, cannotConnect());
         } catch (ExecutionException e) {
             throw new SteleException(
-                    ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, e.getCause().getMessage());
+                    hasTlsFailed ? ErrorCode.UNAUTHENTICATED : ErrorCode.UNAVAILABLE,
+                    Outcome.NOT_APPLIED,
+                    e.getCause().getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SteleException(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, "interrupted while connecting");
@@ -205,24 +244,49 @@ public final class SteleClient implements ClientView, AutoCloseable {
      */
     @Override
     public void close() {
-        boolean isFirst = !isClosed;
         forgetSessions();
-        isClosed = true;
-        if (!dialer.inNetworkThread() && !watch.inWatchThread()) {
-            end();
-        } else if (isFirst) {
-            new Thread(this::end, "stele-client-close").start();
+        synchronized (streamsLock) {
+            isClosed = true;
+        }
+        onConnectionChange();
+        lease.close();
+        long deadlineNs = System.nanoTime() + Shutdown.WAIT_NS;
+        shutdown.start();
+        watch.beginClose();
+        if (streams != null) {
+            streams.isClosed = true;
+            streams.shutdown.start();
+        }
+        if (mayBlock() && !watch.inWatchThread() && (streams == null || streams.mayBlock())) {
+            shutdown.await(deadlineNs);
+            watch.awaitClosed(deadlineNs);
+            if (streams != null) {
+                streams.shutdown.await(deadlineNs);
+            }
+            callbacks.threads().awaitIdle(deadlineNs);
         }
     }
 
+    /** Returns whether a member is connected at the moment. */
+    public ConnectionState connectionState() {
+        if (isClosed) {
+            return ConnectionState.CLOSED;
+        }
+        return isConnected() ? ConnectionState.CONNECTED : ConnectionState.DISCONNECTED;
+    }
+
     private void end() {
-        watch.close();
-        lease.close();
         for (Lane lane : lanes) {
             lane.close();
         }
         dialer.close();
         failWaiting();
+    }
+
+    void failWaiting(Call<?> call, SteleException cause) {
+        if (waiting.remove(call)) {
+            call.fail(cause.code(), Outcome.NOT_APPLIED, cause.getMessage());
+        }
     }
 
     private void failWaiting() {
@@ -245,13 +309,28 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     // ---- for lanes
 
+    void onConnectionChange() {
+        if (!isForStreams) {
+            callbacks.onConnectionChange(this::connectionState);
+        }
+    }
+
+    Authenticator authenticator() {
+        return authenticator;
+    }
+
     void laneOpened() {
+        hasTlsFailed = false;
+        onConnectionChange();
         firstOpen.complete(null);
         sendParked();
     }
 
-    void laneFailed(String text, int failureCount) {
-        lastFailure = text;
+    void laneFailed(String text, int failureCount, boolean isTlsFailure) {
+        if (isTlsFailure || !hasTlsFailed) { // a member that is down must not hide a certificate problem
+            lastFailure = text;
+            hasTlsFailed = isTlsFailure;
+        }
         if (failureCount >= context.endpoints.size()) {
             firstOpen.completeExceptionally(new IllegalStateException(cannotConnect()));
         }
@@ -263,36 +342,79 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return writers.get();
     }
 
+    Callbacks callbacks() {
+        return callbacks;
+    }
+
+    Executor completions() {
+        return context.directCallbacks ? Runnable::run : callbacks;
+    }
+
+    BooleanSupplier networkThreadTest() {
+        return networkThreadTest;
+    }
+
+    SteleClient streams() {
+        synchronized (streamsLock) {
+            if (context.directCallbacks || isClosed) {
+                return this;
+            }
+            if (streams == null) {
+                streams = new SteleClient(context, this);
+            }
+            return streams;
+        }
+    }
+
+    /** Back pressure blocks application threads only. */
+    private boolean mayBlock() {
+        return !CallbackThreads.inCallbackThread() && !dialer.inNetworkThread();
+    }
+
     <T> CompletableFuture<T> start(Call<T> call) {
-        call.deadlineNs = System.nanoTime() + context.requestTimeoutNs;
-        if (once == null || !OnceSessions.concerns(call)) {
-            submit(call);
-            return call.future;
-        }
-        if (context.failFast && !once.hasRoom()) {
-            giveUp(call, true);
-            return call.future;
-        }
-        while (!once.hasRoom() && !isClosed && !dialer.inNetworkThread() && call.deadlineNs - System.nanoTime() > 0) {
+        call.begin(context.requestTimeoutNs);
+        admit(call);
+        call.future.run(); // a request that was rejected at once is returned as failed
+        return call.future;
+    }
+
+    /** Starts one of the client's own requests without ever blocking. */
+    <T> CompletableFuture<T> startInternal(Call<T> call) {
+        call.isInternal = true;
+        call.hasPriority |= call.isLogin;
+        call.begin(context.requestTimeoutNs);
+        submit(call);
+        return call.future;
+    }
+
+    private void admit(Call<?> call) {
+        boolean isNumbered = once != null && OnceSessions.concerns(call);
+        while (!isClosed && (callbacks.threads().isBacklogged() || (isNumbered && !once.hasRoom()))) {
+            if (context.failFast || call.isOver(System.nanoTime())) {
+                giveUp(call, true);
+                return;
+            }
+            if (!mayBlock()) {
+                break;
+            }
             LockSupport.parkNanos(FULL_PARK_NS);
         }
-        if (isClosed) {
-            submit(call); // fails it
-            return call.future;
+        if (!isNumbered || isClosed) {
+            submit(call);
+            return;
         }
-        waiting.add(call); // before it is numbered: from then on others may send it
+        waiting.add(call); // first: once it is numbered, another thread may send it
         if (once.assign(call)) {
             submit(call);
         } else {
             watchDeadlines();
         }
-        return call.future;
     }
 
     /** Sends, or waits for room, or plans to send when there is a connection again. */
     void submit(Call<?> call) {
         boolean hadPlace = waiting.remove(call); // not after it is sent: it may have failed by then, and wait again
-        if (call.future.isDone()) { // given up by its caller, who may have written something else since
+        if (call.future.isSettled()) { // given up by its caller, who may have written something else since
             settled(call, true);
             return;
         }
@@ -315,7 +437,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
                 park(call);
                 return;
             }
-            if (dialer.inNetworkThread()) {
+            if (call.isInternal || !mayBlock()) {
                 retryLater(call);
                 return;
             }
@@ -349,7 +471,13 @@ public final class SteleClient implements ClientView, AutoCloseable {
                 call.fail(error.code(), Outcome.NOT_APPLIED, error.text());
                 return SendResult.QUEUED;
             }
+            if (call.isLogin && !session.supportsAuth()) {
+                ApiError error = ApiError.AUTH_NOT_ENABLED;
+                call.fail(error.code(), Outcome.NOT_APPLIED, error.text());
+                return SendResult.QUEUED;
+            }
             call.identity = identity;
+            call.authToken = authenticator.token();
             call.isLost = false;
             result = session.send(call.request, 0, call.request.capacity(), call.isWrite, call, 0);
             if (result == SendResult.QUEUED) {
@@ -402,6 +530,9 @@ public final class SteleClient implements ClientView, AutoCloseable {
         call.attemptCount++;
         waiting.add(call);
         dialer.schedule(() -> submit(call), ThreadLocalRandom.current().nextLong(ceilingNs / 2, ceilingNs + 1));
+        if (isClosed) { // the network thread may have ended
+            failWaiting();
+        }
     }
 
     private void watchDeadlines() {
@@ -454,6 +585,12 @@ public final class SteleClient implements ClientView, AutoCloseable {
         if (isClosed || outcome == Outcome.APPLIED || call.deadlineNs - System.nanoTime() <= 0) {
             return false;
         }
+        if (!call.isLogin
+                && authenticator.canRecover(call.authToken, text)
+                && call.tokenRefreshCount++ < Authenticator.REFRESHES_MAX) {
+            retryWithNewToken(call);
+            return true;
+        }
         if (code == ErrorCode.ABORTED && call.once != null) {
             once.lost(call);
             boolean again = isNew && outcome == Outcome.NOT_APPLIED;
@@ -480,6 +617,32 @@ public final class SteleClient implements ClientView, AutoCloseable {
             retryLater(call);
         }
         return true;
+    }
+
+    /** The write keeps its session and sequence, so an earlier attempt that did succeed is not applied twice. */
+    private void retryWithNewToken(Call<?> call) {
+        waiting.add(call);
+        CompletableFuture<Void> refreshed = new CompletableFuture<>();
+        var unusedLogin = authenticator
+                .refresh(call.authToken)
+                .handle((done, failure) ->
+                        failure == null ? refreshed.complete(null) : refreshed.completeExceptionally(failure));
+        var unused = refreshed
+                .orTimeout(call.deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)
+                .whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        retryLater(call);
+                    } else {
+                        failWaiting(
+                                call,
+                                failure instanceof SteleException e
+                                        ? e
+                                        : new SteleException(
+                                                ErrorCode.DEADLINE_EXCEEDED,
+                                                Outcome.NOT_APPLIED,
+                                                "context deadline exceeded while logging in"));
+                    }
+                });
     }
 
     /** Nothing will be sent for it any more: another write may have its place. */

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;
 
 /** A request failed. The message is the server's own, word for word, where it came from there. */
@@ -26,5 +27,13 @@ public class SteleException extends RuntimeException {
 
     public boolean isOutcomeUnknown() {
         return outcome == Outcome.UNKNOWN;
+    }
+
+    /** Whether the failure is about availability or load, not about the request. */
+    boolean isTransient() {
+        return code == ErrorCode.UNAVAILABLE
+                || code == ErrorCode.DEADLINE_EXCEEDED
+                || code == ErrorCode.RESOURCE_EXHAUSTED
+                || ApiError.TOO_MANY_REQUESTS.text().equals(getMessage());
     }
 }

@@ -28,6 +28,11 @@ public final class Watch implements AutoCloseable {
     final WatchListener listener;
     State state = State.ABSENT;
 
+    /** The auth token with which the watch was last created. */
+    Authenticator.Token authToken;
+
+    int tokenRefreshCount;
+
     /** Events of a revision of which more are to come. */
     private final List<WatchEvent> open = new ArrayList<>();
 
@@ -38,7 +43,7 @@ public final class Watch implements AutoCloseable {
     private int repeatedCount;
 
     private final WatchClient client;
-    private final CompletableFuture<Long> created = new CompletableFuture<>();
+    private final CompletableFuture<Long> created;
     private volatile long nextRevision;
 
     /** How often a pause was asked for, by any thread. */
@@ -48,6 +53,7 @@ public final class Watch implements AutoCloseable {
 
     Watch(WatchClient client, long watchId, Bytes key, WatchOptions options, WatchListener listener) {
         this.client = client;
+        created = new ReplyFuture<>(() -> client.inOwnThread());
         this.watchId = watchId;
         this.key = key;
         this.options = options;
@@ -91,6 +97,7 @@ public final class Watch implements AutoCloseable {
 
     void onCreated(long revision) {
         state = State.ACTIVE;
+        tokenRefreshCount = 0;
         if (nextRevision == 0) {
             nextRevision = revision + 1;
         }

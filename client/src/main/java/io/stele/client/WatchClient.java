@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
+import io.stele.transport.ApiError;
 import io.stele.transport.client.Dialer;
 import io.stele.transport.client.DialerContext;
 import io.stele.transport.codec.ErrorCode;
@@ -30,6 +31,12 @@ public final class WatchClient implements AutoCloseable {
     /** Shared with the requests, which learn of new ones. */
     private final Endpoints endpoints;
 
+    private final Authenticator authenticator;
+
+    /** Serves watches with non-blocking listeners; null in that instance itself. */
+    private final WatchClient nonBlocking;
+
+    private final Shutdown shutdown = new Shutdown("stele-watch-close", this::end);
     private final AtomicLong lastWatchId = new AtomicLong();
     /** Made when the first watch is. */
     private Dialer dialer;
@@ -42,8 +49,16 @@ public final class WatchClient implements AutoCloseable {
     private WatchConnection connection;
     private int nextEndpoint;
     private int failureCount;
+    private String lastTlsFailure;
 
-    WatchClient(ClientContext context, Endpoints endpoints) {
+    WatchClient(ClientContext context, Endpoints endpoints, Authenticator authenticator) {
+        this(context, endpoints, authenticator, new WatchClient(context, endpoints, authenticator, null));
+    }
+
+    private WatchClient(
+            ClientContext context, Endpoints endpoints, Authenticator authenticator, WatchClient nonBlocking) {
+        this.authenticator = authenticator;
+        this.nonBlocking = nonBlocking;
         this.context = context;
         this.endpoints = endpoints;
         nextEndpoint = ThreadLocalRandom.current().nextInt(1 << 16);
@@ -56,6 +71,9 @@ public final class WatchClient implements AutoCloseable {
 
     /** Watches what the options say. Returns at once; {@link Watch#created} tells when it is under way. */
     public Watch watch(Bytes key, WatchOptions options, WatchListener listener) {
+        if (options.nonBlocking() && nonBlocking != null) {
+            return nonBlocking.watch(key, options, listener);
+        }
         Watch watch = new Watch(this, lastWatchId.incrementAndGet(), key, options, listener);
         run(() -> {
             watches.put(watch.watchId, watch);
@@ -73,7 +91,7 @@ public final class WatchClient implements AutoCloseable {
      * too. Fails when the connection is lost meanwhile.
      */
     public CompletableFuture<WatchProgress> requestProgress() {
-        CompletableFuture<WatchProgress> result = new CompletableFuture<>();
+        CompletableFuture<WatchProgress> result = new ReplyFuture<>(this::inOwnThread);
         run(() -> {
             if (connection == null) {
                 dial();
@@ -133,20 +151,34 @@ public final class WatchClient implements AutoCloseable {
     /** Ends all watches: before it returns, unless a listener calls it, whose thread cannot wait for its own end. */
     @Override
     public void close() {
-        synchronized (this) {
-            if (isClosed) {
-                return;
-            }
-            isClosed = true;
-        }
-        if (inWatchThread()) {
-            new Thread(this::end, "stele-watch-close").start();
-        } else if (dialer != null) {
-            end();
+        beginClose();
+        if (!inWatchThread()) {
+            awaitClosed(System.nanoTime() + Shutdown.WAIT_NS);
         }
     }
 
-    synchronized boolean inWatchThread() {
+    synchronized void beginClose() {
+        isClosed = true;
+        if (dialer != null) {
+            shutdown.start();
+        }
+        if (nonBlocking != null) {
+            nonBlocking.beginClose();
+        }
+    }
+
+    void awaitClosed(long deadlineNs) {
+        if (nonBlocking != null) {
+            nonBlocking.awaitClosed(deadlineNs);
+        }
+        shutdown.await(deadlineNs);
+    }
+
+    boolean inWatchThread() {
+        return inOwnThread() || shutdown.inShutdownThread() || (nonBlocking != null && nonBlocking.inWatchThread());
+    }
+
+    synchronized boolean inOwnThread() {
         return dialer != null && dialer.inNetworkThread();
     }
 
@@ -192,7 +224,7 @@ public final class WatchClient implements AutoCloseable {
         }
         Endpoint endpoint = endpoints.inTurn(nextEndpoint++);
         connection = new WatchConnection(this, endpoint);
-        dialer.dial(endpoint.host(), endpoint.port(), connection);
+        endpoints.dial(dialer, endpoint, connection);
     }
 
     void opened(WatchConnection opened) {
@@ -203,6 +235,44 @@ public final class WatchClient implements AutoCloseable {
         }
         unasked.forEach(opened::progress);
         unasked.clear();
+    }
+
+    Authenticator authenticator() {
+        return authenticator;
+    }
+
+    /** Recreates the watch at its next revision after a new login, or ends it if a login cannot help. */
+    void onRefused(Watch watch, String text) {
+        if (!authenticator.canRecover(watch.authToken, text)
+                || watch.tokenRefreshCount >= Authenticator.REFRESHES_MAX) {
+            end(watch, new WatchEnd(WatchEnd.Cause.REFUSED, text, 0));
+            return;
+        }
+        watch.onLost();
+        var unused = authenticator
+                .refresh(watch.authToken)
+                .whenComplete((done, failure) -> dialer.schedule(
+                        () -> afterLogin(watch, failure),
+                        failure == null ? BACKOFF_MIN_NS * watch.tokenRefreshCount : BACKOFF_MAX_NS));
+    }
+
+    private void afterLogin(Watch watch, Throwable failure) {
+        if (watch.state != Watch.State.ABSENT || isClosed) {
+            return;
+        }
+        if (failure instanceof SteleException e && !e.isTransient()) {
+            end(watch, new WatchEnd(WatchEnd.Cause.REFUSED, e.getMessage(), 0));
+        } else if (connection != null && connection.isOpen()) {
+            watch.tokenRefreshCount += failure == null ? 1 : 0;
+            connection.create(watch);
+        }
+    }
+
+    void onTlsFailure(String text) {
+        if (!text.equals(lastTlsFailure) && failureCount <= endpoints.count()) {
+            LOG.log(System.Logger.Level.WARNING, "cannot connect for watches, retrying: {0}", text);
+        }
+        lastTlsFailure = text;
     }
 
     /** The member is of use. */
@@ -286,10 +356,13 @@ public final class WatchClient implements AutoCloseable {
         try {
             call.run();
         } catch (RuntimeException | Error e) { // the connection is not to end for it: all watches share it
-            LOG.log(System.Logger.Level.ERROR, "the listener of a watch of " + watch.key + " has failed: it ends", e);
+            LOG.log(
+                    System.Logger.Level.ERROR,
+                    "the listener of the watch on " + watch.key + " threw; canceling the watch",
+                    e);
             if (watch.state != Watch.State.ENDED) {
                 forget(watch);
-                end(watch, new WatchEnd(WatchEnd.Cause.CANCELED, "its listener has failed: " + e, 0));
+                end(watch, new WatchEnd(WatchEnd.Cause.CANCELED, "the listener threw " + e, 0));
             }
         }
     }
@@ -298,7 +371,10 @@ public final class WatchClient implements AutoCloseable {
         ErrorCode code = switch (end.cause()) {
             case CANCELED, CLOSED -> ErrorCode.CANCELLED;
             case COMPACTED -> ErrorCode.OUT_OF_RANGE;
-            case REFUSED -> ErrorCode.INVALID_ARGUMENT;
+            case REFUSED ->
+                end.text().equals(ApiError.PERMISSION_DENIED.text())
+                        ? ErrorCode.PERMISSION_DENIED
+                        : ErrorCode.INVALID_ARGUMENT;
         };
         return new SteleException(code, Outcome.NOT_APPLIED, end.text());
     }

@@ -68,6 +68,7 @@ final class WatchConnection implements ServerHandler {
     private final ErrorReplyDecoder error = new ErrorReplyDecoder();
     private ServerConnection connection;
     private ServerIdentity server;
+    private ConnectionToken credentials;
     private long lastCorrelationId;
     private long heardNs;
     private long pingCheckNs;
@@ -107,13 +108,19 @@ final class WatchConnection implements ServerHandler {
             int length = encode(next);
             if (length > 0) {
                 long correlationId = ++lastCorrelationId;
-                int result = connection.send(frames.buffer(), 0, length, correlationId);
+                int result = credentials.present();
+                if (result == SendResult.QUEUED) {
+                    result = connection.send(frames.buffer(), 0, length, correlationId);
+                }
                 if (result != SendResult.QUEUED) {
                     // Full: what is in it leaves when this thread is done here. Closed: onClosed tells all.
                     connection.schedule(this::send, TimeUnit.MILLISECONDS.toNanos(1));
                     return;
                 }
                 asked.put(correlationId, next);
+                if (next.watch != null) {
+                    next.watch.authToken = credentials.presented();
+                }
             }
             wanted.poll();
         }
@@ -150,6 +157,7 @@ final class WatchConnection implements ServerHandler {
             return;
         }
         server = identity;
+        credentials = new ConnectionToken(client.authenticator(), value);
         heardNs = System.nanoTime();
         pingCheckNs = heardNs;
         connection.schedule(this::watchSilence, PING_INTERVAL_NS);
@@ -162,6 +170,11 @@ final class WatchConnection implements ServerHandler {
 
     @Override
     public void onUnsent(long correlationId) {}
+
+    @Override
+    public void onTlsFailure(String text) {
+        client.onTlsFailure(text);
+    }
 
     @Override
     public void onClosed(String text) {
@@ -234,11 +247,11 @@ final class WatchConnection implements ServerHandler {
         }
         if (compactRevision > 0) {
             client.end(watch, new WatchEnd(WatchEnd.Cause.COMPACTED, WatchClient.COMPACTED, compactRevision));
-        } else if (isPushed) {
+        } else if (isPushed && !Authenticator.isDenial(reason)) {
             watch.onLost();
             client.leave(this, reason); // this member cannot serve it any more, another one may
         } else {
-            client.end(watch, new WatchEnd(WatchEnd.Cause.REFUSED, reason, 0));
+            client.onRefused(watch, reason);
         }
     }
 
@@ -276,8 +289,8 @@ final class WatchConnection implements ServerHandler {
         }
         if (isElsewhere) {
             client.leave(this, text);
-        } else if (question != null && question.watch != null) {
-            client.end(question.watch, new WatchEnd(WatchEnd.Cause.REFUSED, text, 0));
+        } else if (question != null && question.watch != null && isAsked(question.watch, question.watchId)) {
+            client.onRefused(question.watch, text);
         }
     }
 
@@ -290,7 +303,7 @@ final class WatchConnection implements ServerHandler {
         boolean wasAway = nowNs - pingCheckNs > 2 * PING_INTERVAL_NS;
         pingCheckNs = nowNs;
         if (!wasAway && nowNs - heardNs > SILENCE_NS_MAX) {
-            client.leave(this, "nothing heard for too long");
+            client.leave(this, "the member stopped responding");
             return;
         }
         if (nowNs - heardNs >= PING_INTERVAL_NS) {

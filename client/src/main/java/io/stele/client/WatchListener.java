@@ -18,5 +18,14 @@ public interface WatchListener {
     default void onProgress(Header upTo) {}
 
     /** Nothing follows. */
-    default void onEnd(WatchEnd end) {}
+    default void onEnd(WatchEnd end) {
+        if (end.cause() == WatchEnd.Cause.COMPACTED || end.cause() == WatchEnd.Cause.REFUSED) {
+            System.getLogger(WatchListener.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "the watch of listener {0} ended and delivers no more events: {1}; override onEnd to handle this",
+                            getClass().getName(),
+                            end.text());
+        }
+    }
 }

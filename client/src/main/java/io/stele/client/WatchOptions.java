@@ -13,6 +13,7 @@ public final class WatchOptions {
     private boolean noDelete;
     private boolean fragments;
     private boolean withoutLeader;
+    private boolean nonBlocking;
 
     private WatchOptions() {}
 
@@ -27,6 +28,7 @@ public final class WatchOptions {
         copy.noDelete = noDelete;
         copy.fragments = fragments;
         copy.withoutLeader = withoutLeader;
+        copy.nonBlocking = nonBlocking;
         return copy;
     }
 
@@ -100,6 +102,21 @@ public final class WatchOptions {
         WatchOptions copy = copy();
         copy.withoutLeader = true;
         return copy;
+    }
+
+    /**
+     * Promises that the listener never blocks. Such watches, which include those of the recipes, share a separate
+     * connection and thread, so other listeners cannot delay them. {@link WatchClient#requestProgress} does not cover
+     * them.
+     */
+    public WatchOptions withNonBlockingListener() {
+        WatchOptions copy = copy();
+        copy.nonBlocking = true;
+        return copy;
+    }
+
+    boolean nonBlocking() {
+        return nonBlocking;
     }
 
     KeyRange range() {

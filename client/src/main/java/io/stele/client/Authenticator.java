@@ -1,0 +1,132 @@
+package io.stele.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.stele.transport.ApiError;
+import io.stele.transport.codec.ErrorCode;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Holds the auth token that all connections of a client present, and replaces it when a server rejects it. However many
+ * requests fail on one token, there is one login. Connections stay open, and so do watches and sessions.
+ */
+final class Authenticator {
+    /** The first schema version with authentication. Older servers close the connection on these messages. */
+    static final int SCHEMA_VERSION_MIN = 2;
+
+    /** A request or watch fails after this many new tokens were rejected in a row. */
+    static final int REFRESHES_MAX = 8;
+
+    private static final int TOKEN_LENGTH_MAX = 8 * 1024;
+    private static final long BACKOFF_MIN_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long BACKOFF_MAX_NS = TimeUnit.SECONDS.toNanos(30);
+
+    /** The result of one login. Compared by identity, because two logins may return the same text. */
+    static final class Token {
+        static final Token NONE = new Token("");
+
+        final String text;
+
+        Token(String text) {
+            this.text = text;
+        }
+    }
+
+    /** Null if the client has no credentials. */
+    private final Supplier<CompletableFuture<String>> source;
+
+    private final Runnable onLogin;
+    private volatile Token token = Token.NONE;
+    private CompletableFuture<Void> login;
+    private long nextLoginNs;
+    private long backoffNs;
+
+    Authenticator(Supplier<CompletableFuture<String>> source, Runnable onLogin) {
+        this.source = source;
+        this.onLogin = onLogin;
+    }
+
+    static String checked(String supplied) {
+        if (supplied == null || supplied.getBytes(UTF_8).length > TOKEN_LENGTH_MAX) {
+            throw new IllegalArgumentException("the token is null or longer than " + TOKEN_LENGTH_MAX + " bytes");
+        }
+        return supplied;
+    }
+
+    Token token() {
+        return token;
+    }
+
+    boolean hasCredentials() {
+        return source != null;
+    }
+
+    synchronized boolean isLoginPending() {
+        return hasCredentials() && (login == null || !login.isDone());
+    }
+
+    /** Whether a request that carried this token and got this error may succeed with a new token. */
+    boolean canRecover(Token sent, String error) {
+        boolean suggestsNoToken =
+                error.equals(ApiError.USER_NAME_EMPTY.text()) || error.equals(ApiError.PERMISSION_DENIED.text());
+        return hasCredentials() && (suggestsNoToken ? sent.text.isEmpty() : ApiError.needsNewToken(error));
+    }
+
+    /** Whether the error is about the caller's identity or permissions, so that another member would give it too. */
+    static boolean isDenial(String error) {
+        return ApiError.needsNewToken(error) || error.equals(ApiError.PERMISSION_DENIED.text());
+    }
+
+    /**
+     * Completes once the token is newer than the rejected one, or fails with a {@link SteleException}. Rejected
+     * credentials are retried with backoff, because the server throttles an address after failed logins.
+     */
+    CompletableFuture<Void> refresh(Token rejected) {
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        synchronized (this) {
+            if (token != rejected) {
+                return CompletableFuture.completedFuture(null);
+            }
+            if (login != null && (!login.isDone() || nextLoginNs - System.nanoTime() > 0)) {
+                return login;
+            }
+            login = started;
+        }
+        var unused = source.get().whenComplete((text, failure) -> finish(started, text, failure));
+        return started;
+    }
+
+    private void finish(CompletableFuture<Void> started, String text, Throwable failure) {
+        SteleException error = failure == null ? null : asSteleException(failure);
+        boolean isUsable = error == null || ApiError.AUTH_NOT_ENABLED.text().equals(error.getMessage());
+        synchronized (this) {
+            if (isUsable) {
+                token = new Token(error == null ? text : "");
+            }
+            backoffNs = isUsable || error.isTransient()
+                    ? 0
+                    : Math.min(BACKOFF_MAX_NS, Math.max(BACKOFF_MIN_NS, 2 * backoffNs));
+            nextLoginNs = System.nanoTime() + backoffNs;
+        }
+        if (isUsable) {
+            started.complete(null);
+            onLogin.run();
+        } else {
+            started.completeExceptionally(error);
+        }
+    }
+
+    private static SteleException asSteleException(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof SteleException known) {
+            return known;
+        }
+        SteleException error = new SteleException(
+                ErrorCode.UNAUTHENTICATED, Outcome.NOT_APPLIED, "the token supplier failed: " + cause);
+        error.initCause(cause);
+        return error;
+    }
+}

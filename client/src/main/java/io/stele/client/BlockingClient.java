@@ -1,0 +1,118 @@
+package io.stele.client;
+
+import io.stele.transport.codec.ErrorCode;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * Blocking forms of the {@link KvClient} and {@link LeaseClient} calls. They throw {@link SteleException} directly. Use
+ * {@link #await} for any other call or recipe.
+ */
+public final class BlockingClient {
+    private final ClientView client;
+
+    BlockingClient(ClientView client) {
+        this.client = client;
+    }
+
+    /**
+     * Waits for a future and throws its failure unwrapped. An interrupt cancels the future, keeps the thread's
+     * interrupt status and throws {@link UnknownOutcomeException}, because a write may already have been sent.
+     */
+    public static <T> T await(CompletableFuture<T> future) {
+        try {
+            try {
+                return future.get();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                if (future.cancel(false)) {
+                    throw new UnknownOutcomeException(ErrorCode.CANCELLED, "interrupted while waiting for the result");
+                }
+                return future.join();
+            }
+        } catch (ExecutionException | CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause
+                    ? withCallerStack(cause)
+                    : new CompletionException(e.getCause());
+        }
+    }
+
+    /** The original's stack trace shows only the network thread. */
+    private static RuntimeException withCallerStack(RuntimeException failure) {
+        if (!(failure instanceof SteleException e)) {
+            return failure;
+        }
+        SteleException copy = e.isOutcomeUnknown()
+                ? new UnknownOutcomeException(e.code(), e.getMessage())
+                : new SteleException(e.code(), e.outcome(), e.getMessage());
+        copy.initCause(e.getCause());
+        return copy;
+    }
+
+    /** Returns the key's value as UTF-8 text, or empty if the key does not exist. */
+    public Optional<String> value(String key) {
+        return Optional.ofNullable(get(key).first()).map(pair -> pair.value().utf8());
+    }
+
+    public PutResult put(String key, String value) {
+        return await(client.kv().put(key, value));
+    }
+
+    public PutResult put(Bytes key, Bytes value) {
+        return await(client.kv().put(key, value));
+    }
+
+    public PutResult put(Bytes key, Bytes value, PutOptions options) {
+        return await(client.kv().put(key, value, options));
+    }
+
+    public GetResult get(String key) {
+        return await(client.kv().get(key));
+    }
+
+    public GetResult get(Bytes key) {
+        return await(client.kv().get(key));
+    }
+
+    public GetResult get(Bytes key, GetOptions options) {
+        return await(client.kv().get(key, options));
+    }
+
+    public DeleteResult delete(String key) {
+        return await(client.kv().delete(key));
+    }
+
+    public DeleteResult delete(Bytes key) {
+        return await(client.kv().delete(key));
+    }
+
+    public DeleteResult delete(Bytes key, DeleteOptions options) {
+        return await(client.kv().delete(key, options));
+    }
+
+    public TxnResult commit(Op.Txn txn) {
+        return await(client.kv().commit(txn));
+    }
+
+    public CompactResult compact(long revision, boolean physical) {
+        return await(client.kv().compact(revision, physical));
+    }
+
+    public LeaseGrantResult grant(long ttl) {
+        return await(client.lease().grant(ttl));
+    }
+
+    public LeaseRevokeResult revoke(long leaseId) {
+        return await(client.lease().revoke(leaseId));
+    }
+
+    public LeaseKeepAliveResult keepAliveOnce(long leaseId) {
+        return await(client.lease().keepAliveOnce(leaseId));
+    }
+
+    public LeaseTimeToLiveResult timeToLive(long leaseId, boolean keys) {
+        return await(client.lease().timeToLive(leaseId, keys));
+    }
+}

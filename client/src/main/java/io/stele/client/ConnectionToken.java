@@ -1,0 +1,43 @@
+package io.stele.client;
+
+import io.stele.transport.SendResult;
+import io.stele.transport.client.ServerConnection;
+
+/**
+ * Keeps the token of one connection up to date. The token is sent before the first request instead of in the handshake,
+ * so a server that turns out to belong to another cluster never sees it.
+ */
+final class ConnectionToken {
+    private final Authenticator authenticator;
+    private final ServerConnection connection;
+    private volatile Authenticator.Token presented = Authenticator.Token.NONE;
+
+    ConnectionToken(Authenticator authenticator, ServerConnection connection) {
+        this.authenticator = authenticator;
+        this.connection = connection;
+    }
+
+    Authenticator.Token presented() {
+        return presented;
+    }
+
+    boolean isSupported() {
+        return connection.wireVersion() >= Authenticator.SCHEMA_VERSION_MIN;
+    }
+
+    /** Call before each request. Returns a {@link SendResult}. */
+    int present() {
+        return presented == authenticator.token() ? SendResult.QUEUED : replace();
+    }
+
+    private synchronized int replace() {
+        Authenticator.Token current = authenticator.token();
+        int result = isSupported() && !current.text.equals(presented.text)
+                ? connection.setCredentials(current.text)
+                : SendResult.QUEUED;
+        if (result == SendResult.QUEUED) {
+            presented = current;
+        }
+        return result;
+    }
+}

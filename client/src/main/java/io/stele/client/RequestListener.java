@@ -1,0 +1,16 @@
+package io.stele.client;
+
+import io.stele.transport.codec.ErrorCode;
+
+/** Observes finished requests, for metrics. Called on callback threads, possibly on several at once. */
+@FunctionalInterface
+public interface RequestListener {
+    /**
+     * Reports one request, however often it was retried. Raw requests and watches are not reported.
+     *
+     * @param operation the request type, such as {@code Put}, {@code Range} or {@code Txn}
+     * @param code {@code OK}, or the error
+     * @param durationNs time from the call to the outcome, retries included
+     */
+    void onRequest(String operation, ErrorCode code, long durationNs);
+}

@@ -1,0 +1,49 @@
+package io.stele.client;
+
+import java.util.concurrent.TimeUnit;
+
+/** Stops network threads from a thread of its own, so that {@code close()} returns even if a handler never does. */
+final class Shutdown {
+    /** How long {@code close()} waits for application code. */
+    static final long WAIT_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private final String name;
+    private final Runnable task;
+    private volatile Thread thread;
+
+    Shutdown(String name, Runnable task) {
+        this.name = name;
+        this.task = task;
+    }
+
+    synchronized void start() {
+        if (thread == null) {
+            thread = new Thread(task, name);
+            thread.setDaemon(true);
+            thread.start();
+        }
+    }
+
+    boolean inShutdownThread() {
+        return Thread.currentThread().equals(thread);
+    }
+
+    void await(long deadlineNs) {
+        if (thread == null || inShutdownThread()) {
+            return;
+        }
+        try {
+            TimeUnit.NANOSECONDS.timedJoin(thread, deadlineNs - System.nanoTime());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return;
+        }
+        if (thread.isAlive()) {
+            System.getLogger(Shutdown.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "a listener or handler is still running after close(); {0} finishes when it returns",
+                            name);
+        }
+    }
+}
