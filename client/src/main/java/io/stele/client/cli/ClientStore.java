@@ -3,7 +3,6 @@ package io.stele.client.cli;
 import io.stele.client.Alarm;
 import io.stele.client.AlarmResult;
 import io.stele.client.Bytes;
-import io.stele.client.ClientContext;
 import io.stele.client.Compare;
 import io.stele.client.DeleteOptions;
 import io.stele.client.DeleteResult;
@@ -25,6 +24,7 @@ import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
 import io.stele.client.StreamResult;
 import io.stele.client.TxnResult;
+import io.stele.client.VersionResult;
 import io.stele.client.WatchEnd;
 import io.stele.client.WatchEvent;
 import io.stele.client.WatchEvents;
@@ -62,13 +62,16 @@ final class ClientStore implements Store {
     private static final long REDIAL_NS = 50_000_000L;
 
     private final List<String> endpoints;
+    private final Security security;
     private final long dialTimeoutNs;
     private final long commandTimeoutNs;
     private final boolean isNumbered;
     private SteleClient client;
 
-    ClientStore(List<String> endpoints, long dialTimeoutNs, long commandTimeoutNs, boolean isNumbered) {
+    ClientStore(
+            List<String> endpoints, Security security, long dialTimeoutNs, long commandTimeoutNs, boolean isNumbered) {
         this.endpoints = endpoints;
+        this.security = security;
         this.dialTimeoutNs = dialTimeoutNs;
         this.commandTimeoutNs = commandTimeoutNs;
         this.isNumbered = isNumbered;
@@ -81,14 +84,14 @@ final class ClientStore implements Store {
             return client;
         }
         if (commandTimeoutNs <= 0 || dialTimeoutNs <= 0) {
-            throw new CliException(CliException.ERROR, "context deadline exceeded: timeouts must be more than 0");
+            throw new CliException(CliException.ERROR, "context deadline exceeded: timeouts must be greater than 0");
         }
         long deadlineNs = System.nanoTime() + dialTimeoutNs;
         while (true) {
             try {
                 // Java's own selector: loading the native one takes longer than a whole command.
-                client = SteleClient.connect(new ClientContext()
-                        .endpoints(Octets.text(String.join(",", endpoints)))
+                client = SteleClient.connect(security.context(endpoints)
+                        .directCallbacks(true)
                         .connectTimeout(Duration.ofNanos(dialTimeoutNs))
                         .requestTimeout(Duration.ofNanos(commandTimeoutNs))
                         .cluster(false)
@@ -98,10 +101,13 @@ final class ClientStore implements Store {
             } catch (IllegalArgumentException e) {
                 throw new CliException(CliException.ERROR, Octets.utf8(e.getMessage()));
             } catch (SteleException e) {
+                if (e.code() != ErrorCode.UNAVAILABLE || !e.getMessage().startsWith("cannot connect")) {
+                    throw failure(e);
+                }
                 if (System.nanoTime() + REDIAL_NS - deadlineNs > 0) {
                     throw new CliException(
                             CliException.ERROR,
-                            Octets.utf8(e.getMessage()) + "; start a server there, or name another with --endpoints",
+                            Octets.utf8(e.getMessage()) + "; check --endpoints and that the server is running",
                             true);
                 }
             }
@@ -119,6 +125,9 @@ final class ClientStore implements Store {
             if (e.getCause() instanceof CliException cause) {
                 throw cause;
             }
+            if (e.getCause() instanceof IllegalArgumentException cause) {
+                throw new CliException(CliException.ERROR, Octets.utf8(cause.getMessage()));
+            }
             throw e;
         }
     }
@@ -130,7 +139,7 @@ final class ClientStore implements Store {
         String text = Octets.utf8(String.valueOf(e.getMessage()));
         return new CliException(
                 CliException.ERROR,
-                unknown ? text + "; a change may have been made, or not" : text,
+                unknown ? text + "; the write may or may not have been applied" : text,
                 absent || forgotten);
     }
 
@@ -219,6 +228,12 @@ final class ClientStore implements Store {
                 new Reply.Progress(status.raftIndex(), status.raftAppliedIndex()),
                 new Reply.Space(status.dbLength(), status.dbLengthInUse(), status.dbQuota()),
                 errors);
+    }
+
+    @Override
+    public Reply.FeatureLevels featureLevels() {
+        VersionResult version = await(client().maintenance().version());
+        return new Reply.FeatureLevels(version.memberFeatureLevel(), version.clusterFeatureLevel());
     }
 
     @Override

@@ -10,6 +10,8 @@ final class CommandTable {
     static final String VERSION = "0.1.0";
     static final int API_VERSION = 1;
 
+    private static final String IGNORED = "ignored; accepted for compatibility with etcdctl";
+
     static final Command ROOT = root();
 
     private CommandTable() {}
@@ -22,7 +24,7 @@ final class CommandTable {
                                 Flag.NO_SHORTHAND,
                                 Flag.Kind.STRINGS,
                                 "127.0.0.1:2379",
-                                "servers, host:port"),
+                                "server addresses: host:port or URLs"),
                         Flag.string(WRITE_OUT, "simple", "set the output format (fields, json, simple, table)")
                                 .withShorthand('w'),
                         Flag.bool(HEX, "print byte strings as hex encoded strings"),
@@ -30,11 +32,15 @@ final class CommandTable {
                         Flag.duration(
                                 COMMAND_TIMEOUT, "5s", "timeout for short running command (excluding dial timeout)"),
                         Flag.bool(CommandLine.HELP, "help for the command").withShorthand('h'))
+                .flags(Security.flags(""))
+                .flags(
+                        Flag.duration("keepalive-time", "2s", IGNORED),
+                        Flag.duration("keepalive-timeout", "6s", IGNORED))
                 .children(
                         alarm(),
                         auth(),
                         compaction(),
-                        new Command("defrag", "Answers as etcd's does; space is given back while the server serves")
+                        new Command("defrag", "Succeeds without effect: Stele reclaims space continuously")
                                 .flags(Flag.bool("cluster", "use all endpoints from the cluster member list"))
                                 .does(MaintenanceCommands::defrag),
                         del(),
@@ -98,7 +104,7 @@ final class CommandTable {
                         Flag.bool("print-value-only", "Only write values when using the \"simple\" output format"),
                         Flag.number("rev", "Specify the kv revision"),
                         Flag.string("sort-by", "", "Sort target; CREATE, KEY, MODIFY, VALUE, or VERSION"),
-                        Flag.bool("stream", "Accepted for etcdctl's sake: ranges are always streamed"))
+                        Flag.bool("stream", "Ignored: ranges are always streamed"))
                 .does(KvCommands::get);
     }
 
@@ -190,20 +196,21 @@ final class CommandTable {
     private static Command snapshot() {
         return new Command("snapshot <subcommand>", "Manages snapshots of a server")
                 .children(
-                        new Command("save <filename>", "Stores a server's state in a file")
+                        new Command("save <filename>", "Saves a snapshot of one member to a file")
                                 .does(MaintenanceCommands::snapshotSave),
-                        new Command("status <filename>", "Verifies a snapshot and tells what it holds")
+                        new Command("status <filename>", "Verifies a snapshot file and prints a summary")
                                 .does(MaintenanceCommands::snapshotStatus));
     }
 
     private static Command downgrade() {
-        return new Command("downgrade <subcommand>", "Downgrade related commands")
+        return new Command("downgrade <subcommand>", "etcd's downgrade commands, which Stele does not support")
+                .describe(Descriptions.DOWNGRADE)
                 .children(
-                        new Command("cancel", "Takes back what was announced")
+                        new Command("cancel", "Clears a downgrade request that an earlier release recorded")
                                 .does(MaintenanceCommands::downgradeCancel),
-                        new Command("enable <TARGET_VERSION>", "Announces that the members go back to a version")
+                        new Command("enable <TARGET_VERSION>", "Not supported: the server rejects it")
                                 .does(MaintenanceCommands::downgradeEnable),
-                        new Command("validate <TARGET_VERSION>", "Asks whether that may be")
+                        new Command("validate <TARGET_VERSION>", "Not supported: the server rejects it")
                                 .does(MaintenanceCommands::downgradeValidate));
     }
 
@@ -227,6 +234,8 @@ final class CommandTable {
                         new Command("status", "Prints out the status of endpoints specified in `--endpoints` flag")
                                 .describe(Descriptions.ENDPOINT_STATUS)
                                 .flags(Flag.bool("cluster", "use all endpoints from the cluster member list"))
+                                .flags(Flag.bool(
+                                        "feature-level", "also show the member's and the cluster's feature level"))
                                 .does(EndpointCommands::status));
     }
 
@@ -299,6 +308,7 @@ final class CommandTable {
                         Flag.bool("no-dest-prefix", "mirror key-values to the root of the destination cluster"),
                         Flag.string("prefix", "", "Key-value prefix to mirror"),
                         Flag.number("rev", "Specify the kv revision to start to mirror"))
+                .flags(Security.flags(Security.DESTINATION))
                 .does(MirrorCommand::run);
     }
 

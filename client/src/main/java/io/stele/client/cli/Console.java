@@ -129,6 +129,43 @@ final class Console {
         return password == null ? null : Octets.utf8(new String(password));
     }
 
+    /**
+     * Keeps the prompt out of standard output, which may be piped. Java offers no console in that case, so {@code stty}
+     * hides the input.
+     */
+    @SuppressWarnings("SystemConsoleNull")
+    String readLoginPassword(String prompt) {
+        if (isStandard && System.console() != null) {
+            return readPassword(prompt);
+        }
+        if (!isStandard || !stty("-echo")) {
+            return readLine();
+        }
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stty("echo")));
+        try {
+            complain(prompt);
+            return readLine();
+        } finally {
+            stty("echo");
+        }
+    }
+
+    /** False if standard input is not a terminal, or there is no {@code stty}. */
+    private static boolean stty(String setting) {
+        try {
+            return new ProcessBuilder("stty", setting)
+                            .redirectInput(ProcessBuilder.Redirect.INHERIT)
+                            .redirectError(ProcessBuilder.Redirect.DISCARD)
+                            .start()
+                            .onExit()
+                            .join()
+                            .exitValue()
+                    == 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     String readAll() {
         try {
             return Octets.of(in.readAllBytes());

@@ -23,7 +23,7 @@ final class Descriptions {
     static final String TXN = """
             Txn reads multiple requests from standard input and applies them as a single atomic transaction.
 
-            A transaction consists of three components, an empty line behind each:
+            A transaction consists of three components, each followed by an empty line:
             1) a list of conditions,
             2) a list of requests to apply if all the conditions are true,
             3) a list of requests to apply if any condition is false.
@@ -43,23 +43,31 @@ final class Descriptions {
             put key2 "some extra key"
             ---
 
-            Conditions: ver, create, mod, val or lease of a key, =, !=, < or > (between spaces), a value.""";
+            A condition is ver, create, mod, val or lease of a key, then =, !=, < or > between spaces, then a value.""";
 
     static final String ENDPOINT_STATUS = """
             When --write-out is set to simple, this command prints out comma-separated status lists for each
             endpoint. The items in the lists are endpoint, ID, version, storage version, db size, in use,
             percentage not in use, quota, is leader, is learner, raft term, raft index, raft applied index,
-            errors, downgrade target version, downgrade enabled.""";
+            errors, downgrade target version, downgrade enabled.
+            The version is the Stele release that the member runs. --feature-level appends the highest feature level
+            that the member offers and the level that the cluster uses.""";
 
     static final String SHELL = """
-            Reads commands as they are given to stelectl, one on each line, and runs them over one connection.
+            Runs stelectl commands, one per line, over one connection.
 
-            At a terminal there are history, and completion by the tab key. From a pipe, errors are printed and
-            the next line is taken; the exit code is not 0 if any command failed. Only a txn whose own line is
-            wrong ends it, for the lines that follow would run as commands.
+            At a terminal, the shell has history and tab completion. From a pipe, it prints errors, continues with
+            the next line and exits with 1 if any command failed. An invalid txn line ends the shell, because the
+            transaction's requests would otherwise run as separate commands.
 
-            Words with blanks go into "double quotes" (with escapes: \\n \\t \\x00 \\u00e9 \\" \\\\) or into
-            'single quotes' (without).
-            Empty lines and lines that start with # do nothing. exit, quit and the end of the input leave.
-            txn reads its three sections from the lines that follow it.""";
+            Put words that contain spaces in "double quotes" (escapes: \\n \\t \\x00 \\u00e9 \\" \\\\) or in
+            'single quotes' (no escapes). Empty lines and lines that start with # are ignored. txn reads its three
+            sections from the following lines. Leave with exit, quit or end of input.""";
+
+    static final String DOWNGRADE = """
+            Stele cannot lower a cluster's feature level, so it does not support etcd's downgrade procedure.
+
+            You can return to an older release as long as the cluster's level is one that the release supports.
+            Check the level with "stelectl endpoint status --feature-level", and hold it during an upgrade with
+            "stele --feature-level-max". After the level has risen, restore a snapshot from before the upgrade.""";
 }

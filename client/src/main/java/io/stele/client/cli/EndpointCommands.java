@@ -77,11 +77,14 @@ final class EndpointCommands {
     static int status(Invocation invocation) {
         OutputFormat format = invocation.anyFormat(false);
         List<OutputFormat.EndpointStatus> list = new ArrayList<>();
+        boolean withLevels = invocation.flag("feature-level");
+        record Report(Reply.Status status, Reply.FeatureLevels levels) {}
         int exitCode = ask(
                 invocation,
-                Store::status,
+                store -> new Report(store.status(), withLevels ? store.featureLevels() : null),
                 "Failed to get the status of endpoint ",
-                (endpoint, status) -> list.add(new OutputFormat.EndpointStatus(endpoint, status)));
+                (endpoint, report) ->
+                        list.add(new OutputFormat.EndpointStatus(endpoint, report.status(), report.levels())));
         format.status(list);
         return exitCode;
     }

@@ -1,6 +1,7 @@
 package io.stele.client.cli;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,6 +12,11 @@ import java.util.TreeMap;
  */
 final class Environment {
     private static final String PREFIX = "STELECTL_";
+
+    private static final String ETCDCTL_PREFIX = "ETCDCTL_";
+    private static final List<String> OUTPUT_FLAGS =
+            List.of(CommandTable.WRITE_OUT, CommandTable.HEX, CommandLine.HELP);
+    private static final List<String> LOGIN_FLAGS = List.of("user", "password", "auth-jwt-token");
 
     private Environment() {}
 
@@ -23,7 +29,7 @@ final class Environment {
             }
         });
         for (Flag flag : CommandTable.ROOT.flags()) {
-            String name = PREFIX + flag.name().toUpperCase(Locale.ROOT).replace('-', '_');
+            String name = variable(PREFIX, flag);
             String value = ours.remove(name);
             if (value == null || value.isEmpty()) {
                 continue;
@@ -35,23 +41,57 @@ final class Environment {
                                 + " is shadowed by corresponding command-line flag"
                                 + " (either unset environment variable or disable flag)");
             }
-            try {
-                flag.check(value);
-            } catch (IllegalArgumentException e) {
-                throw new CliException(
-                        CliException.ERROR,
-                        "invalid value " + GoQuote.quote(value) + " for " + name + ": " + e.getMessage());
-            }
-            values.put(flag.name(), value);
+            values.put(flag.name(), checked(flag, name, value));
         }
         WatchCommand.VARIABLES.forEach(ours::remove);
-        ours.forEach((name, value) ->
-                console.complain("Warning: unrecognized environment variable " + Octets.utf8(name) + "=" + value));
+        ours.forEach((name, value) -> console.complain("Warning: unrecognized environment variable " + Octets.utf8(name)
+                + (name.matches(".*(USER|PASS|PW|TOKEN|JWT).*") ? "" : "=" + value)));
         for (Flag flag : CommandTable.ROOT.flags()) {
             if (line.given(flag.name()) != null) {
                 values.put(flag.name(), line.given(flag.name()));
             }
         }
+        addEtcdctlValues(environment, values);
         return values;
+    }
+
+    /**
+     * etcdctl's variables fill in connection flags that are not set otherwise. If their endpoints are overridden they
+     * describe another cluster, whose credentials must not be sent to this one.
+     */
+    private static void addEtcdctlValues(Map<String, String> environment, Map<String, String> values) {
+        String theirs = environment.getOrDefault(ETCDCTL_PREFIX + "ENDPOINTS", "");
+        if (!theirs.isEmpty()
+                && !values.getOrDefault(CommandTable.ENDPOINTS, theirs).equals(theirs)) {
+            return;
+        }
+        boolean isOtherUser = values.containsKey("auth-jwt-token")
+                || (values.containsKey("user")
+                        && (environment.containsKey(ETCDCTL_PREFIX + "USER")
+                                || environment.containsKey(ETCDCTL_PREFIX + "AUTH_JWT_TOKEN")));
+        for (Flag flag : CommandTable.ROOT.flags()) {
+            String name = variable(ETCDCTL_PREFIX, flag);
+            String value = environment.getOrDefault(name, "");
+            boolean isSkipped =
+                    OUTPUT_FLAGS.contains(flag.name()) || (isOtherUser && LOGIN_FLAGS.contains(flag.name()));
+            if (!value.isEmpty() && !isSkipped && !values.containsKey(flag.name())) {
+                values.put(flag.name(), checked(flag, name, Octets.utf8(value)));
+            }
+        }
+    }
+
+    private static String variable(String prefix, Flag flag) {
+        return prefix + flag.name().toUpperCase(Locale.ROOT).replace('-', '_');
+    }
+
+    private static String checked(Flag flag, String name, String value) {
+        try {
+            flag.check(value);
+            return value;
+        } catch (IllegalArgumentException e) {
+            throw new CliException(
+                    CliException.ERROR,
+                    "invalid value " + GoQuote.quote(value) + " for " + name + ": " + e.getMessage());
+        }
     }
 }

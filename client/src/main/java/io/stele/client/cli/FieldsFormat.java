@@ -265,6 +265,10 @@ final class FieldsFormat implements OutputFormat {
             quoted("Endpoint", endpoint.endpoint());
             quoted("DowngradeTargetVersion", "");
             field("DowngradeEnabled", false);
+            if (endpoint.levels() != null) {
+                field("MemberFeatureLevel", endpoint.levels().member());
+                field("ClusterFeatureLevel", endpoint.levels().cluster());
+            }
             console.println("");
         }
     }

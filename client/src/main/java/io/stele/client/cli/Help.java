@@ -27,6 +27,8 @@ final class Help {
     static int options(Invocation invocation) {
         invocation.console().println("The following options can be passed to any command:\n");
         flags(invocation.console(), CommandTable.ROOT.flags());
+        invocation.console().println("\nEach option has an environment variable, such as STELECTL_DIAL_TIMEOUT.");
+        invocation.console().println("Connection options also fall back to etcdctl's, such as ETCDCTL_CACERT.");
         return 0;
     }
 

@@ -83,17 +83,21 @@ final class Invocation {
     }
 
     Store store(List<String> endpoints) {
-        return store(endpoints, false);
+        return store(endpoints, Security.of(this, ""), false);
     }
 
-    /** For one who repeats changes: see {@link Store.Connector}. */
-    Store numberedStore(List<String> endpoints) {
-        return store(endpoints, true);
+    /** The destination of make-mirror, with exactly-once writes. */
+    Store destinationStore(List<String> endpoints) {
+        return store(endpoints, Security.of(this, Security.DESTINATION), true);
     }
 
-    private Store store(List<String> endpoints, boolean isNumbered) {
+    private Store store(List<String> endpoints, Security security, boolean isNumbered) {
         return session.store(
-                endpoints, durationNs(CommandTable.DIAL_TIMEOUT), durationNs(CommandTable.COMMAND_TIMEOUT), isNumbered);
+                endpoints,
+                security,
+                durationNs(CommandTable.DIAL_TIMEOUT),
+                durationNs(CommandTable.COMMAND_TIMEOUT),
+                isNumbered);
     }
 
     static CliException badArguments(String text) {

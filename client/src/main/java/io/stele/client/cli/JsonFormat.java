@@ -411,6 +411,10 @@ final class JsonFormat implements OutputFormat {
                     .flagIfSet("isLearner", status.learner())
                     .textIfSet("storageVersion", status.storageVersion())
                     .numberIfSet("dbSizeQuota", status.space().quota());
+            if (endpoint.levels() != null) {
+                json.number("memberFeatureLevel", endpoint.levels().member())
+                        .number("clusterFeatureLevel", endpoint.levels().cluster());
+            }
             json.end().end();
         }
         println(json.endList());

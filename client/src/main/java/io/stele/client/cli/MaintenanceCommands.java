@@ -112,7 +112,7 @@ final class MaintenanceCommands {
                     shown[0] = written;
                     invocation
                             .console()
-                            .complain(written / 1_000_000 + " MB, about " + remaining / 1_000_000 + " MB to come");
+                            .complain(written / 1_000_000 + " MB, about " + remaining / 1_000_000 + " MB remaining");
                 }
             });
             out.getFD().sync();

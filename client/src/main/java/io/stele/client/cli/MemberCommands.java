@@ -88,8 +88,19 @@ final class MemberCommands {
     /** All client URLs that the members have made known. */
     static List<String> clusterEndpoints(Invocation invocation) {
         List<String> endpoints = new ArrayList<>();
+        Security security = Security.of(invocation, "");
+        boolean needsTls = security.isAnyTls(invocation.endpoints());
         for (Reply.Member member : invocation.store().members(false).members()) {
-            endpoints.addAll(member.clientUrls());
+            List<String> usable = member.clientUrls().stream()
+                    .filter(url -> !needsTls || security.isTls(url))
+                    .toList();
+            if (usable.isEmpty() && !member.clientUrls().isEmpty()) {
+                throw new CliException(
+                        CliException.ERROR,
+                        "member " + member.name() + " advertises only plaintext URLs " + member.clientUrls()
+                                + "; list the endpoints with --endpoints instead of --cluster");
+            }
+            endpoints.addAll(usable);
         }
         return endpoints;
     }
@@ -110,7 +121,7 @@ final class MemberCommands {
         try {
             return Long.parseUnsignedLong(text, 16);
         } catch (NumberFormatException e) {
-            throw Invocation.badArguments("bad member ID arg (" + text + " is no number), expecting ID in Hex");
+            throw Invocation.badArguments("bad member ID arg (" + text + " is not a number), expecting ID in Hex");
         }
     }
 }

@@ -73,7 +73,7 @@ final class MirrorCommand {
         }
         MirrorCommand mirror = new MirrorCommand(
                 invocation.store(),
-                invocation.numberedStore(List.of(arguments.get(0).split(","))),
+                invocation.destinationStore(List.of(arguments.get(0).split(","))),
                 invocation.session().context().pause(),
                 prefix,
                 newPrefix.isEmpty() && !withoutPrefix ? prefix : newPrefix,

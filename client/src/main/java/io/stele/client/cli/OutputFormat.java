@@ -10,8 +10,8 @@ interface OutputFormat {
     /** One endpoint and how it did; took is null where no answer was waited for, error is empty where it is well. */
     record Health(String endpoint, boolean healthy, String took, String error) {}
 
-    /** One endpoint and its state. */
-    record EndpointStatus(String endpoint, Reply.Status status) {}
+    /** An endpoint and its status; {@code levels} is null without --feature-level. */
+    record EndpointStatus(String endpoint, Reply.Status status, Reply.FeatureLevels levels) {}
 
     /** One endpoint and the checksum of its history. */
     record EndpointHash(String endpoint, Reply.HashKv hash) {}

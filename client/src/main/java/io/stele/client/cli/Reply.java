@@ -96,4 +96,7 @@ sealed interface Reply {
 
     /** Bytes of the data. */
     record Space(long length, long lengthInUse, long quota) {}
+
+    /** The highest feature level that a member offers, and the level its cluster uses. */
+    record FeatureLevels(int member, int cluster) {}
 }

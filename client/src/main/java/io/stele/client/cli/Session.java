@@ -12,7 +12,8 @@ import java.util.Map;
 final class Session implements AutoCloseable {
     private final CliContext context;
     private final Map<String, String> globals;
-    private final Map<String, Store> stores = new HashMap<>();
+    private final Map<List<Object>, Store> stores = new HashMap<>();
+    private final Map<String, String> passwords = new HashMap<>();
     private LineSource lines;
     private boolean shell;
 
@@ -78,11 +79,22 @@ final class Session implements AutoCloseable {
         return globals.get(flag);
     }
 
-    Store store(List<String> endpoints, long dialTimeoutNs, long commandTimeoutNs, boolean isNumbered) {
-        String name = endpoints + "/" + dialTimeoutNs + "/" + commandTimeoutNs + "/" + isNumbered;
+    /** Prompts once per run, however many connections need the password. */
+    String password(String prompt, String user) {
+        String password =
+                passwords.computeIfAbsent(prompt + user, key -> console().readLoginPassword(prompt));
+        if (password == null) {
+            throw Invocation.badArguments("failed to ask password: EOF");
+        }
+        return password;
+    }
+
+    Store store(
+            List<String> endpoints, Security security, long dialTimeoutNs, long commandTimeoutNs, boolean isNumbered) {
+        List<Object> name = List.of(endpoints, security.asKey(), dialTimeoutNs, commandTimeoutNs, isNumbered);
         Store store = stores.get(name);
         if (store == null) {
-            store = context.connector().connect(endpoints, dialTimeoutNs, commandTimeoutNs, isNumbered);
+            store = context.connector().connect(endpoints, security, dialTimeoutNs, commandTimeoutNs, isNumbered);
             stores.put(name, store);
         }
         return store;

@@ -15,11 +15,10 @@ final class Shell {
     static int run(Invocation invocation) {
         Session session = invocation.session();
         if (session.inShell()) {
-            throw new CliException(CliException.ERROR, "this is a shell already");
+            throw new CliException(CliException.ERROR, "already in a shell");
         }
         if (!invocation.arguments().isEmpty()) {
-            throw Invocation.badArguments(
-                    "shell takes its commands from the lines of standard input, not as arguments");
+            throw Invocation.badArguments("shell takes no arguments; it reads commands from standard input");
         }
         if (Boolean.getBoolean(TERMINAL_PROPERTY)) {
             try (TerminalLines terminal = new TerminalLines(invocation)) {
@@ -63,7 +62,7 @@ final class Shell {
             int exitCode = Session.report(session.console(), e);
             if (!Boolean.getBoolean(TERMINAL_PROPERTY) && meansTransaction(line)) {
                 throw new CliException(
-                        CliException.ERROR, "this ends the shell: the lines that follow may be those of a transaction");
+                        CliException.ERROR, "exiting the shell: the following lines may belong to the invalid txn");
             }
             return exitCode;
         }

@@ -29,6 +29,8 @@ interface Store extends AutoCloseable {
 
     Reply.Status status();
 
+    Reply.FeatureLevels featureLevels();
+
     Reply.Members members(boolean linearizable);
 
     Reply.Members memberAdd(List<String> peerUrls, boolean learner);
@@ -90,6 +92,11 @@ interface Store extends AutoCloseable {
      */
     @FunctionalInterface
     interface Connector {
-        Store connect(List<String> endpoints, long dialTimeoutNs, long commandTimeoutNs, boolean isNumbered);
+        Store connect(
+                List<String> endpoints,
+                Security security,
+                long dialTimeoutNs,
+                long commandTimeoutNs,
+                boolean isNumbered);
     }
 }

@@ -160,7 +160,11 @@ final class TableFormat implements OutputFormat {
         for (EndpointStatus status : list) {
             rows.add(statusRow(status));
         }
-        draw(STATUS_TITLES, rows);
+        List<String> titles = new ArrayList<>(STATUS_TITLES);
+        if (!list.isEmpty() && list.get(0).levels() != null) {
+            titles.addAll(List.of("MEMBER FEATURE LEVEL", "CLUSTER FEATURE LEVEL"));
+        }
+        draw(titles, rows);
     }
 
     @Override
@@ -204,7 +208,7 @@ final class TableFormat implements OutputFormat {
         Reply.Header header = status.header();
         Reply.Space space = status.space();
         long unusedPercent = space.length() == 0 ? 0 : 100 - space.lengthInUse() * 100 / space.length();
-        return List.of(
+        List<String> row = new ArrayList<>(List.of(
                 endpoint.endpoint(),
                 Long.toHexString(header.memberId()),
                 status.version(),
@@ -220,7 +224,12 @@ final class TableFormat implements OutputFormat {
                 String.valueOf(status.progress().appliedIndex()),
                 String.join(", ", status.errors()),
                 "",
-                "false");
+                "false"));
+        if (endpoint.levels() != null) {
+            row.add(String.valueOf(endpoint.levels().member()));
+            row.add(String.valueOf(endpoint.levels().cluster()));
+        }
+        return row;
     }
 
     /** Titles centred, cells to the right. */

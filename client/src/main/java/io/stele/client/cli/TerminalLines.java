@@ -47,6 +47,7 @@ final class TerminalLines implements LineSource, AutoCloseable {
                 .terminal(terminal)
                 .appName("stelectl")
                 .parser(parser)
+                .variable(LineReader.HISTORY_IGNORE, "*-password*:*-user*:*-jwt-token*:*user *add *")
                 .completer((lineReader, line, candidates) -> complete(line, candidates))
                 .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
                 .option(LineReader.Option.HISTORY_IGNORE_SPACE, true);

@@ -96,7 +96,7 @@ final class ClientStoreTest {
     }
 
     private static Store store(FakeServer server, boolean isNumbered) {
-        return new ClientStore(List.of(server.endpoint()), 5_000_000_000L, 5_000_000_000L, isNumbered);
+        return new ClientStore(List.of(server.endpoint()), Security.NONE, 5_000_000_000L, 5_000_000_000L, isNumbered);
     }
 
     @Test
@@ -109,16 +109,16 @@ final class ClientStoreTest {
         assertEquals(1, run(endpoint, "", "get", "a", "--dial-timeout", "1s"));
         assertEquals(
                 "Error: cannot connect to " + endpoint
-                        + ": connection refused; start a server there, or name another with --endpoints\n",
+                        + ": connection refused; check --endpoints and that the server is running\n",
                 err());
         assertEquals(1, run(endpoint, "", "endpoint", "health", "--dial-timeout", "100ms"));
         assertTrue(err().startsWith(endpoint + " is unhealthy: failed to commit proposal: cannot connect"), err());
         assertTrue(err().endsWith("\nError: unhealthy cluster\n"), err());
         assertEquals(2, run(endpoint, "", "lease", "list", "--dial-timeout", "100ms"));
-        assertEquals(1, run("nohost", "", "endpoint", "status", "-w", "json", "--dial-timeout", "1ms"));
+        assertEquals(1, run(endpoint, "", "endpoint", "status", "-w", "json", "--dial-timeout", "1ms"));
         assertEquals("null\n", out());
-        assertEquals(1, run("https://127.0.0.1:1", "", "get", "a"));
-        assertTrue(err().startsWith("Error: endpoint \"https://127.0.0.1:1\" is not host:port"), err());
+        assertEquals(1, run("ftp://127.0.0.1:1", "", "get", "a"));
+        assertTrue(err().startsWith("Error: endpoint \"ftp://127.0.0.1:1\" is not host:port"), err());
     }
 
     @Test

@@ -402,6 +402,11 @@ final class FakeStore implements Store {
     }
 
     @Override
+    public Reply.FeatureLevels featureLevels() {
+        return new Reply.FeatureLevels(2, 1);
+    }
+
+    @Override
     public Reply.Status status() {
         return new Reply.Status(
                 header(),

@@ -15,7 +15,7 @@ final class HelpTest {
     private String run(String... words) {
         out.reset();
         Console console = new Console(new ByteArrayInputStream(new byte[0]), out, out);
-        Store.Connector none = (endpoints, dial, command, isNumbered) -> {
+        Store.Connector none = (endpoints, security, dial, command, isNumbered) -> {
             throw new AssertionError("help needs no server");
         };
         assertEquals(0, Cli.run(List.of(words), new CliContext(Map.of(), console, none, ns -> {})));
@@ -46,18 +46,11 @@ final class HelpTest {
 
     @Test
     void shouldListGlobalFlags() {
-        assertEquals("""
-                The following options can be passed to any command:
-
-                      --command-timeout duration   timeout for short running command \
-                (excluding dial timeout) (default 5s)
-                      --dial-timeout duration      dial timeout for client connections (default 2s)
-                      --endpoints strings          servers, host:port (default [127.0.0.1:2379])
-                  -h, --help                       help for the command
-                      --hex                        print byte strings as hex encoded strings
-                  -w, --write-out string           set the output format \
-                (fields, json, simple, table) (default "simple")
-                """, run("options"));
+        String text = run("options").replaceAll(" +", " ");
+        assertTrue(
+                text.contains("\n --dial-timeout duration dial timeout for client connections (default 2s)\n"), text);
+        assertTrue(text.contains("\n -h, --help help for the command\n"), text);
+        CommandTable.ROOT.flags().forEach(flag -> assertTrue(text.contains(" --" + flag.name() + " "), flag.name()));
     }
 
     @Test

@@ -18,7 +18,8 @@ final class LeaseCommandsTest {
         Console console = new Console(new ByteArrayInputStream(new byte[0]), out, err);
         List<String> words = List.of("lease", "keep-alive", GoNumber.hex16(leaseId));
         return Cli.run(
-                words, new CliContext(Map.of(), console, (endpoints, dial, command, isNumbered) -> store, pause));
+                words,
+                new CliContext(Map.of(), console, (endpoints, security, dial, command, isNumbered) -> store, pause));
     }
 
     @Test

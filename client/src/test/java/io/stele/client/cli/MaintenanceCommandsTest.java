@@ -31,7 +31,7 @@ final class MaintenanceCommandsTest {
         out.reset();
         Console console = new Console(new ByteArrayInputStream(Octets.bytes(input)), out, out);
         CliContext context =
-                new CliContext(Map.of(), console, (endpoints, dial, command, isNumbered) -> store, ns -> {});
+                new CliContext(Map.of(), console, (endpoints, security, dial, command, isNumbered) -> store, ns -> {});
         assertEquals(exitCode, Cli.run(List.of(words), context));
         return Octets.of(out.toByteArray());
     }

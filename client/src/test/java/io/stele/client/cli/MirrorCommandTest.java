@@ -32,7 +32,7 @@ final class MirrorCommandTest {
         Console console = new Console(new ByteArrayInputStream(new byte[0]), out, err);
         List<String> words = new ArrayList<>(List.of("make-mirror", "there:1"));
         words.addAll(List.of(arguments));
-        Store.Connector stores = (endpoints, dial, command, isNumbered) -> isNumbered ? destination : source;
+        Store.Connector stores = (endpoints, security, dial, command, isNumbered) -> isNumbered ? destination : source;
         return Cli.run(words, new CliContext(Map.of(), console, stores, pause));
     }
 

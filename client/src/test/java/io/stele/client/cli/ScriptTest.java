@@ -60,8 +60,8 @@ final class ScriptTest {
             int equals = variable.indexOf('=');
             environment.put("STELECTL_" + variable.substring(0, equals), variable.substring(equals + 1));
         }
-        CliContext context =
-                new CliContext(environment, console, (endpoints, dial, command, isNumbered) -> store, ns -> {});
+        CliContext context = new CliContext(
+                environment, console, (endpoints, security, dial, command, isNumbered) -> store, ns -> {});
         Script.Outcome outcome = new Script.Outcome();
         outcome.exitCode = Cli.run(Words.split(withLeases(step.command)), context);
         outcome.output.addAll(Script.lines(Octets.of(out.toByteArray())));

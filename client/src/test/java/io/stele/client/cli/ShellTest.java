@@ -19,7 +19,7 @@ final class ShellTest {
 
     private int run(OutputStream output, String input, String... words) {
         Console console = new Console(new ByteArrayInputStream(Octets.bytes(input)), output, err);
-        Store.Connector connector = (endpoints, dial, command, isNumbered) -> {
+        Store.Connector connector = (endpoints, security, dial, command, isNumbered) -> {
             connectCount++;
             return store;
         };

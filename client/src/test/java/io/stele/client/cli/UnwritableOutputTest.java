@@ -48,7 +48,7 @@ final class UnwritableOutputTest {
         };
         Console console = new Console(new ByteArrayInputStream(new byte[0]), out, err);
         CliContext context =
-                new CliContext(Map.of(), console, (endpoints, dial, command, isNumbered) -> store, ns -> {});
+                new CliContext(Map.of(), console, (endpoints, security, dial, command, isNumbered) -> store, ns -> {});
         return assertTimeoutPreemptively(Duration.ofSeconds(10), () -> Cli.run(List.of(words), context));
     }
 
