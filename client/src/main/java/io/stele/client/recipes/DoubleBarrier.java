@@ -38,7 +38,7 @@ public final class DoubleBarrier {
     /** A session's part in the barrier of this name, which is for so many. */
     public DoubleBarrier(LeaseSession session, String name, int count) {
         if (count < 1) {
-            throw new IllegalArgumentException("a barrier for " + count);
+            throw new IllegalArgumentException("count must be at least 1, not " + count);
         }
         this.client = session.client();
         this.session = session;

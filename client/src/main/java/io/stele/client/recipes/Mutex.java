@@ -5,6 +5,8 @@ import io.stele.client.ClientView;
 import io.stele.client.Compare;
 import io.stele.client.KeyValue;
 import io.stele.transport.codec.CompareResult;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Mutex {
     private final LeaseSession session;
     private final Queueing queue;
+    private final Bytes key;
 
     /** One for each {@link #lock} that is not over. */
     private final Set<Queueing> waiting = ConcurrentHashMap.newKeySet();
@@ -35,8 +38,14 @@ public final class Mutex {
     }
 
     public Mutex(LeaseSession session, Bytes name) {
+        this(session, name, "");
+    }
+
+    /** Mutexes of one session exclude each other if their key suffixes differ. */
+    Mutex(LeaseSession session, Bytes name, String keySuffix) {
         this.session = session;
         queue = new Queueing(session.client(), name.plus("/"));
+        key = queue.keyOf(session).plus(keySuffix);
     }
 
     /**
@@ -67,7 +76,7 @@ public final class Mutex {
         CompletableFuture<Queueing.Place> entered = enter();
         CompletableFuture<Held> locked = own.orLeave(
                 session,
-                own.keyOf(session),
+                key,
                 entered,
                 entered.thenCompose(place -> own.awaitTurn(place).thenApply(turn -> held(place))));
         var unused = locked.whenComplete((held, failure) -> waiting.remove(own));
@@ -85,11 +94,35 @@ public final class Mutex {
                 .thenCompose(first -> isOf(first, place)
                         ? CompletableFuture.completedFuture(Optional.of(held(place)))
                         : own.leave(place).thenApply(left -> Optional.empty())));
-        return own.orLeave(session, own.keyOf(session), entered, tried);
+        return own.orLeave(session, key, entered, tried);
+    }
+
+    /**
+     * Waits up to the timeout for other holders. Returns empty, having left the queue, if the lock was not acquired. A
+     * free lock is acquired even with a zero timeout; requests to the cluster keep their own timeout.
+     */
+    public CompletableFuture<Optional<Held>> tryLock(Duration timeout) {
+        Objects.requireNonNull(timeout);
+        Queueing own = new Queueing(session.client(), queue.prefix());
+        waiting.add(own);
+        CompletableFuture<Queueing.Place> entered = enter();
+        CompletableFuture<Optional<Held>> result =
+                own.orLeave(session, key, entered, entered.thenCompose(place -> turnOrEmpty(own, place)));
+        Queueing.onTimeout(timeout, result, own::stopWaiting);
+        var unused = result.whenComplete((held, failure) -> waiting.remove(own));
+        return result;
+    }
+
+    private CompletableFuture<Optional<Held>> turnOrEmpty(Queueing own, Queueing.Place place) {
+        return own.awaitTurn(place)
+                .thenApply(turn -> Optional.of(held(place)))
+                .exceptionallyCompose(failure -> Queueing.isCancellation(failure)
+                        ? own.leave(place).thenApply(left -> Optional.empty())
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private CompletableFuture<Queueing.Place> enter() {
-        CompletableFuture<Queueing.Place> entered = queue.enter(session, queue.keyOf(session), Bytes.EMPTY);
+        CompletableFuture<Queueing.Place> entered = queue.enter(session, key, Bytes.EMPTY);
         entering = entered;
         return entered;
     }
@@ -103,7 +136,7 @@ public final class Mutex {
         waiting.forEach(Queueing::stopWaiting);
         // Not before it is known what became of the entry: it may be on its way still, and would come after this.
         return entering.handle((place, failure) -> place)
-                .thenCompose(known -> session.client().kv().delete(queue.keyOf(session)))
+                .thenCompose(known -> session.client().kv().delete(key))
                 .thenAccept(deleted -> {});
     }
 

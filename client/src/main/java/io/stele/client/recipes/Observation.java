@@ -37,6 +37,7 @@ public final class Observation implements AutoCloseable, WatchListener {
     private KeyValue seen;
     private Watch watch;
     private boolean isClosed;
+    private boolean isFailing;
 
     Observation(ClientView client, Bytes prefix, Consumer<KeyValue> listener) {
         this.client = client;
@@ -55,12 +56,16 @@ public final class Observation implements AutoCloseable, WatchListener {
                 // The listener may block, as on the watch's thread: here it would wait for its own thread.
                 CompletableFuture.runAsync(() -> begin(found));
             } else if (!isEnd(failure)) {
-                readLater();
+                readLater(failure.getMessage());
             }
         });
     }
 
-    private void readLater() {
+    private synchronized void readLater(String error) {
+        if (!isFailing) {
+            isFailing = true;
+            LOG.log(System.Logger.Level.WARNING, "cannot observe election {0}, retrying: {1}", prefix, error);
+        }
         CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS).execute(this::read);
     }
 
@@ -101,10 +106,15 @@ public final class Observation implements AutoCloseable, WatchListener {
     }
 
     @Override
+    public synchronized void onCreated(long revision) {
+        isFailing = false;
+    }
+
+    @Override
     public void onEnd(WatchEnd end) {
         switch (end.cause()) {
             case COMPACTED -> read();
-            case REFUSED -> readLater(); // a member that has no place for it now
+            case REFUSED -> readLater(end.text());
             case CANCELED, CLOSED -> {}
         }
     }
@@ -119,7 +129,7 @@ public final class Observation implements AutoCloseable, WatchListener {
             } catch (RuntimeException e) {
                 LOG.log(
                         System.Logger.Level.ERROR,
-                        "the listener of an election has failed",
+                        "an election listener threw an exception",
                         e); // it hears of the next leader
             }
         }

@@ -19,6 +19,7 @@ import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -205,7 +206,7 @@ final class Queueing {
      */
     static CompletableFuture<Void> awaitEvent(ClientView client, Bytes key, WatchOptions options) {
         CompletableFuture<Void> happened = new CompletableFuture<>();
-        Watch watch = client.watch(key, options, new WatchListener() {
+        Watch watch = client.watch(key, options.withNonBlockingListener(), new WatchListener() {
             @Override
             public void onEvents(WatchEvents events) {
                 happened.completeAsync(() -> null); // what follows may block; this is the watch thread
@@ -215,13 +216,26 @@ final class Queueing {
             public void onEnd(WatchEnd end) {
                 if (end.cause() == WatchEnd.Cause.COMPACTED) {
                     happened.completeAsync(() -> null);
-                } else {
-                    happened.completeExceptionally(
-                            new SteleException(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, end.text()));
+                } else if (end.cause() != WatchEnd.Cause.CANCELED) {
+                    happened.completeAsync(() -> {
+                        throw new SteleException(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, end.text());
+                    });
                 }
             }
         });
         var unused = happened.whenComplete((done, failure) -> watch.close());
         return happened;
+    }
+
+    /** Runs the action after the timeout, unless the result is complete by then. */
+    static void onTimeout(Duration timeout, CompletableFuture<?> result, Runnable action) {
+        CompletableFuture<Void> timer = new CompletableFuture<Void>()
+                .completeOnTimeout(null, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+        var unusedAction = timer.thenRunAsync(action);
+        var unused = result.whenComplete((value, failure) -> timer.cancel(false));
+    }
+
+    static boolean isCancellation(Throwable failure) {
+        return (failure instanceof CompletionException ? failure.getCause() : failure) instanceof CancellationException;
     }
 }

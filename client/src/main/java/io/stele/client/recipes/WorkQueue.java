@@ -10,9 +10,12 @@ import io.stele.client.WatchOptions;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
+import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 
 /** A queue that any number put into and take from; each item is taken once, the oldest of the most urgent first. */
 public final class WorkQueue {
@@ -42,7 +45,7 @@ public final class WorkQueue {
     /** Urgent items have small numbers. */
     public CompletableFuture<Void> put(Bytes item, int priority) {
         if (priority < 0 || priority > PRIORITY_MAX) {
-            throw new IllegalArgumentException("priority " + priority + " is not within 0 and " + PRIORITY_MAX);
+            throw new IllegalArgumentException("priority " + priority + " is not between 0 and " + PRIORITY_MAX);
         }
         String id = Long.toHexString(ThreadLocalRandom.current().nextLong());
         Bytes key = prefix.plus(String.format(Locale.ROOT, "%05d/%s", priority, id));
@@ -57,7 +60,7 @@ public final class WorkQueue {
 
     /** Takes an item, when there is one. Who waits no longer completes or cancels the future, and takes none. */
     public CompletableFuture<Bytes> take() {
-        Taker taker = new Taker();
+        Taker<Bytes> taker = new Taker<>(item -> item);
         var unused = serve(taker).whenComplete((served, failure) -> {
             if (failure != null) {
                 taker.item.completeExceptionally(failure);
@@ -66,25 +69,54 @@ public final class WorkQueue {
         return taker.item;
     }
 
-    /** Somebody who waits for an item, until {@link #item} is complete, by whomever. */
-    private static final class Taker {
-        final CompletableFuture<Bytes> item = new CompletableFuture<>();
+    /**
+     * Removes and returns the next item, or returns empty if the queue stays empty for the timeout. Nothing is taken
+     * after an empty result. Requests to the cluster keep their own timeout.
+     */
+    public CompletableFuture<Optional<Bytes>> poll(Duration timeout) {
+        Taker<Optional<Bytes>> taker = new Taker<>(Optional::of);
+        Queueing.onTimeout(timeout, taker.item, taker::stopWaiting);
+        var unused = serve(taker).whenComplete((served, failure) -> {
+            if (Queueing.isCancellation(failure)) {
+                taker.item.complete(Optional.empty());
+            } else if (failure != null) {
+                taker.item.completeExceptionally(failure);
+            }
+        });
+        return taker.item;
+    }
+
+    /** One pending {@link #take} or {@link #poll}. */
+    private static final class Taker<T> {
+        final CompletableFuture<T> item = new CompletableFuture<>();
+        private final Function<Bytes, T> wrap;
+        private volatile boolean isStopped;
         private volatile CompletableFuture<Void> put = CompletableFuture.completedFuture(null);
 
-        Taker() {
-            var unused = item.whenComplete((taken, failure) -> put.cancel(false));
+        Taker(Function<Bytes, T> wrap) {
+            this.wrap = wrap;
+            var unused = item.whenComplete((taken, failure) -> stopWaiting());
+        }
+
+        void stopWaiting() {
+            isStopped = true;
+            put.cancel(false);
+        }
+
+        boolean accept(Bytes value) {
+            return item.complete(wrap.apply(value));
         }
 
         CompletableFuture<Void> awaits(CompletableFuture<Void> nextPut) {
             put = nextPut;
-            if (item.isDone()) {
+            if (isStopped) {
                 nextPut.cancel(false);
             }
             return nextPut;
         }
     }
 
-    private CompletableFuture<Void> serve(Taker taker) {
+    private CompletableFuture<Void> serve(Taker<?> taker) {
         if (taker.item.isDone()) {
             return CompletableFuture.completedFuture(null);
         }
@@ -101,7 +133,7 @@ public final class WorkQueue {
     }
 
     /** Of the priority of a key. */
-    private CompletableFuture<Void> serveOldest(Taker taker, Bytes key) {
+    private CompletableFuture<Void> serveOldest(Taker<?> taker, Bytes key) {
         Bytes priority = Bytes.of(key.utf8().substring(0, key.utf8().lastIndexOf('/') + 1));
         return client.kv().get(priority, OLDEST).thenCompose(found -> {
             KeyValue item = found.first();
@@ -118,8 +150,8 @@ public final class WorkQueue {
     }
 
     /** Who has given up while the item was being taken out gets none: it goes back, behind others of its priority. */
-    private CompletableFuture<Void> handOver(Taker taker, KeyValue item) {
-        return taker.item.complete(item.value())
+    private CompletableFuture<Void> handOver(Taker<?> taker, KeyValue item) {
+        return taker.accept(item.value())
                 ? CompletableFuture.completedFuture(null)
                 : client.kv().put(item.key(), item.value()).thenAccept(back -> {});
     }
