@@ -56,6 +56,7 @@ public final class BenchCommand implements Callable<Integer> {
             root.addSubcommand(command);
         }
         root.addSubcommand(new SuiteCommand(console));
+        root.addSubcommand(new VersusCommand(console));
         root.addSubcommand(new DiskCommand(console));
         root.addSubcommand(new SpaceCommand(console));
         root.addSubcommand(new CrashCommand(console));
@@ -99,10 +100,7 @@ public final class BenchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         if (compared == null) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "a command is missing: put, range, txn, delete, mixed, list, suite, disk, space, crash, rejoin,"
-                            + " watch, lease, fencing, kubernetes, lists, differential or jmh; see --help");
+            throw new ParameterException(spec.commandLine(), "a command is missing; see --help for the list");
         }
         Comparison comparison = new Comparison(Summary.read(compared.get(0)), Summary.read(compared.get(1)));
         console.out().print(comparison.text());

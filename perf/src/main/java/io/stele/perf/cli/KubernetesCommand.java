@@ -14,6 +14,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -80,6 +81,9 @@ final class KubernetesCommand implements Callable<Integer> {
     @Option(names = "--prefix", paramLabel = "TEXT", description = "Must be empty. Default: ${DEFAULT-VALUE}")
     private String prefix = "/registry/";
 
+    @Mixin
+    private AccessOptions access;
+
     @Spec
     private CommandSpec spec;
 
@@ -101,11 +105,11 @@ final class KubernetesCommand implements Callable<Integer> {
                 memories.add(ServerMemory.of(server.equals(peer) ? peerPid : pid, server));
             }
             for (String server : servers) {
-                KubernetesRun.requireEmpty(server, prefix); // rather than after the warm-up
+                KubernetesRun.requireEmpty(server, access.toAccess(), prefix); // rather than after the warm-up
             }
             String warmUp = "stele-bench-warm-up/" + System.nanoTime() + "/";
             run(plan(warmUp, objects / WARM_UP_PART), servers, memories);
-            servers.forEach(server -> KubernetesRun.clear(server, warmUp));
+            servers.forEach(server -> KubernetesRun.clear(server, access.toAccess(), warmUp));
             memories.forEach(ServerMemory::reset);
             List<KubernetesResult> results = run(plan(prefix, objects), servers, memories);
             print(servers, results);
@@ -119,12 +123,12 @@ final class KubernetesCommand implements Callable<Integer> {
         return new ObjectPlan(under, count, valueSize, watchers, inFlight, limit, lists);
     }
 
-    private static List<KubernetesResult> run(ObjectPlan plan, List<String> servers, List<ServerMemory> memories)
+    private List<KubernetesResult> run(ObjectPlan plan, List<String> servers, List<ServerMemory> memories)
             throws InterruptedException {
         List<KubernetesRun> runs = new ArrayList<>();
         try {
             for (int i = 0; i < servers.size(); i++) {
-                runs.add(new KubernetesRun(plan, servers.get(i), memories.get(i)));
+                runs.add(new KubernetesRun(plan, servers.get(i), access.toAccess(), memories.get(i)));
             }
             for (KubernetesRun.Phase phase : KubernetesRun.Phase.values()) {
                 for (KubernetesRun run : runs) {

@@ -74,6 +74,9 @@ final class LeaseCommand implements Callable<Integer> {
     @Option(names = "--report", paramLabel = "DIR", description = "Write findings.json, index.html and percentiles.")
     private Path report;
 
+    @Mixin
+    private AccessOptions access;
+
     @Spec
     private CommandSpec spec;
 
@@ -101,15 +104,16 @@ final class LeaseCommand implements Callable<Integer> {
                 kills,
                 (int) killEvery.toSeconds(),
                 electionMs + SECOND_MS);
-        LeaseResult result =
-                servers.areOwn() ? runOnOwn(plan) : LeaseRun.run(plan, servers.target, servers.endpoints, () -> {});
+        LeaseResult result = servers.areOwn()
+                ? runOnOwn(plan)
+                : LeaseRun.run(plan, servers.target, access.toAccess(), servers.endpoints, () -> {});
         print(plan, result);
         return result.violations().isEmpty() ? 0 : 1;
     }
 
     private LeaseResult runOnOwn(LeasePlan plan) throws IOException, InterruptedException {
         try (LeaderKills cluster = servers.start()) {
-            LeaseResult result = LeaseRun.run(plan, servers.target, cluster.endpoints(), () -> {
+            LeaseResult result = LeaseRun.run(plan, servers.target, access.toAccess(), cluster.endpoints(), () -> {
                 cluster.killLeader();
                 console.out().println("leader killed " + cluster.count() + " of " + kills);
                 console.out().flush();

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -56,6 +57,9 @@ final class ListsCommand implements Callable<Integer> {
     @Option(names = "--puts", paramLabel = "N", description = "Beside them, per second. Default: ${DEFAULT-VALUE}")
     private int puts = 200;
 
+    @Mixin
+    private AccessOptions access;
+
     @Spec
     private CommandSpec spec;
 
@@ -73,7 +77,7 @@ final class ListsCommand implements Callable<Integer> {
         String prefix = "lists/" + keys + "/" + valueSize + "/";
         ListsPlan plan = new ListsPlan(prefix, keys, valueSize, lists, stream, puts, ALONE_MS);
         try (ServerMemory memory = ServerMemory.of(pid, endpoint)) {
-            ListsResult result = ListsRun.run(plan, endpoint, memory);
+            ListsResult result = ListsRun.run(plan, endpoint, access.toAccess(), memory);
             print(result);
             return result.wrongLists() == 0 ? 0 : 1;
         }

@@ -16,6 +16,9 @@ final class LoadCommand implements Callable<Integer> {
     @Mixin
     private final LoadOptions options = new LoadOptions();
 
+    @Mixin
+    private AccessOptions access;
+
     @Spec
     private CommandSpec spec;
 
@@ -30,6 +33,7 @@ final class LoadCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         try {
+            options.access = access.toAccess();
             options.conclude(scenario);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage());

@@ -1,5 +1,6 @@
 package io.stele.perf.cli;
 
+import io.stele.perf.load.Access;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.Scenario;
@@ -151,6 +152,8 @@ final class LoadOptions {
             description = "Live line. Default: ${DEFAULT-VALUE}")
     String progress = "auto";
 
+    Access access = Access.PLAINTEXT;
+
     /** Checks the options together and fills in defaults that depend on others. Throws with the line to show. */
     void conclude(Scenario scenario) {
         require(
@@ -271,6 +274,7 @@ final class LoadOptions {
         Map<String, String> map = new LinkedHashMap<>();
         map.put("target", target);
         map.put("endpoints", String.join(",", endpoints));
+        map.put("security", access.toString());
         map.put("clients", String.valueOf(clients));
         map.put("connections", String.valueOf(connections));
         map.put("in-flight", String.valueOf(inFlight));

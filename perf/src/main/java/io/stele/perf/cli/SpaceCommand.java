@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -104,6 +105,9 @@ final class SpaceCommand implements Callable<Integer> {
             description = "Live line. Default: ${DEFAULT-VALUE}")
     private String progress = "auto";
 
+    @Mixin
+    private AccessOptions access;
+
     @Spec
     private CommandSpec spec;
 
@@ -121,7 +125,7 @@ final class SpaceCommand implements Callable<Integer> {
         var plan = new SpaceRun.Plan(dataDir, overwrites, inFlight, rate, ratio, within.toSeconds(), 1);
         ProgressLine live = console.progress(progress);
         live.begin("space " + target);
-        try (Target opened = console.targets().open(target, List.of(endpoint), connections, 1)) {
+        try (Target opened = console.targets().open(target, List.of(endpoint), access.toAccess(), connections, 1)) {
             console.out()
                     .println("space " + opened.describe() + ": " + Figures.count(keyCount) + " keys of "
                             + keys.keyLength() + " B, values of " + valueSize + " B");

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -100,6 +101,9 @@ final class SuiteCommand implements Callable<Integer> {
             description = "Live line. Default: ${DEFAULT-VALUE}")
     private String progress = "auto";
 
+    @Mixin
+    private AccessOptions access;
+
     @Spec
     private CommandSpec spec;
 
@@ -123,7 +127,7 @@ final class SuiteCommand implements Callable<Integer> {
                     LoadOptions options = concluded(item, target.getKey(), target.getValue(), round);
                     Summary summary = new RunProcedure(console, item.scenario(), options).run();
                     suite.add(item.name(), target.getKey(), summary);
-                    console.out().println(line(round, item, target.getKey(), summary));
+                    console.out().println(line(round, item.name(), target.getKey(), summary));
                     console.out().flush();
                 }
             }
@@ -133,8 +137,8 @@ final class SuiteCommand implements Callable<Integer> {
         return CommandLine.ExitCode.OK;
     }
 
-    private static String line(int round, Item item, String target, Summary summary) {
-        return "round " + round + "  " + item.name() + "  " + target + "  "
+    static String line(int round, String item, String target, Summary summary) {
+        return "round " + round + "  " + item + "  " + target + "  "
                 + Figures.count(summary.throughput()) + "/s  p50 "
                 + Figures.time(summary.latency().p50())
                 + "  p99 " + Figures.time(summary.latency().p99())
@@ -186,6 +190,7 @@ final class SuiteCommand implements Callable<Integer> {
         LoadOptions options =
                 CommandLine.populateCommand(new LoadOptions(), item.options().toArray(new String[0]));
         options.target = target;
+        options.access = access.toAccess();
         options.endpoints = members;
         options.duration = duration;
         options.warmUp = warmUp;

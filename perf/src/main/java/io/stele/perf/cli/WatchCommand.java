@@ -107,6 +107,9 @@ final class WatchCommand implements Callable<Integer> {
     @Option(names = "--report", paramLabel = "DIR", description = "Write findings.json, index.html and percentiles.")
     private Path report;
 
+    @Mixin
+    private AccessOptions access;
+
     @Spec
     private CommandSpec spec;
 
@@ -151,11 +154,12 @@ final class WatchCommand implements Callable<Integer> {
     private WatchResult runOnOthers(WatchPlan plan) throws InterruptedException {
         List<ServerMemory> memories =
                 servers.endpoints.stream().map(each -> ServerMemory.of(0, each)).toList();
-        try (Target opened = console.targets().open(servers.target, servers.endpoints, 1, 1);
+        try (Target opened = console.targets().open(servers.target, servers.endpoints, access.toAccess(), 1, 1);
                 Session session = opened.connect()) {
             console.out().println(opened.describe());
             Putter puts = (key, value, completion) -> session.put(key, value, 0, value.length, completion);
-            return WatchRun.run(plan, servers.target, new OtherServers(servers.endpoints, memories), puts);
+            return WatchRun.run(
+                    plan, servers.target, access.toAccess(), new OtherServers(servers.endpoints, memories), puts);
         } finally {
             memories.forEach(ServerMemory::close);
         }
@@ -163,7 +167,8 @@ final class WatchCommand implements Callable<Integer> {
 
     private WatchResult runOnOwn(WatchPlan plan) throws IOException, InterruptedException {
         try (LeaderKills cluster = servers.start()) {
-            WatchResult result = WatchRun.run(plan, servers.target, new OwnServers(cluster), cluster::put);
+            WatchResult result =
+                    WatchRun.run(plan, servers.target, access.toAccess(), new OwnServers(cluster), cluster::put);
             if (result.kills() > 0) {
                 ServersOptions.printKills(console, cluster);
             }

@@ -2,7 +2,6 @@ package io.stele.perf.kubernetes;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.stele.gateway.etcdserverpb.CompactionRequest;
 import io.stele.gateway.etcdserverpb.CompactionResponse;
@@ -20,6 +19,7 @@ import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
+import io.stele.perf.load.Access;
 import java.util.concurrent.CompletableFuture;
 
 /** The requests that kube-apiserver makes of its store, in its own shapes, and one to clear up after them. */
@@ -30,9 +30,8 @@ final class ApiServer implements AutoCloseable {
     private final ManagedChannel channel;
     private final KVGrpc.KVStub kv;
 
-    ApiServer(String endpoint) {
-        channel = NettyChannelBuilder.forTarget(endpoint)
-                .usePlaintext()
+    ApiServer(String endpoint, Access access) {
+        channel = access.channel(endpoint)
                 .directExecutor()
                 .flowControlWindow(WINDOW)
                 .maxInboundMessageSize(Integer.MAX_VALUE)

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.gateway.mvccpb.KeyValue;
+import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
 import io.stele.perf.load.ServerMemory;
@@ -78,9 +79,9 @@ public final class KubernetesRun implements AutoCloseable {
     private long compactNext;
 
     /** Refuses a server that has something under a prefix: it would be taken for what a run has written. */
-    public static void requireEmpty(String endpoint, String prefix) {
+    public static void requireEmpty(String endpoint, Access access, String prefix) {
         ByteString from = ByteString.copyFromUtf8(prefix);
-        try (ApiServer server = new ApiServer(endpoint)) {
+        try (ApiServer server = new ApiServer(endpoint, access)) {
             if (server.count(from, ObjectBytes.end(from)).join().getCount() > 0) {
                 throw new BenchException("there is something under " + prefix + " at " + endpoint
                         + " already: give another --prefix, or delete it with stelectl --endpoints " + endpoint
@@ -90,28 +91,28 @@ public final class KubernetesRun implements AutoCloseable {
     }
 
     /** Deletes all that is under a prefix. */
-    public static void clear(String endpoint, String prefix) {
+    public static void clear(String endpoint, Access access, String prefix) {
         ByteString from = ByteString.copyFromUtf8(prefix);
-        try (ApiServer server = new ApiServer(endpoint)) {
+        try (ApiServer server = new ApiServer(endpoint, access)) {
             var unused = server.deleteAll(from, ObjectBytes.end(from)).join();
         }
     }
 
     /** Against a server that has nothing under the plan's prefix: see {@link #requireEmpty}. */
-    public KubernetesRun(ObjectPlan plan, String endpoint, ServerMemory memory) {
+    public KubernetesRun(ObjectPlan plan, String endpoint, Access access, ServerMemory memory) {
         this.plan = plan;
         this.memory = memory;
         bytes = new ObjectBytes(plan.prefix(), plan.valueLength());
         log = new WriteLog(plan.objects());
         room = new Semaphore(plan.inFlight());
-        writer = new ApiServer(endpoint);
-        reader = new ApiServer(endpoint);
+        writer = new ApiServer(endpoint, access);
+        reader = new ApiServer(endpoint, access);
         lists = new ObjectLists(reader, bytes, plan.objects(), differences);
         ByteString prefix = ByteString.copyFromUtf8(plan.prefix());
         RangeResponse before = reader.count(prefix, ObjectBytes.end(prefix)).join();
         long fromRevision = before.getHeader().getRevision() + 1;
         for (int i = 0; i <= plan.watchers(); i++) {
-            ApiServer server = new ApiServer(endpoint);
+            ApiServer server = new ApiServer(endpoint, access);
             watchServers.add(server);
             Resource resource = i < plan.watchers() ? Resource.PODS : Resource.EVENTS;
             watches.add(new ObjectWatch(server, bytes, resource, fromRevision, differences, result.time(BOOKMARK)));

@@ -3,7 +3,6 @@ package io.stele.perf.lease;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.LeaseGrantRequest;
@@ -18,6 +17,7 @@ import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.etcdserverpb.WatchResponse;
+import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
 import java.nio.charset.StandardCharsets;
@@ -38,9 +38,8 @@ final class EtcdLeaseLink implements LeaseLink {
     private final Map<Long, CompletableFuture<Long>> renewals = new ConcurrentHashMap<>();
     private final StreamObserver<LeaseKeepAliveRequest> stream;
 
-    EtcdLeaseLink(List<String> endpoints, int number) {
-        channel = NettyChannelBuilder.forTarget(endpoints.get(number % endpoints.size()))
-                .usePlaintext()
+    EtcdLeaseLink(List<String> endpoints, Access access, int number) {
+        channel = access.channel(endpoints.get(number % endpoints.size()))
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();
         stream = LeaseGrpc.newStub(channel).leaseKeepAlive(new Told<>(this::onRenewed, this::onLost));

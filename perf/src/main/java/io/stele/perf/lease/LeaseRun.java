@@ -1,5 +1,6 @@
 package io.stele.perf.lease;
 
+import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
 import io.stele.perf.process.Standstills;
@@ -56,11 +57,11 @@ public final class LeaseRun {
     }
 
     /** Runs against a store that has none of these leases. The target is {@code stele} or {@code etcd}. */
-    public static LeaseResult run(LeasePlan plan, String target, List<String> endpoints, Trouble trouble)
+    public static LeaseResult run(LeasePlan plan, String target, Access access, List<String> endpoints, Trouble trouble)
             throws InterruptedException {
         IntFunction<LeaseLink> factory = switch (target) {
-            case "stele" -> number -> new SteleLeaseLink(endpoints, number);
-            case "etcd" -> number -> new EtcdLeaseLink(endpoints, number);
+            case "stele" -> number -> new SteleLeaseLink(endpoints, access, number);
+            case "etcd" -> number -> new EtcdLeaseLink(endpoints, access, number);
             default -> throw new BenchException("unknown target '" + target + "'");
         };
         LeaseRun run = new LeaseRun(plan, factory, trouble);

@@ -1,10 +1,10 @@
 package io.stele.perf.lease;
 
 import io.stele.client.Bytes;
-import io.stele.client.ClientContext;
 import io.stele.client.PutOptions;
 import io.stele.client.SteleClient;
 import io.stele.client.WatchOptions;
+import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
 import java.time.Duration;
@@ -23,11 +23,10 @@ final class SteleLeaseLink implements LeaseLink {
 
     private final SteleClient client;
 
-    SteleLeaseLink(List<String> endpoints, int number) {
+    SteleLeaseLink(List<String> endpoints, Access access, int number) {
         List<String> turned = new ArrayList<>(endpoints);
         Collections.rotate(turned, -number);
-        client = SteleClient.connect(
-                new ClientContext().endpoints(String.join(",", turned)).requestTimeout(TIMEOUT));
+        client = SteleClient.connect(access.context(turned).requestTimeout(TIMEOUT));
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.PutResponse;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
+import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
 import io.stele.perf.load.ServerMemory;
@@ -41,15 +42,17 @@ public final class ListsRun {
 
     private final ListsPlan plan;
     private final String endpoint;
+    private final Access access;
     private final ServerMemory memory;
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final RangeRequest request;
     /** Of the puts alone: what is measured is not how long this client's threads take for the lists. */
     private final EventLoopGroup putLoop = new NioEventLoopGroup(1, new DefaultThreadFactory("lists-puts", true));
 
-    private ListsRun(ListsPlan plan, String endpoint, ServerMemory memory) {
+    private ListsRun(ListsPlan plan, String endpoint, Access access, ServerMemory memory) {
         this.plan = plan;
         this.endpoint = endpoint;
+        this.access = access;
         this.memory = memory;
         byte[] end = plan.prefix().getBytes(StandardCharsets.UTF_8);
         end[end.length - 1]++;
@@ -60,8 +63,9 @@ public final class ListsRun {
     }
 
     /** Loads what is not there, measures puts alone, and then beside the lists. */
-    public static ListsResult run(ListsPlan plan, String endpoint, ServerMemory memory) throws InterruptedException {
-        ListsRun run = new ListsRun(plan, endpoint, memory);
+    public static ListsResult run(ListsPlan plan, String endpoint, Access access, ServerMemory memory)
+            throws InterruptedException {
+        ListsRun run = new ListsRun(plan, endpoint, access, memory);
         try {
             return run.run();
         } finally {
@@ -122,8 +126,7 @@ public final class ListsRun {
     }
 
     private NettyChannelBuilder channel() {
-        return NettyChannelBuilder.forTarget(endpoint)
-                .usePlaintext()
+        return access.channel(endpoint)
                 .directExecutor()
                 .flowControlWindow(WINDOW)
                 .maxInboundMessageSize(Integer.MAX_VALUE)

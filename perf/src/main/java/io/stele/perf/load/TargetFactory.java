@@ -13,5 +13,5 @@ public interface TargetFactory {
      * @param connections how many sessions will be opened.
      * @param ioThreads   how many threads the target's client reads and writes with.
      */
-    Target open(String name, List<String> endpoints, int connections, int ioThreads);
+    Target open(String name, List<String> endpoints, Access access, int connections, int ioThreads);
 }

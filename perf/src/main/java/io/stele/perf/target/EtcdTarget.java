@@ -2,7 +2,6 @@ package io.stele.perf.target;
 
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
@@ -13,6 +12,7 @@ import io.stele.gateway.etcdserverpb.CompactionRequest;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
 import io.stele.gateway.etcdserverpb.StatusRequest;
+import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
 import io.stele.perf.load.Session;
@@ -30,11 +30,13 @@ final class EtcdTarget implements Target {
     private static final long COMPACTED_MAX_SECONDS = 60;
 
     private final List<String> endpoints;
+    private final Access access;
     private final EventLoopGroup eventLoops;
     private int connectionCount;
 
-    EtcdTarget(List<String> endpoints, int ioThreads) {
+    EtcdTarget(List<String> endpoints, Access access, int ioThreads) {
         this.endpoints = endpoints;
+        this.access = access;
         this.eventLoops = Epoll.isAvailable() ? new EpollEventLoopGroup(ioThreads) : new NioEventLoopGroup(ioThreads);
     }
 
@@ -85,10 +87,7 @@ final class EtcdTarget implements Target {
     }
 
     private ManagedChannel channel(String endpoint) {
-        int colon = endpoint.lastIndexOf(':');
-        return NettyChannelBuilder.forAddress(
-                        endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)))
-                .usePlaintext()
+        return access.channel(endpoint)
                 .directExecutor()
                 .eventLoopGroup(eventLoops)
                 .channelType(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)

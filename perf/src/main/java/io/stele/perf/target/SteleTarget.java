@@ -1,8 +1,8 @@
 package io.stele.perf.target;
 
-import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.client.SteleException;
+import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Session;
 import io.stele.perf.load.Target;
@@ -22,11 +22,10 @@ final class SteleTarget implements Target {
     private final SteleBacklog backlog = new SteleBacklog();
     private int connectionCount;
 
-    SteleTarget(List<String> endpoints, int connections, int ioThreads) {
+    SteleTarget(List<String> endpoints, Access access, int connections, int ioThreads) {
         this.connections = connections;
         try {
-            client = SteleClient.connect(new ClientContext()
-                    .endpoints(String.join(",", endpoints))
+            client = SteleClient.connect(access.context(endpoints)
                     .connectionCount(connections)
                     .threadCount(ioThreads)
                     .inFlightMax(IN_FLIGHT_MAX));

@@ -3,7 +3,6 @@ package io.stele.perf.watch;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
@@ -11,6 +10,7 @@ import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.etcdserverpb.WatchResponse;
 import io.stele.gateway.mvccpb.Event;
+import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -35,10 +35,9 @@ final class EtcdWatchLink implements WatchLink, ClientResponseObserver<WatchRequ
     private boolean isStalled;
     private volatile String failure;
 
-    EtcdWatchLink(List<String> endpoints, int number) {
+    EtcdWatchLink(List<String> endpoints, Access access, int number) {
         String endpoint = endpoints.get(number % endpoints.size());
-        channel = NettyChannelBuilder.forTarget(endpoint)
-                .usePlaintext()
+        channel = access.channel(endpoint)
                 .flowControlWindow(WINDOW)
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();

@@ -1,7 +1,6 @@
 package io.stele.perf.watch;
 
 import io.stele.client.Bytes;
-import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.client.Watch;
 import io.stele.client.WatchEnd;
@@ -9,6 +8,7 @@ import io.stele.client.WatchEvent;
 import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
+import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
 import java.util.ArrayList;
@@ -27,11 +27,11 @@ final class SteleWatchLink implements WatchLink {
     private final List<Watch> watches = new ArrayList<>();
     private volatile boolean isStalled;
 
-    SteleWatchLink(List<String> endpoints, int number) {
+    SteleWatchLink(List<String> endpoints, Access access, int number) {
         // Each link has its own first endpoint, and the others to go to.
         List<String> turned = new ArrayList<>(endpoints);
         Collections.rotate(turned, -number);
-        client = SteleClient.connect(new ClientContext().endpoints(String.join(",", turned)));
+        client = SteleClient.connect(access.context(turned));
     }
 
     @Override

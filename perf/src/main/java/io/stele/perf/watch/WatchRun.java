@@ -1,5 +1,6 @@
 package io.stele.perf.watch;
 
+import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -42,12 +43,12 @@ public final class WatchRun {
     }
 
     /** Runs against a store that nobody else writes to. The target is {@code stele} or {@code etcd}. */
-    public static WatchResult run(WatchPlan plan, String target, WatchedServers servers, Putter puts)
+    public static WatchResult run(WatchPlan plan, String target, Access access, WatchedServers servers, Putter puts)
             throws InterruptedException {
         List<String> endpoints = servers.endpoints();
         WatchLink.Factory links = switch (target) {
-            case "stele" -> number -> new SteleWatchLink(endpoints, number);
-            case "etcd" -> number -> new EtcdWatchLink(endpoints, number);
+            case "stele" -> number -> new SteleWatchLink(endpoints, access, number);
+            case "etcd" -> number -> new EtcdWatchLink(endpoints, access, number);
             default -> throw new BenchException("unknown target '" + target + "'");
         };
         WatchRun run = new WatchRun(plan, links, servers, puts);

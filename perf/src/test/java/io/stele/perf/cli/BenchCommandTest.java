@@ -25,7 +25,7 @@ class BenchCommandTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
     private TargetFactory targets =
-            (name, endpoints, connections, ioThreads) -> new FakeStore(FakeStore.Replies.FROM_ANOTHER_THREAD);
+            (name, endpoints, access, connections, ioThreads) -> new FakeStore(FakeStore.Replies.FROM_ANOTHER_THREAD);
 
     @TempDir
     private Path directory;
@@ -54,6 +54,9 @@ class BenchCommandTest {
                 "put --key-size=8              | --key-size 8 is too small",
                 "put --read-ratio=0.5          | --read-ratio goes with mixed only",
                 "mixed --read-ratio=1.5        | --read-ratio must be between 0 and 1, not 1.5",
+                "put --cert=c | --cert and --key must be given together",
+                "put --user=u | --user needs NAME:PASSWORD",
+                "versus security --rounds=0 | must be positive",
                 "put --limit=5                 | --limit goes with list only",
                 "put --serializable            | --serializable goes with reads only",
                 "put --connections=2           | --connections must be between 1 and 1, not 2",
@@ -90,7 +93,7 @@ class BenchCommandTest {
 
     @Test
     void shouldSayInOneLineThatNobodyAnswers() {
-        targets = (name, endpoints, connections, ioThreads) -> {
+        targets = (name, endpoints, access, connections, ioThreads) -> {
             throw new BenchException("no etcd answers at " + endpoints.get(0));
         };
         assertEquals(1, run("put", "--target=etcd", "--endpoints=127.0.0.1:1"));
@@ -133,7 +136,7 @@ class BenchCommandTest {
     @Test
     void shouldNotTakeKeysOfAnotherSizeForItsOwn() throws Exception {
         FakeStore store = new FakeStore(FakeStore.Replies.WITHIN_THE_CALL);
-        targets = (name, endpoints, connections, ioThreads) -> store;
+        targets = (name, endpoints, access, connections, ioThreads) -> store;
         for (String keySize : new String[] {"32", "64", "16"}) {
             String[] gets = {"get", "--total=10", "--warm-up=0", "--key-space=100", "--key-size=" + keySize};
             assertEquals(0, run(gets), err.toString());
@@ -198,7 +201,7 @@ class BenchCommandTest {
     @Test
     void shouldTellWhatADirectoryTakesForWhatIsLiveInIt() throws Exception {
         FakeStore store = new FakeStore(FakeStore.Replies.FROM_ANOTHER_THREAD);
-        targets = (name, endpoints, connections, ioThreads) -> store;
+        targets = (name, endpoints, access, connections, ioThreads) -> store;
         String text = space(1, "--overwrites=2", "--within=0");
         assertTrue(
                 text.contains("directory 10.5 kB = 10.50 ×; without two log segments and reserve 1.50 kB = 1.50"),

@@ -11,6 +11,7 @@ import io.stele.perf.kubernetes.KubernetesResult;
 import io.stele.perf.kubernetes.KubernetesRun;
 import io.stele.perf.kubernetes.KubernetesRun.Phase;
 import io.stele.perf.kubernetes.ObjectPlan;
+import io.stele.perf.load.Access;
 import io.stele.perf.load.ServerMemory;
 import io.stele.server.Server;
 import java.net.URI;
@@ -49,7 +50,7 @@ final class KubernetesEndToEndTest {
     @Test
     void shouldShowListsAndWatchersWhatWasWritten() throws Exception {
         try (ServerMemory memory = ServerMemory.of(ProcessHandle.current().pid(), endpoint);
-                KubernetesRun run = new KubernetesRun(PLAN, endpoint, memory)) {
+                KubernetesRun run = new KubernetesRun(PLAN, endpoint, Access.PLAINTEXT, memory)) {
             for (Phase phase : Phase.values()) {
                 run.run(phase);
             }
@@ -67,7 +68,7 @@ final class KubernetesEndToEndTest {
     @Test
     void shouldFindWhatSomebodyElseWrote() throws Exception {
         try (ServerMemory memory = ServerMemory.of(ProcessHandle.current().pid(), endpoint);
-                KubernetesRun run = new KubernetesRun(PLAN, endpoint, memory);
+                KubernetesRun run = new KubernetesRun(PLAN, endpoint, Access.PLAINTEXT, memory);
                 SteleClient client = SteleClient.connect(
                         new ClientContext().endpoints(server.clientUrls().get(0).toString()))) {
             run.run(Phase.CREATE);

@@ -8,6 +8,7 @@ import io.stele.perf.SmallNode;
 import io.stele.perf.lists.ListsPlan;
 import io.stele.perf.lists.ListsResult;
 import io.stele.perf.lists.ListsRun;
+import io.stele.perf.load.Access;
 import io.stele.perf.load.ServerMemory;
 import io.stele.server.Server;
 import java.net.URI;
@@ -41,7 +42,7 @@ final class ListsEndToEndTest {
                 Server.launch(SmallNode.config(directory), (agent, cause) -> failure.compareAndSet(null, cause))) {
             String endpoint = URI.create(server.clientUrls().get(0).toString()).getAuthority();
             try (ServerMemory memory = ServerMemory.of(ProcessHandle.current().pid(), endpoint)) {
-                ListsResult result = ListsRun.run(plan, endpoint, memory);
+                ListsResult result = ListsRun.run(plan, endpoint, Access.PLAINTEXT, memory);
                 assertEquals("", result.firstWrong());
                 assertEquals(0, result.wrongLists());
                 assertTrue(result.listBytes() > (long) KEYS * VALUE_LENGTH);

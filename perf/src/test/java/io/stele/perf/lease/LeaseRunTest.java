@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.perf.SmallNode;
+import io.stele.perf.load.Access;
 import io.stele.server.Server;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,8 +19,12 @@ class LeaseRunTest {
     void shouldSeeLeasesOfARealNodeEndInTime(@TempDir Path directory) throws InterruptedException {
         try (Server server = Server.launch(SmallNode.config(directory), (agent, cause) -> {})) {
             String endpoint = server.clientUrls().get(0).toString().replace("http://", "");
-            LeaseResult result =
-                    LeaseRun.run(new LeasePlan(200, 2, 2, 64, 1, 0, 0, ANY_MS), "stele", List.of(endpoint), () -> {});
+            LeaseResult result = LeaseRun.run(
+                    new LeasePlan(200, 2, 2, 64, 1, 0, 0, ANY_MS),
+                    "stele",
+                    Access.PLAINTEXT,
+                    List.of(endpoint),
+                    () -> {});
             assertEquals(List.of(), result.violations());
             assertEquals(200, result.expired());
             assertEquals(2, result.ttl());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.perf.SmallNode;
+import io.stele.perf.load.Access;
 import io.stele.perf.load.Session;
 import io.stele.perf.load.Target;
 import io.stele.perf.target.Targets;
@@ -29,6 +30,7 @@ class WatchRunTest {
                 WatchResult result = WatchRun.run(
                         plan,
                         "stele",
+                        Access.PLAINTEXT,
                         WatchedServers.at(endpoints),
                         (key, value, done) -> session.put(key, value, 0, value.length, done));
                 assertEquals(List.of(), result.violations());

@@ -1,0 +1,111 @@
+package io.stele.perf.load;
+
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.grpc.stub.MetadataUtils;
+import io.stele.client.ClientContext;
+import io.stele.client.ClientTls;
+import io.stele.gateway.etcdserverpb.AuthGrpc;
+import io.stele.gateway.etcdserverpb.AuthenticateRequest;
+import io.stele.transport.ApiError;
+import io.stele.transport.tls.Pem;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+
+/** How the benchmark connects: TLS files and a user, for the native client and for gRPC. An absent value is null. */
+public record Access(
+        boolean usesTls,
+        Path caFile,
+        Path certFile,
+        Path keyFile,
+        boolean skipsVerification,
+        String user,
+        String password) {
+    public static final Access PLAINTEXT = new Access(false, null, null, null, false, null, null);
+
+    private static final long LOGIN_SECONDS_MAX = 10;
+
+    public Access as(String name, String secret) {
+        return new Access(usesTls, caFile, certFile, keyFile, skipsVerification, name, secret);
+    }
+
+    /** Settings of a native client. The benchmark's callbacks never block, as with its gRPC client. */
+    public ClientContext context(List<String> endpoints) {
+        ClientContext context =
+                new ClientContext().endpoints(String.join(",", endpoints)).directCallbacks(true);
+        if (usesTls) {
+            ClientTls tls = caFile == null ? ClientTls.DEFAULT : ClientTls.DEFAULT.withTrustedCa(caFile);
+            tls = certFile == null ? tls : tls.withCertificate(certFile, keyFile);
+            context.tls(skipsVerification ? tls.withInsecureSkipVerify() : tls);
+        }
+        return user == null ? context : context.credentials(user, password);
+    }
+
+    /** A gRPC channel builder. With a user this logs in once; the token is not renewed. */
+    public NettyChannelBuilder channel(String endpoint) {
+        if (user == null) {
+            return transport(endpoint);
+        }
+        Metadata headers = new Metadata();
+        login(endpoint)
+                .ifPresent(token -> headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token));
+        return transport(endpoint).intercept(MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    private Optional<String> login(String endpoint) {
+        ManagedChannel channel = transport(endpoint).build();
+        try {
+            return Optional.of(AuthGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(LOGIN_SECONDS_MAX, TimeUnit.SECONDS)
+                    .authenticate(AuthenticateRequest.newBuilder()
+                            .setName(user)
+                            .setPassword(password)
+                            .build())
+                    .getToken());
+        } catch (StatusRuntimeException e) {
+            if (ApiError.AUTH_NOT_ENABLED.text().equals(e.getStatus().getDescription())) {
+                return Optional.empty();
+            }
+            throw new BenchException("cannot log in as " + user + " at " + endpoint + ": " + Reason.of(e), e);
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private NettyChannelBuilder transport(String endpoint) {
+        int colon = endpoint.lastIndexOf(':');
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(
+                endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)));
+        if (!usesTls) {
+            return builder.usePlaintext();
+        }
+        var tls = GrpcSslContexts.forClient();
+        if (skipsVerification) {
+            tls.trustManager(InsecureTrustManagerFactory.INSTANCE);
+        } else if (caFile != null) {
+            tls.trustManager(Pem.certificates(caFile));
+        }
+        if (certFile != null) {
+            tls.keyManager(Pem.privateKey(keyFile), Pem.certificates(certFile));
+        }
+        try {
+            return builder.sslContext(tls.build());
+        } catch (SSLException e) {
+            throw new BenchException("cannot set up TLS: " + e.getMessage(), e);
+        }
+    }
+
+    /** For reports; never contains the password. */
+    @Override
+    public String toString() {
+        String transport = certFile == null ? "TLS" : "mutual TLS";
+        return (usesTls ? transport : "plaintext") + (user == null ? "" : ", user " + user);
+    }
+}
