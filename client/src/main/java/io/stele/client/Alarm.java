@@ -1,12 +1,12 @@
 package io.stele.client;
 
-/** An alarm that a member has raised, or that was raised for it. */
+/** An active alarm of one member. */
 public record Alarm(long memberId, Kind kind) {
-    /** What it says, and its number on the wire. */
+    /** The alarm type. */
     public enum Kind {
-        /** The data is beyond the quota: nothing is added until there is space and the alarm is lifted. */
+        /** The data exceeds the quota. Writes that add data fail until space is freed and the alarm is disarmed. */
         NOSPACE(1),
-        /** The members' states differ: nothing is changed until somebody has looked into it. */
+        /** The members' states differ. Writes fail while the alarm is active. */
         CORRUPT(2);
 
         private final int number;

@@ -2,5 +2,5 @@ package io.stele.client;
 
 import java.util.List;
 
-/** Alarms: those that there are, or the one that was lifted. */
+/** The active alarms, or the alarm that was disarmed. */
 public record AlarmResult(Header header, List<Alarm> alarms) {}

@@ -8,9 +8,10 @@ import io.stele.transport.codec.PermissionType;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Users and roles. The cluster keeps them; it does not check requests against them yet.
+ * Manages users, roles and permissions. With authentication enabled, changes require the {@code root} role.
  *
- * <p>A password does not leave this process: what is sent is its hash, which takes the caller's thread some time.
+ * <p>{@link #addUser} and {@link #changePassword} hash the password with bcrypt on the calling thread and send only the
+ * hash.
  */
 public final class AuthClient {
     private static final byte[] NOTHING = {};
@@ -21,7 +22,7 @@ public final class AuthClient {
         this.client = client;
     }
 
-    /** Whether requests are checked. */
+    /** Returns whether authentication is enabled, and the auth revision. */
     public CompletableFuture<AuthResult> status() {
         return ask(AuthQuestion.STATUS, "");
     }
@@ -80,7 +81,7 @@ public final class AuthClient {
         return change(AuthChange.USER_REVOKE, user, role);
     }
 
-    /** The roles of a user are the result's names. */
+    /** Returns the user's roles in {@link AuthResult#names}. */
     public CompletableFuture<AuthResult> user(String name) {
         return ask(AuthQuestion.USER, name);
     }
@@ -97,7 +98,7 @@ public final class AuthClient {
         return change(AuthChange.ROLE_DELETE, name, "");
     }
 
-    /** What the role may do. */
+    /** Returns the role's permissions. */
     public CompletableFuture<AuthResult> role(String name) {
         return ask(AuthQuestion.ROLE, name);
     }
@@ -119,7 +120,7 @@ public final class AuthClient {
                         permission.rangeEnd()));
     }
 
-    /** Takes back what was given for exactly this range. */
+    /** Revokes the permission that was granted for exactly this range. */
     public CompletableFuture<AuthResult> revokePermission(String role, byte[] key, byte[] rangeEnd) {
         return change(client.writer()
                 .authChange(
@@ -159,7 +160,7 @@ public final class AuthClient {
         });
     }
 
-    /** A change, but for the range of a permission. */
+    /** The fields of an auth change other than the key range. */
     record Change(
             AuthChange change,
             String name,

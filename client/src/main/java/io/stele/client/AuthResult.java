@@ -3,13 +3,12 @@ package io.stele.client;
 import java.util.List;
 
 /**
- * What is said of users and roles.
+ * The result of an {@link AuthClient} call.
  *
- * @param header when, and by whom
- * @param authRevision how often users and roles have changed, from 1
- * @param isEnabled whether requests are checked against them
- * @param names what was asked for: users, roles, or the roles of a user
- * @param permissions of a role, if that was asked for
+ * @param authRevision starts at 1 and increases with each change of users or roles
+ * @param isEnabled whether authentication is enabled
+ * @param names the requested users, roles, or roles of a user
+ * @param permissions the permissions of the requested role
  */
 public record AuthResult(
         Header header, long authRevision, boolean isEnabled, List<String> names, List<Permission> permissions) {}

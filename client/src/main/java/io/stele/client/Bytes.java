@@ -16,17 +16,17 @@ public final class Bytes implements Comparable<Bytes> {
         this.bytes = bytes;
     }
 
-    /** The text's UTF-8. */
+    /** Encodes the text as UTF-8. */
     public static Bytes of(String text) {
         return new Bytes(text.getBytes(UTF_8));
     }
 
-    /** A copy of the array. */
+    /** Copies the array. */
     public static Bytes of(byte[] bytes) {
         return new Bytes(bytes.clone());
     }
 
-    /** Without a copy: nobody else may keep the array. */
+    /** Takes ownership of the array without copying it. */
     static Bytes wrap(byte[] bytes) {
         return bytes.length == 0 ? EMPTY : new Bytes(bytes);
     }
@@ -46,7 +46,7 @@ public final class Bytes implements Comparable<Bytes> {
                 && Arrays.equals(bytes, 0, prefix.length(), prefix.bytes, 0, prefix.length());
     }
 
-    /** Without its first bytes. */
+    /** Returns the bytes from the offset to the end. */
     public Bytes from(int offset) {
         return wrap(Arrays.copyOfRange(bytes, offset, bytes.length));
     }
@@ -59,7 +59,7 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.length == 0;
     }
 
-    /** The eight bytes from there on as a number, highest first, without a copy. */
+    /** Reads eight bytes at the offset as a big-endian number. */
     public long int64(int offset) {
         long number = 0;
         for (int i = offset; i < offset + Long.BYTES; i++) {
@@ -82,8 +82,8 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /**
-     * The first key that does not start with this: the end of the range of all that do. One zero byte, which means no
-     * end, when there is none.
+     * Returns the exclusive end of the range of keys with this prefix. If there is no such key, returns a single zero
+     * byte, which stands for an open end.
      */
     public Bytes prefixEnd() {
         for (int i = bytes.length - 1; i >= 0; i--) {

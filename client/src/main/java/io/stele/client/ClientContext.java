@@ -11,7 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** How a {@link SteleClient} is to be. */
+/** The settings of a {@link SteleClient}. Do not modify them after connecting. */
 public final class ClientContext {
     private static final int PORT_DEFAULT = 2379;
 
@@ -70,7 +70,10 @@ public final class ClientContext {
         }
     }
 
-    /** Adds servers: {@code host:port} or {@code http://host:port}, several separated by commas. */
+    /**
+     * Adds comma-separated endpoints: {@code host:port}, or URLs with the scheme {@code http}, {@code https}, {@code
+     * unix} or {@code unixs}. Default: {@code 127.0.0.1:2379}.
+     */
     public ClientContext endpoints(String list) {
         for (String text : list.split(",", -1)) {
             Endpoint.parse(text.trim(), false);
@@ -159,27 +162,27 @@ public final class ClientContext {
         return null;
     }
 
-    /** For one attempt to connect to one server. */
+    /** The timeout of one connection attempt to one endpoint. Default: 5 seconds. */
     public ClientContext connectTimeout(Duration value) {
         connectTimeoutNs = value.toNanos();
         return this;
     }
 
-    /** For one request, all its attempts included. A streamed range may take as long for each step. */
+    /** The timeout of a request, including retries. For a stream it applies to each chunk. Default: 10 seconds. */
     public ClientContext requestTimeout(Duration value) {
         requestTimeoutNs = value.toNanos();
         return this;
     }
 
-    /** Connections to keep, spread over the endpoints. One is enough for most. */
+    /** The number of connections for requests. Default: 1, which suits most applications. */
     public ClientContext connectionCount(int value) {
         connectionCount = value;
         return this;
     }
 
     /**
-     * Unanswered requests per connection, and requests that wait for one when there is none; who has more to send
-     * waits, see {@link #failFast}.
+     * The limit of outstanding requests per connection. It also limits the requests queued while disconnected. See
+     * {@link #failFast}. Default: 1024.
      */
     public ClientContext inFlightMax(int value) {
         inFlightMax = value;
@@ -187,9 +190,9 @@ public final class ClientContext {
     }
 
     /**
-     * Whether a request fails at once, with {@code RESOURCE_EXHAUSTED} and certainly not applied, when the connections
-     * have no room for it. Otherwise it waits for room, and its caller with it, as long as it has time: what is sent
-     * too fast becomes slow. Nobody waits on a network thread; there the request alone does. Default: false.
+     * Whether a request beyond {@link #inFlightMax} fails at once with {@code RESOURCE_EXHAUSTED}. Otherwise the
+     * calling thread blocks until there is capacity or the request times out. The client's network and callback threads
+     * never block; their requests are queued. Default: false.
      */
     public ClientContext failFast(boolean value) {
         failFast = value;
@@ -197,9 +200,9 @@ public final class ClientContext {
     }
 
     /**
-     * Whether to treat the endpoints as those of one cluster: to learn who its members are, to go where the leader is,
-     * and to leave a member that gives no sign of life. Otherwise only the given endpoints are used, one after the
-     * other, and one that answers is stayed with. Default: when more than one is given.
+     * Whether to discover the cluster's members, follow the leader and fail over from unresponsive members. Otherwise
+     * the client uses only the given endpoints and stays with one that responds. Default: true if there are several
+     * endpoints.
      */
     public ClientContext cluster(boolean value) {
         isCluster = value;
@@ -207,15 +210,15 @@ public final class ClientContext {
     }
 
     /**
-     * Whether writes are numbered within a session that the servers remember, so that one whose reply was lost can be
-     * sent again without being done again. Default: for clusters, see {@link #cluster}.
+     * Whether the cluster deduplicates this client's writes, so that a write whose reply was lost can be retried and is
+     * still applied once. Default: the value of {@link #cluster}.
      */
     public ClientContext exactlyOnce(boolean value) {
         isExactlyOnce = value;
         return this;
     }
 
-    /** In a cluster: how long a server with requests of this client may be silent before another is asked. */
+    /** In cluster mode, how long a member may be unresponsive before the client fails over. Default: 500 ms. */
     public ClientContext answerTimeout(Duration value) {
         answerTimeoutNs = value.toNanos();
         return this;
@@ -229,13 +232,13 @@ public final class ClientContext {
         return isExactlyOnce;
     }
 
-    /** Network threads. */
+    /** The number of network threads. Default: 1. */
     public ClientContext threadCount(int value) {
         threadCount = value;
         return this;
     }
 
-    /** False: Java's own selector even where epoll is there. */
+    /** Whether to use Linux epoll instead of the JDK's selector where available. Default: true. */
     public ClientContext useEpoll(boolean value) {
         useEpoll = value;
         return this;

@@ -1,6 +1,6 @@
 package io.stele.client;
 
-/** A key space to work with: a client's, or a part of it. Recipes work in any. */
+/** Access to the whole key space or to a namespace of it. Recipes accept either. */
 public interface ClientView {
     KvClient kv();
 
@@ -8,7 +8,7 @@ public interface ClientView {
 
     Watch watch(Bytes key, WatchOptions options, WatchListener listener);
 
-    /** The keys that start with a prefix, seen without it. Leases are common to all. */
+    /** Returns a view that adds the prefix to keys in requests and strips it from results. Leases are shared. */
     default ClientView namespace(Bytes prefix) {
         return prefix.isEmpty() ? this : new NamespacedView(this, new Namespace(prefix));
     }

@@ -4,7 +4,7 @@ import io.stele.transport.MessageSequence;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Who the members are. */
+/** Lists and changes the members of the cluster. */
 public final class ClusterClient {
     private static final int ADD = 1;
     private static final int ADD_LEARNER = 2;
@@ -18,22 +18,22 @@ public final class ClusterClient {
         this.client = client;
     }
 
-    /** As of now. */
+    /** Lists the members with a linearizable read. */
     public CompletableFuture<MemberListResult> members() {
         return list(client.writer().memberList(true), false);
     }
 
-    /** As the member that happens to be asked knows it: without a quorum, and perhaps out of date. */
+    /** Lists the members from the connected member's state. Needs no quorum, but may be stale. */
     public CompletableFuture<MemberListResult> membersAsKnown() {
         return list(client.writer().memberList(false), false);
     }
 
-    /** Adds a member, which may be started then. A learner gets the data but has no vote. */
+    /** Adds a member; start its process afterwards. A learner replicates data but does not vote. */
     public CompletableFuture<MemberListResult> add(List<String> peerUrls, boolean asLearner) {
         return change(asLearner ? ADD_LEARNER : ADD, 0, peerUrls);
     }
 
-    /** Gives a learner a vote. */
+    /** Promotes a learner to a voting member. */
     public CompletableFuture<MemberListResult> promote(long memberId) {
         return change(PROMOTE, memberId, List.of());
     }
@@ -42,7 +42,7 @@ public final class ClusterClient {
         return change(REMOVE, memberId, List.of());
     }
 
-    /** Says under which addresses the other members find this one. */
+    /** Changes a member's peer URLs. */
     public CompletableFuture<MemberListResult> update(long memberId, List<String> peerUrls) {
         return change(UPDATE, memberId, peerUrls);
     }

@@ -1,4 +1,4 @@
 package io.stele.client;
 
-/** A compaction was accepted, or, if that was asked for, is done. */
+/** The result of {@link KvClient#compact}. */
 public record CompactResult(Header header) {}

@@ -20,7 +20,7 @@ public record Compare(Bytes key, Bytes end, CompareTarget target, CompareResult 
         return new Compare(key, Bytes.EMPTY, CompareTarget.MOD, result, revision, Bytes.EMPTY);
     }
 
-    /** Never holds for a key that does not exist. */
+    /** Compares the value. Always false if the key does not exist. */
     public static Compare value(Bytes key, CompareResult result, Bytes value) {
         return new Compare(key, Bytes.EMPTY, CompareTarget.VALUE, result, 0, value);
     }
@@ -29,12 +29,12 @@ public record Compare(Bytes key, Bytes end, CompareTarget target, CompareResult 
         return new Compare(key, Bytes.EMPTY, CompareTarget.LEASE, result, leaseId, Bytes.EMPTY);
     }
 
-    /** The same for every key from this one up to, and without, an end. */
+    /** Requires the condition of every key from this key up to, but excluding, {@code rangeEnd}. */
     public Compare withRange(Bytes rangeEnd) {
         return new Compare(key, rangeEnd, target, result, number, value);
     }
 
-    /** The same for every key that starts with this one. */
+    /** Requires the condition of every key that starts with this key. */
     public Compare withPrefix() {
         return new Compare(KeyRange.PREFIX.start(key), key.prefixEnd(), target, result, number, value);
     }

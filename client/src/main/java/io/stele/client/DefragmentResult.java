@@ -1,4 +1,4 @@
 package io.stele.client;
 
-/** Space is being given back, as it always is. */
+/** The result of {@link MaintenanceClient#defragment}. */
 public record DefragmentResult(Header header) {}

@@ -1,6 +1,6 @@
 package io.stele.client;
 
-/** What to delete. Immutable: each method returns changed options. */
+/** Options of a delete. Immutable: each {@code with} method returns a modified copy. */
 public final class DeleteOptions {
     public static final DeleteOptions DEFAULT = new DeleteOptions(KeyRange.ONE, Bytes.EMPTY, false);
 
@@ -14,22 +14,22 @@ public final class DeleteOptions {
         this.previous = previous;
     }
 
-    /** All keys that start with the key given. */
+    /** Selects all keys that start with the given key. */
     public DeleteOptions withPrefix() {
         return new DeleteOptions(KeyRange.PREFIX, Bytes.EMPTY, previous);
     }
 
-    /** The key given and all behind it. */
+    /** Selects the given key and all greater keys. */
     public DeleteOptions withFromKey() {
         return new DeleteOptions(KeyRange.FROM, Bytes.EMPTY, previous);
     }
 
-    /** From the key given up to, and without, this one. */
+    /** Selects the keys from the given key up to, but excluding, {@code rangeEnd}. */
     public DeleteOptions withRange(Bytes rangeEnd) {
         return new DeleteOptions(KeyRange.UNTIL, rangeEnd, previous);
     }
 
-    /** Reply with the pairs deleted. */
+    /** Returns the deleted pairs in the result. */
     public DeleteOptions withPrevious() {
         return new DeleteOptions(range, end, true);
     }

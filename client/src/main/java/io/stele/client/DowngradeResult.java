@@ -1,4 +1,4 @@
 package io.stele.client;
 
-/** What was asked may be, or is done. */
+/** The result of {@link MaintenanceClient#downgrade}. */
 public record DowngradeResult(Header header, String clusterVersion) {}

@@ -3,7 +3,7 @@ package io.stele.client;
 import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
 
-/** What to get. Immutable: each method returns changed options. */
+/** Options of a get. Immutable: each {@code with} method returns a modified copy. */
 public final class GetOptions {
     public static final GetOptions DEFAULT = new GetOptions();
 
@@ -48,29 +48,29 @@ public final class GetOptions {
         return copy;
     }
 
-    /** All keys that start with the key given. */
+    /** Selects all keys that start with the given key. */
     public GetOptions withPrefix() {
         return withRange(KeyRange.PREFIX, Bytes.EMPTY);
     }
 
-    /** The key given and all behind it. */
+    /** Selects the given key and all greater keys. */
     public GetOptions withFromKey() {
         return withRange(KeyRange.FROM, Bytes.EMPTY);
     }
 
-    /** From the key given up to, and without, this one. */
+    /** Selects the keys from the given key up to, but excluding, {@code rangeEnd}. */
     public GetOptions withRange(Bytes rangeEnd) {
         return withRange(KeyRange.UNTIL, rangeEnd);
     }
 
-    /** As it was at this revision; 0: now. */
+    /** Reads at this revision; 0 means the current one. */
     public GetOptions withRevision(long value) {
         GetOptions copy = copy();
         copy.revision = value;
         return copy;
     }
 
-    /** So many pairs at most; 0: all. */
+    /** Limits the number of pairs returned; 0 means no limit. */
     public GetOptions withLimit(long value) {
         GetOptions copy = copy();
         copy.limit = value;
@@ -84,7 +84,7 @@ public final class GetOptions {
         return copy;
     }
 
-    /** Leave out pairs last changed before or after; 0: no bound. */
+    /** Keeps only pairs whose mod revision is within these inclusive bounds; 0 means no bound. */
     public GetOptions withModRevisions(long min, long max) {
         GetOptions copy = copy();
         copy.minModRevision = min;
@@ -92,7 +92,7 @@ public final class GetOptions {
         return copy;
     }
 
-    /** Leave out pairs created before or after; 0: no bound. */
+    /** Keeps only pairs whose create revision is within these inclusive bounds; 0 means no bound. */
     public GetOptions withCreateRevisions(long min, long max) {
         GetOptions copy = copy();
         copy.minCreateRevision = min;
@@ -112,7 +112,7 @@ public final class GetOptions {
         return copy;
     }
 
-    /** From the member asked, without asking the others: faster, may be stale. */
+    /** Reads the connected member's state without a quorum check. Faster, but may be stale. */
     public GetOptions withSerializable() {
         GetOptions copy = copy();
         copy.serializable = true;

@@ -2,7 +2,12 @@ package io.stele.client;
 
 import java.util.List;
 
-/** Outcome of a get: {@code count} is that of the keys in the range, whatever limit and filters left out. */
+/**
+ * The result of a get.
+ *
+ * @param count the number of keys in the range, ignoring the limit and filters
+ * @param more whether the limit cut the result short
+ */
 public record GetResult(Header header, List<KeyValue> pairs, long count, boolean more) implements OpResult {
 
     /** The first pair, null if there is none. */

@@ -1,11 +1,10 @@
 package io.stele.client;
 
 /**
- * Checksum of the history of one member.
+ * A checksum of one member's MVCC history.
  *
- * @param header when, and by whom
- * @param hash of every version up to the hash revision that a compaction has left
- * @param compactRevision up to which history was compacted; checksums with the same one can be compared
- * @param hashRevision last revision that is in it
+ * @param hash covers all uncompacted versions up to {@code hashRevision}
+ * @param compactRevision hashes are comparable only if this is equal
+ * @param hashRevision the last revision included
  */
 public record HashKvResult(Header header, long hash, long compactRevision, long hashRevision) {}

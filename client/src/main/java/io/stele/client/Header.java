@@ -3,9 +3,9 @@ package io.stele.client;
 import java.util.Optional;
 
 /**
- * Who answered, and when in the history of the key space.
+ * Identifies the responding member, and the store revision and Raft term of the response.
  *
- * @param timings where the time went, if that was asked for: see {@link KvClient#timed()}.
+ * @param timings server-side latency by stage; present only with {@link KvClient#timed()}
  */
 public record Header(long clusterId, long memberId, long revision, long raftTerm, Optional<Timings> timings) {
     public Header(long clusterId, long memberId, long revision, long raftTerm) {

@@ -2,13 +2,16 @@ package io.stele.client;
 
 import org.agrona.DirectBuffer;
 
-/** Receives the pairs of a streamed range, in order, on a network thread; while it is busy, the server waits. */
+/**
+ * Receives the pairs of a streamed range in order. A slow handler applies back pressure to the server and delays the
+ * client's other streams, but not its other requests.
+ */
 public interface KeyValueHandler {
 
     /** One pair. The view is valid during the call only. */
     void onPair(KeyValueView pair);
 
-    /** A pair, read in place. */
+    /** A pair that is read directly from the receive buffer. */
     interface KeyValueView {
         /** The buffer that key and value are in. */
         DirectBuffer buffer();
@@ -29,7 +32,7 @@ public interface KeyValueHandler {
 
         long lease();
 
-        /** A copy that stays. */
+        /** Returns a copy that remains valid after the call. */
         KeyValue copy();
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** The key space. Failures are {@link SteleException}s in the futures. */
+/** Reads, writes and transactions. Futures fail with a {@link SteleException}. */
 public sealed class KvClient permits NamespacedKv {
     private final SteleClient client;
     private final boolean timed;
@@ -21,7 +21,7 @@ public sealed class KvClient permits NamespacedKv {
         this.timed = timed;
     }
 
-    /** The same, asking with each request where its time went: the answer is in the result's header. */
+    /** Returns a client whose results carry {@link Header#timings}. */
     public KvClient timed() {
         return new KvClient(client, true);
     }
@@ -65,7 +65,7 @@ public sealed class KvClient permits NamespacedKv {
         return get(key, GetOptions.DEFAULT);
     }
 
-    /** All pairs at once, in memory; see {@link #stream} for the other way. */
+    /** Reads a key or a range into memory. For large ranges, see {@link #stream}. */
     public CompletableFuture<GetResult> get(Bytes key, GetOptions options) {
         byte[] request = encoded(new Op.Get(key, options));
         return client.start(new Call<GetResult>(client, request, false) {
@@ -92,7 +92,10 @@ public sealed class KvClient permits NamespacedKv {
         });
     }
 
-    /** Pair by pair, as they arrive, all at one revision. Not tried again once a pair was delivered. */
+    /**
+     * Passes the pairs of a range to the handler as they arrive, all at one revision. The request is not retried after
+     * the first pair. It uses a separate connection, so wait for writes that it should see.
+     */
     public CompletableFuture<StreamResult> stream(Bytes key, GetOptions options, KeyValueHandler handler) {
         byte[] request = encoded(new Op.Get(key, options));
         SteleClient streams = client.streams();
@@ -135,12 +138,12 @@ public sealed class KvClient permits NamespacedKv {
         });
     }
 
-    /** Starts to put a transaction together. */
+    /** Starts building a transaction. */
     public Txn txn() {
         return new Txn(this);
     }
 
-    /** Does a transaction that is put together already. */
+    /** Executes a transaction. */
     public CompletableFuture<TxnResult> commit(Op.Txn txn) {
         byte[] request = encoded(txn);
         return client.start(new Call<TxnResult>(client, request, !isReadOnly(txn)) {
@@ -164,7 +167,7 @@ public sealed class KvClient permits NamespacedKv {
         return true;
     }
 
-    /** Gives up the history before this revision. {@code physical}: answers when the space was freed. */
+    /** Discards the history before this revision. With {@code physical}, completes only when it has been removed. */
     public CompletableFuture<CompactResult> compact(long revision, boolean physical) {
         byte[] request = client.writer().compact(revision, physical);
         return client.start(new Call<CompactResult>(client, request, true) {

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** Leases: keys attached to one are deleted when it ends. */
+/** Grants, renews and revokes leases. Keys attached to a lease are deleted when it expires or is revoked. */
 public sealed class LeaseClient permits NamespacedLease {
     private final SteleClient client;
     private final LeaseRenewals renewals;
@@ -21,12 +21,12 @@ public sealed class LeaseClient permits NamespacedLease {
         renewals = other.renewals;
     }
 
-    /** A new lease of so many seconds; the server picks its id. */
+    /** Grants a lease with a TTL in seconds. The server chooses the ID. */
     public CompletableFuture<LeaseGrantResult> grant(long ttl) {
         return grant(0, ttl);
     }
 
-    /** A new lease with this id. */
+    /** Grants a lease with this ID and a TTL in seconds. */
     public CompletableFuture<LeaseGrantResult> grant(long leaseId, long ttl) {
         byte[] request = client.writer().leaseGrant(leaseId, ttl);
         return client.start(new Call<LeaseGrantResult>(client, request, true) {
@@ -37,7 +37,7 @@ public sealed class LeaseClient permits NamespacedLease {
         });
     }
 
-    /** Ends a lease and deletes its keys. */
+    /** Revokes a lease and deletes its keys. */
     public CompletableFuture<LeaseRevokeResult> revoke(long leaseId) {
         return client.start(new Call<LeaseRevokeResult>(client, client.writer().leaseRevoke(leaseId), true) {
             @Override
@@ -47,7 +47,7 @@ public sealed class LeaseClient permits NamespacedLease {
         });
     }
 
-    /** Starts a lease's time anew, once. */
+    /** Renews a lease once. */
     public CompletableFuture<LeaseKeepAliveResult> keepAliveOnce(long leaseId) {
         return client.start(keepAliveCall(leaseId));
     }
@@ -64,7 +64,7 @@ public sealed class LeaseClient permits NamespacedLease {
         return call;
     }
 
-    /** The same for the thread that tells when leases are lost: it must not wait for room. */
+    /** Renews a lease without blocking the timer thread. */
     CompletableFuture<LeaseKeepAliveResult> renew(long leaseId) {
         return client.startInternal(keepAliveCall(leaseId));
     }
@@ -73,17 +73,14 @@ public sealed class LeaseClient permits NamespacedLease {
         return client.callbacks();
     }
 
-    /**
-     * Keeps a lease alive until the result is closed, renewing it every third of its time. All leases of a client share
-     * its connections and one timer. The listener hears when it is lost.
-     */
+    /** Renews a lease every third of its TTL until the result is closed. The listener is told if the lease is lost. */
     public LeaseKeeping keepAlive(long leaseId, LeaseListener listener) {
         return renewals.keep(leaseId, System.nanoTime() + LeaseKeeping.FIRST_ANSWER_NS, listener);
     }
 
     /**
-     * A new lease of so many seconds that is kept alive from the beginning. Its time counts from this call, so that it
-     * is lost already if the answer took longer.
+     * Grants a lease and keeps it alive. The TTL, in seconds, counts from this call: if the grant takes longer, the
+     * lease is reported lost at once.
      */
     public CompletableFuture<LeaseKeeping> grantAndKeepAlive(long ttl, LeaseListener listener) {
         long sentNs = System.nanoTime();
@@ -97,7 +94,7 @@ public sealed class LeaseClient permits NamespacedLease {
         renewals.close();
     }
 
-    /** How long a lease has left, and its keys if asked for. */
+    /** Returns a lease's remaining TTL and, optionally, its keys. */
     public CompletableFuture<LeaseTimeToLiveResult> timeToLive(long leaseId, boolean keys) {
         byte[] request = client.writer().leaseTimeToLive(leaseId, keys);
         return client.start(new Call<LeaseTimeToLiveResult>(client, request, false) {
@@ -108,7 +105,7 @@ public sealed class LeaseClient permits NamespacedLease {
         });
     }
 
-    /** All leases. */
+    /** Lists all leases. */
     public CompletableFuture<LeaseListResult> list() {
         return client.start(new Call<LeaseListResult>(client, client.writer().leases(), false) {
             @Override

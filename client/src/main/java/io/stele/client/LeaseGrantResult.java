@@ -1,4 +1,4 @@
 package io.stele.client;
 
-/** A lease exists; {@code ttl} in seconds as raised to the server's minimum. */
+/** A granted lease. The TTL is in seconds, and may have been raised to the server's minimum. */
 public record LeaseGrantResult(Header header, long leaseId, long ttl) {}

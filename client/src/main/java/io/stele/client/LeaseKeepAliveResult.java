@@ -1,4 +1,4 @@
 package io.stele.client;
 
-/** A lease's time started anew; {@code ttl} in seconds, 0: no such lease. */
+/** A renewed lease. The TTL is in seconds; 0 means that the lease does not exist. */
 public record LeaseKeepAliveResult(Header header, long leaseId, long ttl) {}

@@ -6,10 +6,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A lease that is kept alive in the background until this is closed, which does not end the lease.
+ * Renews a lease in the background until closed.
  *
- * <p>It counts as lost when the server says so, and also when its time has run out since the last renewal that was
- * answered was <em>sent</em>: then the server may have ended it. A process that slept finds it lost when it wakes.
+ * <p>The lease counts as lost when the server reports it gone, or when a full TTL has passed since the last
+ * acknowledged renewal was <em>sent</em>. A process that was paused for longer finds it lost on resuming.
  */
 public final class LeaseKeeping implements AutoCloseable {
     /** How long a lease of unknown time counts as live before the first answer. */
@@ -48,17 +48,17 @@ public final class LeaseKeeping implements AutoCloseable {
         return leaseId;
     }
 
-    /** Whether the server has it still, as far as can be known from here. */
+    /** Whether the lease is still being renewed and has not been lost. */
     public boolean isLive() {
         return !isOver.get() && System.nanoTime() - deadlineNs < 0;
     }
 
-    /** Completes with the reason when it is lost; never if it is closed before. */
+    /** Completes with the reason when the lease is lost. Never completes after {@link #close}. */
     public CompletableFuture<String> lost() {
         return lost;
     }
 
-    /** Renews no more. */
+    /** Stops renewing the lease without revoking it. */
     @Override
     public void close() {
         isOver.set(true);

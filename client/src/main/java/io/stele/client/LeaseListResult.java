@@ -2,5 +2,5 @@ package io.stele.client;
 
 import java.util.List;
 
-/** All leases. */
+/** The IDs of all leases. */
 public record LeaseListResult(Header header, List<Long> leaseIds) {}

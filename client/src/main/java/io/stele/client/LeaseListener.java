@@ -1,10 +1,10 @@
 package io.stele.client;
 
-/** Hears what becomes of a lease that is kept alive. Called by threads of the client: must not block. */
+/** Observes a lease that is kept alive. Calls are sequential, and blocking in them does not delay renewals. */
 public interface LeaseListener {
-    /** Its time has begun anew, in seconds. */
+    /** The lease was renewed for this many seconds. Skipped while an earlier call is still running. */
     default void onRenewed(long ttl) {}
 
-    /** It has ended, or nobody here can say any more that it has not: what hangs on it may be gone. Called once. */
+    /** The lease has expired or may have, so its keys may be gone. Called at most once. */
     void onLost(String why);
 }

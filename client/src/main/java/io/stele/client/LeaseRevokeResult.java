@@ -1,4 +1,4 @@
 package io.stele.client;
 
-/** A lease and its keys are gone. */
+/** The result of {@link LeaseClient#revoke}. */
 public record LeaseRevokeResult(Header header) {}

@@ -2,5 +2,5 @@ package io.stele.client;
 
 import java.util.List;
 
-/** Seconds that a lease has left (-1: no such lease) and was granted; its keys if they were asked for. */
+/** A lease's remaining and granted TTL in seconds, and its keys if requested. A TTL of -1 means no such lease. */
 public record LeaseTimeToLiveResult(Header header, long leaseId, long ttl, long grantedTtl, List<Bytes> keys) {}

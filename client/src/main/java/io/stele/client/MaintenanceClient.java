@@ -3,7 +3,7 @@ package io.stele.client;
 import io.stele.transport.MessageSequence;
 import java.util.concurrent.CompletableFuture;
 
-/** How the servers are. */
+/** Status, alarms, snapshots and leadership transfer. To address a specific member, connect to its endpoint only. */
 public final class MaintenanceClient {
     private static final int ASK = 0;
     private static final int LIFT = 2;
@@ -14,7 +14,7 @@ public final class MaintenanceClient {
         this.client = client;
     }
 
-    /** State of the member that happens to be asked; to ask a certain one, connect to it alone. */
+    /** Returns the status of the connected member. */
     public CompletableFuture<StatusResult> status() {
         return client.start(new Call<StatusResult>(client, client.writer().status(), false) {
             @Override
@@ -34,12 +34,12 @@ public final class MaintenanceClient {
         });
     }
 
-    /** Alarms raised, of all members. */
+    /** Lists the active alarms of all members. */
     public CompletableFuture<AlarmResult> alarms() {
         return alarm(ASK, 0, 0);
     }
 
-    /** Lifts one; answers with it, or with none if it was not raised. */
+    /** Disarms an alarm. The result contains the alarm if it was active. */
     public CompletableFuture<AlarmResult> disarm(Alarm alarm) {
         return alarm(LIFT, alarm.memberId(), alarm.kind().number());
     }
@@ -54,7 +54,10 @@ public final class MaintenanceClient {
         });
     }
 
-    /** 0 asks whether the members may be of an earlier version, 1 announces it, 2 takes it back. */
+    /**
+     * Sends etcd's downgrade request: 0 validates, 1 enables, 2 cancels. Stele does not support downgrades and rejects
+     * 0 and 1. See {@link #version} for the feature level, which decides whether a rollback is possible.
+     */
     public CompletableFuture<DowngradeResult> downgrade(int action, String targetVersion) {
         byte[] request = client.writer().downgrade(action, targetVersion);
         return client.start(new Call<DowngradeResult>(client, request, action != ASK) {
@@ -65,7 +68,7 @@ public final class MaintenanceClient {
         });
     }
 
-    /** For who is used to asking: space is given back all the time. */
+    /** Has no effect, because Stele reclaims space continuously. Exists for compatibility with etcd. */
     public CompletableFuture<DefragmentResult> defragment() {
         return client.start(new Call<DefragmentResult>(client, client.writer().defragment(), false) {
             @Override
@@ -75,10 +78,7 @@ public final class MaintenanceClient {
         });
     }
 
-    /**
-     * A checksum of all history up to a revision, 0: the newest, of the member that happens to be asked. Members whose
-     * compact revisions are equal have equal checksums.
-     */
+    /** Returns a checksum of the connected member's history up to a revision; 0 means the current one. */
     public CompletableFuture<HashKvResult> hashKv(long revision) {
         return client.start(new Call<HashKvResult>(client, client.writer().hashKv(revision), false) {
             @Override
@@ -88,10 +88,7 @@ public final class MaintenanceClient {
         });
     }
 
-    /**
-     * The state of the member that happens to be asked, as a file's bytes: see {@code io.stele.transport.snapshot}.
-     * Not tried again once a piece was delivered.
-     */
+    /** Streams a snapshot file of the connected member. The request is not retried after the first chunk. */
     public CompletableFuture<SnapshotResult> snapshot(SnapshotHandler handler) {
         SteleClient streams = client.streams();
         return streams.start(new Call<SnapshotResult>(streams, client.writer().snapshot(), false) {
@@ -115,7 +112,7 @@ public final class MaintenanceClient {
         });
     }
 
-    /** Makes another member lead. To be asked of the leader: connect to it alone. */
+    /** Transfers leadership to another member. The client must be connected to the leader. */
     public CompletableFuture<MoveLeaderResult> moveLeader(long targetId) {
         return client.start(new Call<MoveLeaderResult>(client, client.writer().moveLeader(targetId), true) {
             @Override

@@ -3,10 +3,10 @@ package io.stele.client;
 import java.util.List;
 
 /**
- * One member of a cluster.
+ * A member of the cluster.
  *
- * @param name empty until it has started for the first time
- * @param isLearner whether it has no vote
+ * @param name empty until the member has started once
+ * @param isLearner whether it is a non-voting member
  */
 public record Member(long id, String name, List<String> peerUrls, List<String> clientUrls, boolean isLearner) {
     public Member {

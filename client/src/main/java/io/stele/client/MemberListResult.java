@@ -3,16 +3,16 @@ package io.stele.client;
 import java.util.List;
 
 /**
- * Who the members are, after a change too.
+ * The members of the cluster.
  *
- * @param changedId the member that was changed; 0: none
+ * @param changedId the ID of the member that the request changed, or 0
  */
 public record MemberListResult(Header header, List<Member> members, long changedId) {
     public MemberListResult {
         members = List.copyOf(members);
     }
 
-    /** The member that was changed, null if it is none any more. */
+    /** Returns the changed member, or null if it was removed or nothing changed. */
     public Member changed() {
         for (Member member : members) {
             if (member.id() == changedId) {

@@ -1,4 +1,4 @@
 package io.stele.client;
 
-/** Another member leads now. */
+/** The result of {@link MaintenanceClient#moveLeader}. */
 public record MoveLeaderResult(Header header) {}

@@ -13,7 +13,7 @@ public sealed interface Op {
     /** See {@link KvClient#delete}. */
     record Delete(Bytes key, DeleteOptions options) implements Op {}
 
-    /** A transaction within a transaction; its conditions are judged before the outer one does anything. */
+    /** A transaction. When nested, its conditions are evaluated before any operation of the outer one runs. */
     record Txn(List<Compare> compares, List<Op> success, List<Op> failure) implements Op {
         public Txn {
             compares = List.copyOf(compares);

@@ -1,6 +1,6 @@
 package io.stele.client;
 
-/** What one operation of a transaction came to. */
+/** The result of one operation of a transaction. */
 public sealed interface OpResult permits PutResult, GetResult, DeleteResult, TxnResult {
     Header header();
 }

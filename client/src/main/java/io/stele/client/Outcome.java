@@ -2,10 +2,10 @@ package io.stele.client;
 
 /** What is known about the effect of a request that failed. */
 public enum Outcome {
-    /** It had none and never will: safe to try again. */
+    /** The request had no effect and never will. It is safe to retry. */
     NOT_APPLIED,
-    /** It was done, once; only its reply is not known any more. */
+    /** The request was applied once, but its result is not available. */
     APPLIED,
-    /** It may have been done, or may still be: nobody can say. */
+    /** The request may have been applied, or may still be. */
     UNKNOWN
 }

@@ -1,15 +1,14 @@
 package io.stele.client;
 
 /**
- * What a role may do with the keys of a range.
+ * A role's access to a key range.
  *
- * @param type what
- * @param key first key
- * @param rangeEnd end of the range; empty for the one key, one zero byte for all from the key on
+ * @param key the first key
+ * @param rangeEnd the exclusive end; empty for a single key, one zero byte for an open end
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 public record Permission(Type type, byte[] key, byte[] rangeEnd) {
-    /** What may be done. */
+    /** The kind of access. */
     public enum Type {
         READ,
         WRITE,

@@ -1,25 +1,25 @@
 package io.stele.client;
 
-/** How to put. Immutable: each method returns changed options. */
+/** Options of a put. Immutable: each {@code with} method returns a modified copy. */
 public record PutOptions(long lease, boolean previous, boolean ignoreValue, boolean ignoreLease) {
     public static final PutOptions DEFAULT = new PutOptions(0, false, false, false);
 
-    /** Attach the key to this lease; without one, it is detached. */
+    /** Attaches the key to this lease. A put without a lease detaches the key. */
     public PutOptions withLease(long value) {
         return new PutOptions(value, previous, ignoreValue, ignoreLease);
     }
 
-    /** Reply with the pair that was there before. */
+    /** Returns the previous pair in the result. */
     public PutOptions withPrevious() {
         return new PutOptions(lease, true, ignoreValue, ignoreLease);
     }
 
-    /** Keep the value, as a change of the lease alone; the value given has to be empty. */
+    /** Keeps the current value, to change only the lease. The value passed must be empty. */
     public PutOptions withIgnoreValue() {
         return new PutOptions(lease, previous, true, ignoreLease);
     }
 
-    /** Keep the lease. */
+    /** Keeps the current lease. */
     public PutOptions withIgnoreLease() {
         return new PutOptions(lease, previous, ignoreValue, true);
     }

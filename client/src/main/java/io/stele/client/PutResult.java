@@ -1,4 +1,4 @@
 package io.stele.client;
 
-/** Outcome of a put. {@code previous} is null unless it was asked for and there was one. */
+/** The result of a put. {@code previous} is null unless it was requested and the key existed. */
 public record PutResult(Header header, KeyValue previous) implements OpResult {}

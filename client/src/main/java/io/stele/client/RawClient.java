@@ -11,12 +11,12 @@ import io.stele.transport.codec.StatusRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * Requests without futures: encoded into off-heap memory, answered by a callback that reads the reply in place. Nothing
- * is allocated per request and nothing is tried again. All methods return a {@link SendResult}: {@code QUEUED}, or
- * {@code BACK_PRESSURED} when too many are in flight, or {@code NOT_CONNECTED}; the callback is called if and only if
- * it was {@code QUEUED}, exactly once but for replies in parts.
+ * A low-level interface without futures, per-request allocation or retries.
  *
- * <p>A thread's requests go over one connection in their order as long as that lives.
+ * <p>Methods return a {@link SendResult}: {@code QUEUED}, {@code BACK_PRESSURED} or {@code NOT_CONNECTED}. The handler
+ * is called only for {@code QUEUED}: once, or once per frame of a chunked reply. A thread's requests are sent in order
+ * while its connection is open and has capacity. Requests that carry an expired auth token fail; the client then logs
+ * in again for later ones.
  */
 public final class RawClient {
     private final Lane[] lanes;
@@ -25,7 +25,7 @@ public final class RawClient {
         this.lanes = lanes;
     }
 
-    /** A put without options; up to 64 KiB, longer ones by {@link #send}. */
+    /** Sends a put without options, of at most 64 KiB. Use {@link #send} for larger ones. */
     public int put(
             DirectBuffer key,
             int keyOffset,
@@ -46,7 +46,7 @@ public final class RawClient {
         return result == SendResult.CLOSED ? SendResult.NOT_CONNECTED : result;
     }
 
-    /** Any request frame, encoded with the generated codecs; its correlation id is replaced on the way. */
+    /** Sends a request encoded with the generated SBE codecs. The client assigns the correlation ID. */
     public int send(DirectBuffer request, int offset, int length, ReplyHandler handler, long token) {
         boolean isWrite = isWrite(RequestFrame.templateId(request, offset));
         int result = SendResult.NOT_CONNECTED;

@@ -3,7 +3,7 @@ package io.stele.client;
 import io.stele.transport.codec.ErrorCode;
 import org.agrona.DirectBuffer;
 
-/** Receives what becomes of raw requests, on a network thread: do not block, do not throw. */
+/** Receives the outcome of raw requests on a network thread. It must not block or throw. */
 public interface ReplyHandler {
 
     /**
@@ -12,6 +12,6 @@ public interface ReplyHandler {
      */
     void onReply(long token, DirectBuffer buffer, int offset, int length);
 
-    /** The request failed; nothing follows. */
+    /** The request failed. No further call follows. */
     void onFailure(long token, ErrorCode code, Outcome outcome, String text);
 }

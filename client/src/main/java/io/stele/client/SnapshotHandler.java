@@ -2,8 +2,8 @@ package io.stele.client;
 
 import org.agrona.DirectBuffer;
 
-/** Receives a snapshot's bytes, in order, on a network thread; while it is busy, the server waits. */
+/** Receives a snapshot's bytes in order. A slow handler has the same effect as a slow {@link KeyValueHandler}. */
 public interface SnapshotHandler {
-    /** The bytes are there during the call only; {@code remainingBytes} is an estimate, and 0 with the last piece. */
+    /** Receives one chunk, valid only during the call. {@code remainingBytes} is an estimate; 0 marks the last. */
     void onPiece(DirectBuffer buffer, int offset, int length, long remainingBytes);
 }

@@ -1,4 +1,4 @@
 package io.stele.client;
 
-/** The whole snapshot has been delivered: so many bytes, of the state at the header's revision. */
+/** A completed snapshot: its length in bytes, and its revision in the header. */
 public record SnapshotResult(Header header, long length) {}

@@ -2,7 +2,13 @@ package io.stele.client;
 
 import java.util.List;
 
-/** How a member is. Lengths are bytes; {@code leaderId} 0: none known; {@code errors}: what is wrong with it. */
+/**
+ * The status of one member. Lengths and the quota are in bytes.
+ *
+ * @param version the member's Stele release
+ * @param leaderId 0 if the member knows of no leader
+ * @param errors active alarms and other problems
+ */
 public record StatusResult(
         Header header,
         String version,

@@ -25,18 +25,16 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A client of a Stele cluster. Safe for any number of threads, whose requests share few connections; one client is
- * enough for a process.
+ * A thread-safe client of a Stele cluster. One instance per process is enough.
  *
- * <p>Given several endpoints it learns who the members are, goes where the leader is, and elsewhere when a member ends,
- * stops or gives no sign of life.
+ * <p>With several endpoints, it discovers the members, follows the leader and fails over.
  *
- * <p>Every request is asynchronous. It is sent again by itself as long as that is safe and its time is not over: reads
- * always; writes if they cannot have had an effect, and in a cluster whatever has become of them, for there they are
- * numbered in a session and done once however often they are sent, see {@link ClientContext#exactlyOnce}. A write whose
- * fate nobody knows in the end fails with an {@link UnknownOutcomeException}.
+ * <p>Requests are asynchronous; see {@link #blocking} for the alternative. They are retried until their timeout when
+ * that is safe: reads always, and writes if they had no effect or {@link ClientContext#exactlyOnce} is on. A write that
+ * may or may not have been applied fails with {@link UnknownOutcomeException}.
  *
- * <p>Futures complete on a network thread: what is chained to them must not block; use the async variants for that.
+ * <p>Stages attached to a future run on callback threads, possibly concurrently, and may block. See {@link
+ * ClientContext#callbackExecutor}.
  */
 public final class SteleClient implements ClientView, AutoCloseable {
     static final String JVM_FLAG = "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED";
@@ -97,7 +95,12 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return connect(new ClientContext().endpoints(endpoints));
     }
 
-    /** Returns once a server has answered; throws {@link SteleException} with one clear line if none does. */
+    /**
+     * Returns once a member is connected and the login, if any, has succeeded.
+     *
+     * @throws SteleException if no endpoint is reachable, the TLS handshake fails or the password is rejected
+     * @throws IllegalArgumentException if a setting is invalid or a TLS file cannot be used
+     */
     public static SteleClient connect(ClientContext context) {
         checkJvm();
         context.conclude();
@@ -228,19 +231,19 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return watch.watch(key, options, listener);
     }
 
-    /** For callers that count every byte allocated. */
+    /** Returns the allocation-free, low-level interface. */
     public RawClient raw() {
         return raw;
     }
 
-    /** The same over one connection alone, numbered from 0, for callers that spread their load themselves. */
+    /** Returns the low-level interface of one connection, numbered from 0. */
     public RawClient raw(int connection) {
         return new RawClient(new Lane[] {lanes[connection]});
     }
 
     /**
-     * Fails what is under way and ends connections and threads. It returns when that is done; but at once to a callback
-     * or listener on one of these threads, which must not wait for its own end.
+     * Fails pending requests, ends watches and keep-alives, and closes the connections. Waits up to three seconds for
+     * running callbacks and listeners, or not at all on one of the client's own threads.
      */
     @Override
     public void close() {

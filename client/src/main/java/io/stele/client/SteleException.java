@@ -3,7 +3,7 @@ package io.stele.client;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;
 
-/** A request failed. The message is the server's own, word for word, where it came from there. */
+/** A request failed. If the server rejected it, the message is the server's error text. */
 public class SteleException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -20,7 +20,7 @@ public class SteleException extends RuntimeException {
         return code;
     }
 
-    /** For a write: whether it can be said that it had no effect. */
+    /** Returns whether a failed write took effect. */
     public Outcome outcome() {
         return outcome;
     }

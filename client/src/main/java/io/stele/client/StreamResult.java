@@ -1,4 +1,4 @@
 package io.stele.client;
 
-/** End of a streamed range, whose pairs have been delivered. */
+/** The end of a streamed range. The fields mean the same as in {@link GetResult}. */
 public record StreamResult(Header header, long count, boolean more) {}

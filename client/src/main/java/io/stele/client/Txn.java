@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A transaction being put together: if all {@code when} hold then do {@code then}, otherwise {@code otherwise}. */
+/**
+ * Builds an atomic transaction: if all {@code when} conditions hold, it runs the {@code then} operations, else the
+ * {@code otherwise} operations.
+ */
 public final class Txn {
     private final KvClient kv;
     private final List<Compare> compares = new ArrayList<>();

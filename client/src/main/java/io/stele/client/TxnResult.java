@@ -2,5 +2,5 @@ package io.stele.client;
 
 import java.util.List;
 
-/** Outcome of a transaction: which way it went, and one result for each operation done. */
+/** Whether a transaction's conditions held, and one result per operation of the branch that ran. */
 public record TxnResult(Header header, boolean succeeded, List<OpResult> results) implements OpResult {}

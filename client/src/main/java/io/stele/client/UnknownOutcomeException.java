@@ -2,10 +2,7 @@ package io.stele.client;
 
 import io.stele.transport.codec.ErrorCode;
 
-/**
- * A write failed of which nobody can say whether it was done, or still will be: its reply did not come in time, and it
- * could not be sent again without perhaps doing it twice.
- */
+/** A write may have been applied, or may still be: no reply arrived, and the client could not retry safely in time. */
 public final class UnknownOutcomeException extends SteleException {
     private static final long serialVersionUID = 1L;
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A watch under way. It survives connections and members: it goes on with the first revision that it has not got. */
+/** An open watch. After a lost connection it resumes on any member at the first undelivered revision. */
 public final class Watch implements AutoCloseable {
     /** Where it stands with the server; of the watch thread. */
     enum State {
@@ -61,33 +61,30 @@ public final class Watch implements AutoCloseable {
         nextRevision = options.startRevision();
     }
 
-    /** Completes with the revision at which a server has taken it up, or fails if it never will. */
+    /** Completes with the store revision when a server has created the watch, or fails if it is rejected. */
     public CompletableFuture<Long> created() {
         return created;
     }
 
-    /** The first revision that was not delivered yet; 0 as long as that is the next one, whatever it is. */
+    /** Returns the first undelivered revision; 0 until a watch without a start revision has been created. */
     public long nextRevision() {
         return nextRevision;
     }
 
     /**
-     * Stops events until {@link #resume}: none is lost, and nothing is kept anywhere for it. Once this has returned,
-     * the listener is not called again; a call that is under way on the watch thread may still end after it.
+     * Stops delivery until {@link #resume}. Missed events are then read from history, unless they have been compacted.
+     * A listener call that has already begun may finish after this returns.
      */
     public void pause() {
         client.pause(this);
     }
 
-    /** Goes on after {@link #pause}. */
+    /** Continues delivery after {@link #pause}. */
     public void resume() {
         client.resume(this);
     }
 
-    /**
-     * Ends it. Once this has returned, the listener hears of no event any more, only that it is over; a call that is
-     * under way on the watch thread may still end after it.
-     */
+    /** Cancels the watch. Apart from a call that has already begun, the listener receives only {@code onEnd}. */
     @Override
     public void close() {
         client.cancel(this);

@@ -14,11 +14,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Watches. Any number of them share one connection, which is not that of other requests, and a thread of their own, so
- * that neither waits for the other.
+ * Creates watches. They share a connection and a thread, separate from those of other requests.
  *
- * <p>When the connection is lost, or its member can serve no more, another one is made, to the next endpoint, and each
- * watch goes on there with the first revision that it has not got: no event is lost, and none comes twice.
+ * <p>After a connection failure, watches resume on the next endpoint without losing or repeating events.
  */
 public final class WatchClient implements AutoCloseable {
     static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
@@ -64,12 +62,12 @@ public final class WatchClient implements AutoCloseable {
         nextEndpoint = ThreadLocalRandom.current().nextInt(1 << 16);
     }
 
-    /** Watches a key from now on. */
+    /** Watches one key, from the moment the server creates the watch. */
     public Watch watch(String key, WatchListener listener) {
         return watch(Bytes.of(key), WatchOptions.DEFAULT, listener);
     }
 
-    /** Watches what the options say. Returns at once; {@link Watch#created} tells when it is under way. */
+    /** Starts a watch and returns at once. Wait for {@link Watch#created} before writes that it must see. */
     public Watch watch(Bytes key, WatchOptions options, WatchListener listener) {
         if (options.nonBlocking() && nonBlocking != null) {
             return nonBlocking.watch(key, options, listener);
@@ -86,10 +84,7 @@ public final class WatchClient implements AutoCloseable {
         return watch;
     }
 
-    /**
-     * Asks how far all watches of this client are; each of them that the answer says something new for hears of it,
-     * too. Fails when the connection is lost meanwhile.
-     */
+    /** Requests a progress notification for this client's watches. Fails if the connection is lost meanwhile. */
     public CompletableFuture<WatchProgress> requestProgress() {
         CompletableFuture<WatchProgress> result = new ReplyFuture<>(this::inOwnThread);
         run(() -> {
@@ -148,7 +143,7 @@ public final class WatchClient implements AutoCloseable {
         }
     }
 
-    /** Ends all watches: before it returns, unless a listener calls it, whose thread cannot wait for its own end. */
+    /** Ends all watches. Waits up to three seconds for their listeners, unless a listener calls it. */
     @Override
     public void close() {
         beginClose();

@@ -1,20 +1,19 @@
 package io.stele.client;
 
 /**
- * Why a watch has ended.
+ * Why a watch ended.
  *
- * @param cause kind of reason
- * @param text one line, the server's where it has one
- * @param compactRevision for {@link Cause#COMPACTED}: the oldest revision that can be watched from
+ * @param text a one-line description
+ * @param compactRevision for {@link Cause#COMPACTED}, the oldest revision that can still be watched
  */
 public record WatchEnd(Cause cause, String text, long compactRevision) {
-    /** Kind of reason. */
+    /** The category of the reason. */
     public enum Cause {
-        /** As asked. */
+        /** The watch was closed, or its listener threw an exception. */
         CANCELED,
-        /** Events that it has not got are compacted: read the keys anew and watch from their revision. */
+        /** Undelivered events were compacted. Read the keys again and watch from the following revision. */
         COMPACTED,
-        /** The server does not want it. */
+        /** The server rejected or ended the watch, for example because the user lacks permission. */
         REFUSED,
         /** The client was closed. */
         CLOSED

@@ -1,11 +1,10 @@
 package io.stele.client;
 
 /**
- * One change of a key.
+ * A put or delete of one key.
  *
- * @param isDelete whether the key was deleted; else it was put
- * @param pair the pair since then; of a deletion, key and mod revision only
- * @param previous the pair before, if that was asked for, existed, and is not compacted; else null
+ * @param pair the new pair; for a delete, only the key and mod revision are set
+ * @param previous the previous pair, or null if it was not requested, did not exist or was compacted
  */
 public record WatchEvent(boolean isDelete, KeyValue pair, KeyValue previous) {
     /** Whether the put created the key. */

@@ -3,11 +3,10 @@ package io.stele.client;
 import java.util.List;
 
 /**
- * Changes in the order of their revisions. All of a revision that a watch is for are together, unless it wants
- * fragments.
+ * A batch of events in revision order. A revision spans batches only with {@link WatchOptions#withFragments}.
  *
- * @param header who sent it, and the revision of the last event
- * @param events at least one; none only where a revision that came in fragments has nothing more for this watch
- * @param isFragment whether more events of the last revision are to come
+ * @param header its revision is that of the last event
+ * @param events empty only in the batch that ends a fragmented revision
+ * @param isFragment whether more events of the last revision follow
  */
 public record WatchEvents(Header header, List<WatchEvent> events, boolean isFragment) {}

@@ -1,23 +1,23 @@
 package io.stele.client;
 
 /**
- * Hears of changes. Called by the client's watch thread, never by two at a time. While it is busy nothing more is taken
- * from the connection: the server keeps a cursor and nothing else, others are not delayed, and the events come when
- * there is time for them. A listener that will be busy for long, beside others on the same client, calls
- * {@link Watch#pause}.
+ * Receives the events of a watch on the client's watch thread, one call at a time.
+ *
+ * <p>A slow listener delays the client's other watches, but not its requests, keep-alives or locks. Events are not
+ * buffered meanwhile: the server reads them from history later. Use {@link Watch#pause} to hold back one watch only.
  */
 public interface WatchListener {
 
-    /** Changes: each once, in order, whatever happened to connections and members between. */
+    /** Receives each event once and in order, also across reconnections. */
     void onEvents(WatchEvents events);
 
-    /** The watch exists on a server; without a start revision, changes after this revision are told of. Called once. */
+    /** Called once, when the watch is created. Without a start revision, events begin after this revision. */
     default void onCreated(long revision) {}
 
-    /** No event up to the header's revision is still to come. */
+    /** All events up to the header's revision have been delivered. */
     default void onProgress(Header upTo) {}
 
-    /** Nothing follows. */
+    /** The last call. By default, logs a warning if the watch was compacted or refused. */
     default void onEnd(WatchEnd end) {
         if (end.cause() == WatchEnd.Cause.COMPACTED || end.cause() == WatchEnd.Cause.REFUSED) {
             System.getLogger(WatchListener.class.getName())

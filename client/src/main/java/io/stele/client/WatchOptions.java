@@ -1,6 +1,6 @@
 package io.stele.client;
 
-/** What to watch. Immutable: each method returns changed options. */
+/** Options of a watch. Immutable: each {@code with} method returns a modified copy. */
 public final class WatchOptions {
     public static final WatchOptions DEFAULT = new WatchOptions();
 
@@ -39,36 +39,36 @@ public final class WatchOptions {
         return copy;
     }
 
-    /** All keys that start with the key given. */
+    /** Selects all keys that start with the given key. */
     public WatchOptions withPrefix() {
         return withRange(KeyRange.PREFIX, Bytes.EMPTY);
     }
 
-    /** The key given and all behind it. */
+    /** Selects the given key and all greater keys. */
     public WatchOptions withFromKey() {
         return withRange(KeyRange.FROM, Bytes.EMPTY);
     }
 
-    /** From the key given up to, and without, this one. */
+    /** Selects the keys from the given key up to, but excluding, {@code rangeEnd}. */
     public WatchOptions withRange(Bytes rangeEnd) {
         return withRange(KeyRange.UNTIL, rangeEnd);
     }
 
-    /** From this revision on, past or future; 0: from the next one on. */
+    /** Starts at this past or future revision; 0 means the next one. */
     public WatchOptions withStartRevision(long value) {
         WatchOptions copy = copy();
         copy.startRevision = value;
         return copy;
     }
 
-    /** Each event with the pair as it was before. */
+    /** Includes the previous pair in each event. */
     public WatchOptions withPrevious() {
         WatchOptions copy = copy();
         copy.previous = true;
         return copy;
     }
 
-    /** Told from time to time how far it is while nothing happens. */
+    /** Requests periodic progress notifications while the watch is idle. */
     public WatchOptions withProgressNotify() {
         WatchOptions copy = copy();
         copy.progressNotify = true;
@@ -87,17 +87,14 @@ public final class WatchOptions {
         return copy;
     }
 
-    /**
-     * A revision may come in parts instead of being gathered. {@link WatchEvents#isFragment} says that more of it is to
-     * come; the batch of which it does not, ends it, and may have no events.
-     */
+    /** Allows a large revision to be delivered in several batches. See {@link WatchEvents#isFragment}. */
     public WatchOptions withFragments() {
         WatchOptions copy = copy();
         copy.fragments = true;
         return copy;
     }
 
-    /** Stays with a member that has no leader, and so may hear of nothing, instead of looking for another one. */
+    /** Stays on a member that has lost its leader, and may be stale, instead of failing over. */
     public WatchOptions withoutLeader() {
         WatchOptions copy = copy();
         copy.withoutLeader = true;

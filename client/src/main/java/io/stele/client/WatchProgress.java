@@ -1,9 +1,9 @@
 package io.stele.client;
 
 /**
- * How far the watches of a client are.
+ * The progress of a client's watches.
  *
- * @param revision no event up to it is still to come
- * @param isSynced whether they are up to date with the member asked, and past the revisions they were to start at
+ * @param revision all events up to this revision have been delivered
+ * @param isSynced whether all watches have passed their start revision and caught up with the member
  */
 public record WatchProgress(long revision, boolean isSynced) {}

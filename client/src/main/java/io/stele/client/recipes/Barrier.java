@@ -7,7 +7,7 @@ import io.stele.client.Op;
 import io.stele.transport.codec.CompareResult;
 import java.util.concurrent.CompletableFuture;
 
-/** Holds back all who wait for it, until it is released. */
+/** Blocks any number of waiters until it is released. It has no lease, so it outlives the process that holds it. */
 public final class Barrier {
     private final ClientView client;
     private final Bytes key;
@@ -17,7 +17,7 @@ public final class Barrier {
         this.key = Bytes.of(key);
     }
 
-    /** Fails with {@link RecipeException.Reason#HELD} if it is held already. */
+    /** Raises the barrier. Fails with {@link RecipeException.Reason#HELD} if it is already held. */
     public CompletableFuture<Void> hold() {
         return client.kv()
                 .txn()
@@ -35,7 +35,7 @@ public final class Barrier {
         return client.kv().delete(key).thenAccept(deleted -> {});
     }
 
-    /** Completes when nobody holds it. Who cancels the future waits no longer. */
+    /** Completes when the barrier is not held. Cancel the future to stop waiting. */
     public CompletableFuture<Void> await() {
         CompletableFuture<Void> result = new CompletableFuture<>();
         await(result);

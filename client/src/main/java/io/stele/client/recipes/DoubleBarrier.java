@@ -15,16 +15,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Nobody goes on before so many have come, and nobody is out before all of them want to be.
+ * Lets a fixed number of participants start together and finish together.
  *
- * <pre>
- *   NAME/waiters/LEASE    of each who has come, on the lease of its session: who dies does not hold up the others
- *   NAME/ready            put by the last one to come; its revision says which round it is, for the keys of all who
- *                         are in it are older
- * </pre>
- *
- * <p>Who leaves waits for the oldest, and the oldest for the youngest: so that a departure wakes one, and the last
- * departure all.
+ * <p>Each participant owns the key {@code NAME/waiters/LEASE} on its session's lease, so one that dies does not block
+ * the others from leaving. The last to enter writes {@code NAME/ready}, whose revision identifies the round. On
+ * leaving, participants wait for the oldest, which waits for the youngest; only the last departure wakes them all.
  */
 public final class DoubleBarrier {
     private static final WatchOptions PUTS = WatchOptions.DEFAULT.withoutDeletions();
@@ -35,7 +30,7 @@ public final class DoubleBarrier {
     private final Bytes ready;
     private final int count;
 
-    /** A session's part in the barrier of this name, which is for so many. */
+    /** Creates this session's handle on a barrier for {@code count} participants. */
     public DoubleBarrier(LeaseSession session, String name, int count) {
         if (count < 1) {
             throw new IllegalArgumentException("count must be at least 1, not " + count);
@@ -48,8 +43,8 @@ public final class DoubleBarrier {
     }
 
     /**
-     * Completes when all have come. Fails with {@link RecipeException.Reason#TOO_MANY} if they have without this one,
-     * and with {@link RecipeException.Reason#SESSION_EXPIRED} if its lease has ended before.
+     * Completes when all participants have entered. Fails with {@link RecipeException.Reason#TOO_MANY} if the barrier
+     * is full, or {@link RecipeException.Reason#SESSION_EXPIRED} if the lease ended first.
      */
     public CompletableFuture<Void> enter() {
         return queue.enter(session, queue.keyOf(session), Bytes.EMPTY).thenCompose(this::awaitAll);
@@ -95,7 +90,7 @@ public final class DoubleBarrier {
                 });
     }
 
-    /** Completes when all who have come want to leave, or are no more. */
+    /** Completes when every participant has called this method or lost its session. */
     public CompletableFuture<Void> leave() {
         return client.kv().get(ready).thenCompose(found -> {
             KeyValue opened = found.first();

@@ -10,7 +10,7 @@ import io.stele.transport.codec.CompareResult;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Who leads: of all sessions that campaign, the one that has for longest. What a leader says is its key's value. */
+/** Leader election among sessions, compatible with etcd's. The oldest candidate leads and publishes a value. */
 public final class Election {
     private final ClientView client;
     private final Bytes prefix;
@@ -24,7 +24,7 @@ public final class Election {
         prefix = name.plus("/");
     }
 
-    /** Leadership, as long as the session lives and it is not resigned. */
+    /** One term as leader. It lasts until it is resigned or the session ends. */
     public final class Leadership {
         private final LeaseSession session;
         private final Queueing.Place place;
@@ -38,17 +38,17 @@ public final class Election {
             return place.key();
         }
 
-        /** Fencing token: greater than that of every leader before. */
+        /** Returns the fencing token, which is greater than that of every earlier leader. */
         public long revision() {
             return place.revision();
         }
 
-        /** Holds in a transaction as long as this one leads. */
+        /** Returns a transaction condition that holds only during this term. */
         public Compare isStillLeading() {
             return Compare.createRevision(place.key(), CompareResult.EQUAL, place.revision());
         }
 
-        /** Says something else. Fails with {@link RecipeException.Reason#NOT_LEADER} if it leads no more. */
+        /** Publishes a new value. Fails with {@link RecipeException.Reason#NOT_LEADER} after the term. */
         public CompletableFuture<Void> proclaim(Bytes value) {
             return client.kv()
                     .txn()
@@ -62,15 +62,15 @@ public final class Election {
                     });
         }
 
-        /** Leads no more; no harm if it did not. */
+        /** Ends this term. Has no effect if it has already ended. */
         public CompletableFuture<Void> resign() {
             return Queueing.leave(client, place.key(), place.revision());
         }
     }
 
     /**
-     * Waits until the session leads. A session that campaigns already says something else from now on. Who cancels the
-     * future campaigns no longer.
+     * Completes when the session becomes leader. If it is already a candidate, its value is updated. Cancel the future
+     * to withdraw.
      */
     public CompletableFuture<Leadership> campaign(LeaseSession session, Bytes value) {
         Queueing queue = new Queueing(client, prefix);
@@ -86,7 +86,7 @@ public final class Election {
         }));
     }
 
-    /** Who leads: key and value. Fails with {@link RecipeException.Reason#NO_LEADER} if nobody does. */
+    /** Returns the leader's key and value. Fails with {@link RecipeException.Reason#NO_LEADER} if there is none. */
     public CompletableFuture<KeyValue> leader() {
         return new Queueing(client, prefix).first().thenApply(first -> {
             if (first == null) {
@@ -96,7 +96,7 @@ public final class Election {
         });
     }
 
-    /** Hears of who leads, from now on until it is closed: each leader and all that it proclaims, in order. */
+    /** Reports the current leader, then each new leader and value in order, until the result is closed. */
     public Observation observe(Consumer<KeyValue> listener) {
         return new Observation(client, prefix, listener);
     }

@@ -8,11 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A lease that is kept alive for as long as its owner lives: what locks and elections hang on. When the owner dies, or
- * cannot be heard, everything that it held is given up once the lease's time is over.
+ * A lease that is renewed in the background, on which locks and elections put their keys. If the process dies or is cut
+ * off, they are released when the TTL runs out.
  */
 public final class LeaseSession implements AutoCloseable {
-    /** As at etcd. */
+    /** etcd's default session TTL, in seconds. */
     public static final long TTL_DEFAULT = 60;
 
     private final ClientView client;
@@ -34,7 +34,7 @@ public final class LeaseSession implements AutoCloseable {
         attempt.result.completeExceptionally(new RecipeException(RecipeException.Reason.SESSION_EXPIRED));
     }
 
-    /** Grants a lease of so many seconds and keeps it alive. Who cancels the future has none. */
+    /** Grants a lease with a TTL in seconds and keeps it alive. Cancelling the future revokes the lease. */
     public static CompletableFuture<LeaseSession> open(ClientView client, long ttl) {
         CompletableFuture<LeaseSession> opened = new CompletableFuture<>();
         var unused = client.lease().grantAndKeepAlive(ttl, why -> {}).whenComplete((kept, failure) -> {
@@ -50,7 +50,7 @@ public final class LeaseSession implements AutoCloseable {
         return opened;
     }
 
-    /** Keeps a lease alive that exists. */
+    /** Keeps an existing lease alive. */
     public static LeaseSession on(ClientView client, long leaseId) {
         return new LeaseSession(client, client.lease().keepAlive(leaseId, why -> {}));
     }
@@ -87,10 +87,7 @@ public final class LeaseSession implements AutoCloseable {
         return CompletableFuture.allOf(leaving).handle((done, failure) -> null);
     }
 
-    /**
-     * Whether the lease lives, as far as can be known from here. It may end the moment after: what must not be done by
-     * two is protected by revisions, not by asking this.
-     */
+    /** Whether the lease is believed to be alive. It may expire right afterwards: guard writes with a fencing token. */
     public boolean isLive() {
         return keeping.isLive();
     }
@@ -100,18 +97,18 @@ public final class LeaseSession implements AutoCloseable {
         return keeping.lost();
     }
 
-    /** Keeps the lease alive no more, without ending it. */
+    /** Stops renewing the lease and lets it expire. */
     public void orphan() {
         keeping.close();
     }
 
-    /** Ends the lease, and so gives up everything that hangs on it. */
+    /** Revokes the lease, which releases the session's locks and candidacies. */
     public CompletableFuture<Void> revoke() {
         keeping.close();
         return client.lease().revoke(leaseId()).thenAccept(revoked -> {});
     }
 
-    /** Ends the lease, without waiting for it. */
+    /** Revokes the lease without waiting for the result. */
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // if it fails, the lease ends by itself
     public void close() {

@@ -13,14 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A lock that one session at a time holds, in the order in which they asked.
+ * A fair, asynchronous lock between sessions, compatible with etcd's. <b>It does not exclude threads that share a
+ * session</b>: use {@link DistributedLock} for that.
  *
- * <p>A lock on a lease does not exclude by itself: a holder that sleeps for longer than its lease does not know, when
- * it wakes, that another one holds the lock now. What excludes is the {@link Held#revision}: it only grows from holder
- * to holder, so whatever the lock protects refuses what comes with a smaller one than it has seen; writes to the store
- * itself use {@link Held#isStillHeld} as a condition of their transaction.
- *
- * <p>It is the session that holds it: threads that are to exclude each other need a session each.
+ * <p>A holder that is paused for longer than its TTL loses the lock without noticing. Make writes to Stele conditional
+ * on {@link Held#isStillHeld}. Pass {@link Held#revision} to other systems, and have them reject a token lower than one
+ * they have seen.
  */
 public final class Mutex {
     private final LeaseSession session;
@@ -32,7 +30,7 @@ public final class Mutex {
 
     private volatile CompletableFuture<Queueing.Place> entering = CompletableFuture.completedFuture(null);
 
-    /** A session's part in the lock of this name. */
+    /** Creates this session's handle on the named lock. */
     public Mutex(LeaseSession session, String name) {
         this(session, Bytes.of(name));
     }
@@ -49,26 +47,27 @@ public final class Mutex {
     }
 
     /**
-     * The lock, held.
+     * One acquisition of a lock.
      *
-     * @param key exists as long as it is held
-     * @param revision fencing token: greater than that of every holder before
+     * @param key exists while the lock is held
+     * @param revision the fencing token, greater than that of every earlier holder
      */
     public record Held(Bytes key, long revision, ClientView client) {
-        /** Holds in a transaction as long as the lock is held. */
+        /** Returns a transaction condition that holds only while this acquisition lasts. */
         public Compare isStillHeld() {
             return Compare.createRevision(key, CompareResult.EQUAL, revision);
         }
 
-        /** Gives it up; no harm if it is not held any more, even if the session has locked it again. */
+        /** Releases this acquisition. Has no effect if it has ended, even if the session has locked again. */
         public CompletableFuture<Void> unlock() {
             return Queueing.leave(client, key, revision);
         }
     }
 
     /**
-     * Waits for its turn. Fails with {@link RecipeException.Reason#SESSION_EXPIRED} if the session's lease has ended
-     * before. Who cancels the future leaves the queue, unless the session had the lock or a place already.
+     * Completes when the lock is acquired. Fails with {@link RecipeException.Reason#SESSION_EXPIRED} if the lease ends
+     * first. To give up, cancel the future or use {@link #tryLock(Duration)}: a timed-out {@code get} stays in the
+     * queue.
      */
     public CompletableFuture<Held> lock() {
         Queueing own = new Queueing(session.client(), queue.prefix());
@@ -83,10 +82,7 @@ public final class Mutex {
         return locked;
     }
 
-    /**
-     * Takes it if nobody has it; else empty, and it does not wait in the queue either. Who cancels the future has not
-     * taken it.
-     */
+    /** Acquires the lock if it is free, and otherwise returns empty. Cancelling the future undoes the attempt. */
     public CompletableFuture<Optional<Held>> tryLock() {
         Queueing own = new Queueing(session.client(), queue.prefix());
         CompletableFuture<Queueing.Place> entered = enter();
@@ -131,7 +127,7 @@ public final class Mutex {
         return first != null && first.createRevision() == place.revision();
     }
 
-    /** Leaves the queue, or gives the lock up; a {@link #lock} that waits fails. */
+    /** Releases the lock or leaves its queue. A pending {@link #lock} fails. */
     public CompletableFuture<Void> abandon() {
         waiting.forEach(Queueing::stopWaiting);
         // Not before it is known what became of the entry: it may be on its way still, and would come after this.

@@ -19,10 +19,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/**
- * Follows an election: reads the candidates once and then keeps them up to date, so that every leader and everything
- * that one has said is seen, in order.
- */
+/** A running {@link Election#observe}. Close it to stop the notifications. */
 public final class Observation implements AutoCloseable, WatchListener {
     private static final long PAUSE_MS = 500;
     private static final System.Logger LOG = System.getLogger(Observation.class.getName());

@@ -4,14 +4,15 @@ import io.stele.client.Bytes;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A lock that one writer holds or any number of readers, in the order in which they asked: a reader waits for the
- * writers before it, a writer for all before it. Who cancels the future waits no longer.
+ * A fair lock between sessions for one writer or many readers. A reader waits for earlier writers, and a writer for all
+ * earlier requests. Cancel a future to stop waiting. Like {@link Mutex}, it does not exclude threads that share a
+ * session.
  */
 public final class ReadWriteLock {
     private final LeaseSession session;
     private final Bytes name;
 
-    /** A session's part in the lock of this name. */
+    /** Creates this session's handle on the named lock. */
     public ReadWriteLock(LeaseSession session, String name) {
         this.session = session;
         this.name = Bytes.of(name + "/");

@@ -1,21 +1,21 @@
 package io.stele.client.recipes;
 
-/** A recipe cannot go on, for a reason of its own. */
+/** A recipe failed because of the state of its lock, election or barrier. */
 public final class RecipeException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Kind of reason. */
+    /** Why the recipe failed. */
     public enum Reason {
-        /** Another one has it. */
+        /** Another session holds the lock. */
         LOCKED("mutex: Locked by another session"),
-        /** The session's lease has ended, and with it the place in the queue. */
+        /** The session's lease expired or was revoked. */
         SESSION_EXPIRED("mutex: session is expired"),
-        /** Somebody else leads, or nobody. */
+        /** The session is no longer the leader. */
         NOT_LEADER("election: not leader"),
         NO_LEADER("election: no leader"),
-        /** It was held already. */
+        /** The barrier is already held. */
         HELD("barrier: already held"),
-        /** As many as it is for are in the barrier. */
+        /** The double barrier is full. */
         TOO_MANY("too many clients");
 
         private final String text;

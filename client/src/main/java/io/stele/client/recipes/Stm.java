@@ -21,19 +21,19 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
- * Software transactional memory: a function reads and writes keys as if it were alone. What it writes is kept back and
- * done in one transaction, if nothing that it rests on has changed meanwhile; else the function runs again.
+ * Software transactional memory. A function's writes are buffered and committed in one transaction. On a conflict the
+ * function runs again, so it should have no other side effects.
  */
 public final class Stm {
-    /** What a function may see of others. */
+    /** The isolation level, as in etcd's STM. */
     public enum Isolation {
-        /** One moment; and what is written was not written by others since. */
+        /** Like {@link #SERIALIZABLE}, and also retries if a written key changed since the first read. */
         SERIALIZABLE_SNAPSHOT,
-        /** One moment. */
+        /** Reads all keys at one revision, and retries if any of them changed before the commit. */
         SERIALIZABLE,
-        /** What was read once stays, but each key may be of another moment. */
+        /** Reads each key once, at the latest revision, and retries if any changed before the commit. */
         REPEATABLE_READS,
-        /** Anything that was committed. */
+        /** Reads the latest committed values and detects no conflicts. */
         READ_COMMITTED
     }
 
@@ -50,7 +50,7 @@ public final class Stm {
         this.isolation = isolation;
     }
 
-    /** Runs the function until it is committed, on the calling thread, and returns what it returned last. */
+    /** Runs the function on the calling thread until it commits, and returns its last result. */
     public static <T> T run(ClientView client, Isolation isolation, Function<Stm, T> function) {
         while (true) {
             Stm stm = new Stm(client, isolation);
@@ -67,7 +67,7 @@ public final class Stm {
         }
     }
 
-    /** Likewise, with {@link Isolation#SERIALIZABLE_SNAPSHOT}. */
+    /** Runs the function with {@link Isolation#SERIALIZABLE_SNAPSHOT}. */
     public static <T> T run(ClientView client, Function<Stm, T> function) {
         return run(client, Isolation.SERIALIZABLE_SNAPSHOT, function);
     }

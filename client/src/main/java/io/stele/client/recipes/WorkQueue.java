@@ -17,7 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
-/** A queue that any number put into and take from; each item is taken once, the oldest of the most urgent first. */
+/**
+ * A queue for many producers and consumers, ordered by priority and then by age. Taking an item deletes it, so each
+ * item is delivered at most once.
+ */
 public final class WorkQueue {
     private static final int PRIORITY_MAX = 99_999;
     private static final GetOptions MOST_URGENT = GetOptions.DEFAULT
@@ -42,7 +45,7 @@ public final class WorkQueue {
         return put(item, 0);
     }
 
-    /** Urgent items have small numbers. */
+    /** Adds an item with a priority from 0 (first) to 99,999. */
     public CompletableFuture<Void> put(Bytes item, int priority) {
         if (priority < 0 || priority > PRIORITY_MAX) {
             throw new IllegalArgumentException("priority " + priority + " is not between 0 and " + PRIORITY_MAX);
@@ -58,7 +61,10 @@ public final class WorkQueue {
                         result -> result.succeeded() ? CompletableFuture.completedFuture(null) : put(item, priority));
     }
 
-    /** Takes an item, when there is one. Who waits no longer completes or cancels the future, and takes none. */
+    /**
+     * Removes and returns the next item, waiting for one if necessary. To give up, cancel the future or use {@link
+     * #poll}: after a timed-out {@code get}, the pending call still consumes an item.
+     */
     public CompletableFuture<Bytes> take() {
         Taker<Bytes> taker = new Taker<>(item -> item);
         var unused = serve(taker).whenComplete((served, failure) -> {
