@@ -28,7 +28,7 @@ public final class BenchCommand implements Callable<Integer> {
             names = "--compare",
             arity = "2",
             paramLabel = "REPORT",
-            description = "Set two reports (directories or summary.json files) against each other.")
+            description = "Compare two reports (directories or summary.json files).")
     private List<Path> compared;
 
     @Option(names = "--report", paramLabel = "DIR", description = "With --compare: write index.html there as well.")

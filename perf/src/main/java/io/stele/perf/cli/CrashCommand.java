@@ -19,40 +19,41 @@ import picocli.CommandLine.Option;
         description =
                 "Kills a node under load with SIGKILL, restarts it and checks every acknowledged write, repeatedly.")
 final class CrashCommand implements Callable<Integer> {
-    @Option(names = "--rounds", description = "How many kills. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--rounds", description = "Number of faults. Default: ${DEFAULT-VALUE}")
     private int rounds = 200;
 
-    @Option(names = "--seed", description = "Of keys, lengths and moments. Default: taken from the clock and printed")
+    @Option(
+            names = "--seed",
+            description = "Random seed for keys, sizes and timing. Default: taken from the clock and printed")
     private long seed = System.nanoTime();
 
-    @Option(names = "--checkpoint-bytes", description = "Of the node: small, so that kills meet checkpoints.")
+    @Option(
+            names = "--checkpoint-bytes",
+            description = "The node's checkpoint interval; keep it small so that kills hit checkpoints.")
     private long checkpointBytes = 4 * 1024 * 1024;
 
-    @Option(names = "--members", description = "Of a cluster, whose leader is killed; 1: a node alone.")
+    @Option(names = "--members", description = "Cluster size; faults hit the leader. Default: 1")
     private int members = 1;
 
     @Option(
             names = "--faults",
             split = ",",
-            description = "With members: what is done to the leader, in turn. Of: ${COMPLETION-CANDIDATES}")
+            description = "With --members: faults to apply in rotation, from ${COMPLETION-CANDIDATES}")
     private List<ClusterCrashLoop.Fault> faults = List.of(ClusterCrashLoop.Fault.KILL);
 
     @Option(
             names = "--rest",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "With members: between a fault and the next, beside a random half second. Default: none")
+            description = "With --members: extra pause between faults. Default: none")
     private Duration rest = Duration.ZERO;
 
-    @Option(
-            names = "--flag",
-            description = "With members: one more flag of the servers, such as --election-timeout=300")
+    @Option(names = "--flag", description = "With --members: an extra server flag, such as --election-timeout=300")
     private List<String> serverFlags = List.of();
 
     @Option(
             names = "--namespaces",
-            description = "With members: the network namespaces that each runs in begin with this. CUT, CUT_IN and"
-                    + " CUT_OUT need it: deploy/partitions.sh makes them.")
+            description = "Prefix of the network namespaces for CUT faults; see server/src/test/walks/partitions.")
     private String namespaces;
 
     private final Console console;

@@ -16,7 +16,10 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description = "Measures a bare write and fdatasync, one at a time, to a file that is already full of zeros.")
 final class DiskCommand implements Callable<Integer> {
-    @Option(names = "--dir", paramLabel = "DIR", description = "Where. Default: the working directory")
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "Directory on the disk to measure. Default: the working directory")
     private final Path directory = Path.of("");
 
     @Option(
@@ -30,7 +33,7 @@ final class DiskCommand implements Callable<Integer> {
             names = "--duration",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "How long. Default: 3s")
+            description = "Length of the measurement. Default: 3s")
     private Duration duration = Duration.ofSeconds(3);
 
     private final Console console;

@@ -25,10 +25,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Stops holders of locks (SIGSTOP) for longer than their leases live, lets others take the locks and write,",
-            "and continues them: each writes at once, with the token of a lock that is no longer its own.",
-            "Exit code 1 unless all such writes are refused where tokens are looked at, and, to show that it matters,",
-            "all go through where they are not."
+            "Checks that fencing tokens reject the writes of a lock holder that was paused.",
+            "Pauses holders (SIGSTOP) beyond their TTL, lets other clients take the locks, and resumes the holders.",
+            "Exits with 1 unless all fenced stale writes fail and all unfenced ones succeed. Plaintext only."
         })
 final class FencingCommand implements Callable<Integer> {
     private static final int SECOND_MS = 1000;
@@ -36,19 +35,22 @@ final class FencingCommand implements Callable<Integer> {
     @Mixin
     private ServersOptions servers;
 
-    @Option(names = "--runs", paramLabel = "N", description = "Each with a lock. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--runs", paramLabel = "N", description = "Number of locks to test. Default: ${DEFAULT-VALUE}")
     private int runs = 1000;
 
-    @Option(
-            names = "--batch",
-            paramLabel = "N",
-            description = "Locks that one process holds, to be stopped with it. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--batch", paramLabel = "N", description = "Locks per paused process. Default: ${DEFAULT-VALUE}")
     private int batch = 100;
 
-    @Option(names = "--ttl", paramLabel = "SECONDS", description = "Of the holders' leases. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--ttl",
+            paramLabel = "SECONDS",
+            description = "TTL of the holders' leases. Default: ${DEFAULT-VALUE}")
     private long ttl = 2;
 
-    @Option(names = "--pause", paramLabel = "TTLS", description = "As many times as long. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--pause",
+            paramLabel = "TTLS",
+            description = "Length of the pause, in TTLs. Default: ${DEFAULT-VALUE}")
     private int pause = 3;
 
     @Option(names = "--report", paramLabel = "DIR", description = "Write findings.json, index.html and percentiles.")
@@ -69,7 +71,7 @@ final class FencingCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), "counts and times must be positive");
         }
         if (!servers.target.equals("stele")) {
-            throw new ParameterException(spec.commandLine(), "the locks are those of stele's client");
+            throw new ParameterException(spec.commandLine(), "fencing supports only --target stele");
         }
         FencingPlan plan = new FencingPlan(runs, batch, ttl, pause * ttl * SECOND_MS);
         FencingResult result = servers.areOwn() ? runOnOwn(plan) : run(plan, servers.endpoints);

@@ -26,10 +26,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Creates, updates, lists, watches and compacts objects with kube-apiserver's requests,",
-            "over etcd's protocol, and verifies every list and every event against what was written.",
-            "With --peer-endpoints the phases of both servers take turns.",
-            "Exit code 1 if anything at --endpoints was not as it should be."
+            "Replays kube-apiserver's request patterns over gRPC and verifies every list and event.",
+            "With --peer-endpoints, the two servers alternate in each phase.",
+            "Exits with 1 if the server at --endpoints returned wrong data."
         })
 final class KubernetesCommand implements Callable<Integer> {
     private static final int WARM_UP_PART = 10;
@@ -40,45 +39,54 @@ final class KubernetesCommand implements Callable<Integer> {
             names = "--endpoints",
             paramLabel = "HOST:PORT",
             converter = EndpointConverter.class,
-            description = "Default: ${DEFAULT-VALUE}")
+            description = "The server to measure. Default: ${DEFAULT-VALUE}")
     private String endpoint = "127.0.0.1:2379";
 
     @Option(
             names = "--peer-endpoints",
             paramLabel = "HOST:PORT",
             converter = EndpointConverter.class,
-            description = "Another server. Default: none")
+            description = "A second server to compare with. Default: none")
     private String peer;
 
-    @Option(names = "--pid", paramLabel = "PID", description = "Of the server. Default: who listens at the port here")
+    @Option(
+            names = "--pid",
+            paramLabel = "PID",
+            description = "Server process, for memory figures. Default: the local process on that port")
     private long pid;
 
-    @Option(names = "--peer-pid", paramLabel = "PID", description = "Of the other one, likewise.")
+    @Option(names = "--peer-pid", paramLabel = "PID", description = "Like --pid, for the second server.")
     private long peerPid;
 
-    @Option(names = "--objects", paramLabel = "N", description = "Default: ${DEFAULT-VALUE}")
+    @Option(names = "--objects", paramLabel = "N", description = "Number of objects. Default: ${DEFAULT-VALUE}")
     private int objects = 50_000;
 
     @Option(
             names = "--value-size",
             paramLabel = "BYTES",
             converter = LengthConverter.class,
-            description = "Default: 3000")
+            description = "Size of each object. Default: 3000")
     private int valueSize = 3_000;
 
-    @Option(names = "--watchers", paramLabel = "N", description = "Of the pods. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--watchers", paramLabel = "N", description = "Number of pod watchers. Default: ${DEFAULT-VALUE}")
     private int watchers = 4;
 
-    @Option(names = "--in-flight", paramLabel = "N", description = "Writes at once. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--in-flight", paramLabel = "N", description = "Concurrent writes. Default: ${DEFAULT-VALUE}")
     private int inFlight = 64;
 
     @Option(names = "--limit", paramLabel = "N", description = "Objects per page. Default: ${DEFAULT-VALUE}")
     private int limit = 500;
 
-    @Option(names = "--lists", paramLabel = "N", description = "Of each kind. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--lists",
+            paramLabel = "N",
+            description = "Repetitions of each kind of list. Default: ${DEFAULT-VALUE}")
     private int lists = 5;
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Must be empty. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            description = "Key prefix, which must hold no keys. Default: ${DEFAULT-VALUE}")
     private String prefix = "/registry/";
 
     @Mixin
@@ -159,7 +167,7 @@ final class KubernetesCommand implements Callable<Integer> {
             rows.add(row);
         }
         rows.add(row(results, "resident memory, max", result -> Figures.bytes(result.residentBytes())));
-        rows.add(row(results, "of it not of files, max", result -> Figures.bytes(result.anonymousBytes())));
+        rows.add(row(results, "anonymous memory, max", result -> Figures.bytes(result.anonymousBytes())));
         rows.add(row(results, "paged lists expired", result -> Figures.count(result.expiredLists())));
         rows.add(row(results, "differences", result -> Figures.count(result.differenceCount())));
         console.out().print(TextTable.format(heading, rows));

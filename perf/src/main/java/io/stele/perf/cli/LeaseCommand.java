@@ -25,10 +25,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Grants leases, each with a key, keeps all alive for a while, leaves them alone and sees when they end.",
-            "With --members and --kills it starts a cluster of its own, and kills its leader meanwhile.",
-            "Exit code 1 if one ended too early, or outlived its time by an election timeout and a second;",
-            "a new leader gives every lease all its time anew."
+            "Measures lease grants and renewals, and checks when the leases expire.",
+            "With --members and --kills, it starts a cluster and kills its leader. A new leader restarts all TTLs.",
+            "Exits with 1 if a lease expired early, or more than an election timeout plus one second late."
         })
 final class LeaseCommand implements Callable<Integer> {
     private static final int SECOND_MS = 1000;
@@ -36,39 +35,45 @@ final class LeaseCommand implements Callable<Integer> {
     @Mixin
     private ServersOptions servers;
 
-    @Option(names = "--leases", paramLabel = "N", description = "Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--leases",
+            paramLabel = "N",
+            description = "Number of leases, each with one key. Default: ${DEFAULT-VALUE}")
     private int leases = 100_000;
 
-    @Option(names = "--ttl", paramLabel = "SECONDS", description = "Default: ${DEFAULT-VALUE}")
+    @Option(names = "--ttl", paramLabel = "SECONDS", description = "TTL of each lease. Default: ${DEFAULT-VALUE}")
     private long ttl = 60;
 
-    @Option(names = "--connections", paramLabel = "N", description = "Default: ${DEFAULT-VALUE}")
+    @Option(names = "--connections", paramLabel = "N", description = "Number of connections. Default: ${DEFAULT-VALUE}")
     private int connections = 1;
 
-    @Option(names = "--in-flight", paramLabel = "N", description = "Requests at once. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--in-flight", paramLabel = "N", description = "Concurrent requests. Default: ${DEFAULT-VALUE}")
     private int inFlight = 512;
 
     @Option(
             names = "--duration",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "How long they are kept alive. Default: 30s")
+            description = "How long to keep the leases alive. Default: 30s")
     private Duration duration = Duration.ofSeconds(30);
 
-    @Option(names = "--kills", paramLabel = "N", description = "Of its leader. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--kills",
+            paramLabel = "N",
+            description = "With --members: number of leader kills. Default: ${DEFAULT-VALUE}")
     private int kills;
 
     @Option(
             names = "--kill-every",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "Default: 10s")
+            description = "Interval between leader kills. Default: 10s")
     private Duration killEvery = Duration.ofSeconds(10);
 
     @Option(
             names = "--election-timeout",
             paramLabel = "MS",
-            description = "Of the servers. Default: 250 for stele, 1000 for etcd")
+            description = "The servers' election timeout. Default: 250 for stele, 1000 for etcd")
     private int electionTimeoutMs;
 
     @Option(names = "--report", paramLabel = "DIR", description = "Write findings.json, index.html and percentiles.")
@@ -151,9 +156,9 @@ final class LeaseCommand implements Callable<Integer> {
         findings.figure("leaders", "changed " + result.leaderChanges() + " times");
         if (result.standstills() > 0) {
             findings.figure(
-                    "stood still",
+                    "process pauses",
                     result.standstills() + " times, " + Figures.time(result.stoodStillNs())
-                            + " in all: this process, and so the servers' clock for leases, most probably");
+                            + " in total; the servers' lease clocks probably paused too");
         }
         findings.figure(
                 "ended",

@@ -22,8 +22,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Asks for many big lists at once over etcd's protocol, and puts keys meanwhile at an even pace.",
-            "Exit code 1 if a list failed or had another length than the first."
+            "Measures memory and put latency during many concurrent large lists over gRPC.",
+            "Exits with 1 if a list failed or differed in length from the first."
         })
 final class ListsCommand implements Callable<Integer> {
     private static final long ALONE_MS = 5_000;
@@ -32,29 +32,32 @@ final class ListsCommand implements Callable<Integer> {
             names = "--endpoints",
             paramLabel = "HOST:PORT",
             converter = EndpointConverter.class,
-            description = "Default: ${DEFAULT-VALUE}")
+            description = "The server to measure. Default: ${DEFAULT-VALUE}")
     private String endpoint = "127.0.0.1:2379";
 
-    @Option(names = "--pid", paramLabel = "PID", description = "Of the server. Default: who listens at the port here")
+    @Option(
+            names = "--pid",
+            paramLabel = "PID",
+            description = "Server process, for memory figures. Default: the local process on that port")
     private long pid;
 
-    @Option(names = "--lists", paramLabel = "N", description = "At once. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--lists", paramLabel = "N", description = "Concurrent lists. Default: ${DEFAULT-VALUE}")
     private int lists = 50;
 
-    @Option(names = "--keys", paramLabel = "N", description = "In each list. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--keys", paramLabel = "N", description = "Keys per list. Default: ${DEFAULT-VALUE}")
     private int keys = 50_000;
 
     @Option(
             names = "--value-size",
             paramLabel = "BYTES",
             converter = LengthConverter.class,
-            description = "Default: 3000")
+            description = "Size of each value. Default: 3000")
     private int valueSize = 3_000;
 
-    @Option(names = "--stream", description = "By RangeStream instead of Range.")
+    @Option(names = "--stream", description = "Use RangeStream instead of Range.")
     private boolean stream;
 
-    @Option(names = "--puts", paramLabel = "N", description = "Beside them, per second. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--puts", paramLabel = "N", description = "Background puts per second. Default: ${DEFAULT-VALUE}")
     private int puts = 200;
 
     @Mixin
@@ -92,7 +95,7 @@ final class ListsCommand implements Callable<Integer> {
         findings.figure("puts alone", Findings.times(result.putsBefore()));
         findings.figure("puts beside", Findings.times(result.putsBeside()));
         findings.figure("resident", grown(result.residentBefore(), result.residentMax()));
-        findings.figure("not of files", grown(result.anonymousBefore(), result.anonymousMax()));
+        findings.figure("anonymous", grown(result.anonymousBefore(), result.anonymousMax()));
         if (result.wrongLists() > 0) {
             findings.violations(List.of(result.wrongLists() + " lists were wrong: " + result.firstWrong()));
         }

@@ -29,7 +29,7 @@ final class LoadOptions {
     @Option(
             names = "--target",
             paramLabel = "stele|etcd",
-            description = "What the endpoints speak. Default: ${DEFAULT-VALUE}")
+            description = "Protocol: stele (native) or etcd (gRPC). Default: ${DEFAULT-VALUE}")
     String target = "stele";
 
     @Option(
@@ -56,82 +56,82 @@ final class LoadOptions {
     @Option(
             names = "--in-flight",
             paramLabel = "N",
-            description = "Operations that each client keeps under way. Default: ${DEFAULT-VALUE}")
+            description = "Outstanding requests per client. Default: ${DEFAULT-VALUE}")
     int inFlight = 1;
 
-    @Option(names = "--total", paramLabel = "N", description = "End after so many operations.")
+    @Option(names = "--total", paramLabel = "N", description = "Stop after this many operations.")
     long total;
 
     @Option(
             names = "--duration",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "End after this time: 500ms, 10s, 2m. Default: 10s, or unlimited with --total")
+            description = "Stop after this time, such as 500ms, 10s or 2m. Default: 10s, or unlimited with --total")
     Duration duration;
 
     @Option(
             names = "--warm-up",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "Same load before it, not counted. Default: 3s and until this client's code is compiled, 20s "
-                    + "at most")
+            description = "Unmeasured load before the run. Default: 3s to 20s, until JIT compilation settles")
     Duration warmUp;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             description =
-                    "Open loop: start so many operations per second, whatever the replies do; latencies count from "
-                            + "when an operation was due. Default: closed loop, each client waits for its replies")
+                    "Operations per second (open loop); latency counts from the scheduled start. Default: closed loop")
     long rate;
 
     @Option(
             names = "--value-size",
             paramLabel = "BYTES",
             converter = LengthConverter.class,
-            description = "Default: ${DEFAULT-VALUE}")
+            description = "Size of each value. Default: ${DEFAULT-VALUE}")
     int valueSize = 256;
 
     @Option(
             names = "--key-size",
             paramLabel = "BYTES",
             converter = LengthConverter.class,
-            description = "Default: ${DEFAULT-VALUE}")
+            description = "Size of each key. Default: ${DEFAULT-VALUE}")
     int keySize = KEY_SIZE_DEFAULT;
 
-    @Option(names = "--key-space", paramLabel = "N", description = "How many keys there are. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--key-space", paramLabel = "N", description = "Number of distinct keys. Default: ${DEFAULT-VALUE}")
     long keySpace = 100_000;
 
     @Option(
             names = "--key-prefix",
             paramLabel = "TEXT",
-            description =
-                    "What keys begin with. Default: bench/<value size>/<key space>/, and key<key size>/ instead of "
-                            + "bench/ where --key-size is not " + KEY_SIZE_DEFAULT)
+            description = "Key prefix. Default: bench/<value size>/<key space>/, and key<key size>/ instead of "
+                    + "bench/ where --key-size is not " + KEY_SIZE_DEFAULT)
     String keyPrefix;
 
     @Option(names = "--sequential", description = "Keys in ascending order. Default: at random")
     boolean sequential;
 
-    @Option(names = "--serializable", description = "Reads from any member's state. Default: linearizable")
+    @Option(names = "--serializable", description = "Use serializable reads. Default: linearizable")
     boolean serializable;
 
-    @Option(names = "--read-ratio", paramLabel = "0..1", description = "Part of gets in a mixed load. Default: 0.8")
+    @Option(names = "--read-ratio", paramLabel = "0..1", description = "Fraction of gets in a mixed load. Default: 0.8")
     Double readRatio;
 
     @Option(names = "--limit", paramLabel = "N", description = "Keys per list. Default: 0, the whole key space")
     long limit;
 
-    @Option(names = "--no-load", description = "Take the key space as it is. Default: load it where keys are missing")
+    @Option(names = "--no-load", description = "Do not create missing keys before the run.")
     boolean noLoad;
 
     @Option(
             names = "--io-threads",
             paramLabel = "N",
-            description = "Threads that the client reads and writes with. Default: ${DEFAULT-VALUE}")
+            description = "Network threads of the client. Default: ${DEFAULT-VALUE}")
     int ioThreads = 1;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Of keys and values. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "Random seed for keys and values. Default: ${DEFAULT-VALUE}")
     long seed = 1;
 
     @Option(
@@ -149,7 +149,7 @@ final class LoadOptions {
     @Option(
             names = "--progress",
             paramLabel = "auto|always|never",
-            description = "Live line. Default: ${DEFAULT-VALUE}")
+            description = "Show a progress line. Default: ${DEFAULT-VALUE}")
     String progress = "auto";
 
     Access access = Access.PLAINTEXT;
@@ -188,11 +188,11 @@ final class LoadOptions {
             total = total == 0 ? keySpace : Math.min(total, keySpace);
         }
         require(diskDir == null || Files.isDirectory(diskDir), "--disk-dir is not a directory: " + diskDir);
-        require(readRatio == null || scenario == Scenario.MIXED, "--read-ratio goes with mixed only");
+        require(readRatio == null || scenario == Scenario.MIXED, "--read-ratio applies only to mixed");
         readRatio = readRatio == null ? 0.8 : readRatio;
         require(readRatio >= 0 && readRatio <= 1, "--read-ratio must be between 0 and 1, not " + readRatio);
-        require(limit == 0 || scenario == Scenario.LIST, "--limit goes with list only");
-        require(!serializable || scenario.needsData(), "--serializable goes with reads only");
+        require(limit == 0 || scenario == Scenario.LIST, "--limit applies only to list");
+        require(!serializable || scenario.needsData(), "--serializable applies only to reads");
         concludeKeys();
     }
 

@@ -25,54 +25,53 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Starts a cluster, loads it, kills a follower, lets it miss more than the log keeps, and starts it again.",
-            "Exit code 1 if it was not brought up to date by a snapshot, if members differ in the end, or if puts",
-            "took longer meanwhile than --p99-ratio allows."
+            "Measures put latency while a restarted follower catches up from a snapshot.",
+            "Exits with 1 if no snapshot was needed, the members differ afterwards, or --p99-ratio is exceeded."
         })
 final class RejoinCommand implements Callable<Integer> {
     private static final double P99 = 99;
 
-    @Option(names = "--members", paramLabel = "N", description = "At least three. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--members", paramLabel = "N", description = "Cluster size, at least 3. Default: ${DEFAULT-VALUE}")
     private int members = 3;
 
     @Option(
             names = "--bytes",
             paramLabel = "BYTES",
             converter = LengthConverter.class,
-            description = "Of the state, such as 100MiB. Default: 1000MB")
+            description = "Amount of data to load. Default: 1000MB")
     private int bytes = 1_000_000_000;
 
     @Option(
             names = "--missed",
             paramLabel = "BYTES",
             converter = LengthConverter.class,
-            description = "Put while it is away: more than the others keep of the log. Default: 400MiB")
+            description = "Data written while the follower is down; must exceed the retained WAL. Default: 400MiB")
     private int missed = 400 << 20;
 
     @Option(
             names = "--value-size",
             paramLabel = "BYTES",
             converter = LengthConverter.class,
-            description = "Default: 2kB")
+            description = "Size of each value. Default: 2kB")
     private int valueSize = 2_000;
 
-    @Option(names = "--puts", paramLabel = "N", description = "Per second, measured. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--puts", paramLabel = "N", description = "Measured puts per second. Default: ${DEFAULT-VALUE}")
     private int puts = 1_000;
 
     @Option(
             names = "--phase",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "Of puts before. Default: 10s")
+            description = "Length of each baseline measurement. Default: 10s")
     private Duration phase = Duration.ofSeconds(10);
 
     @Option(
             names = "--p99-ratio",
             paramLabel = "R",
-            description = "How many times as long as before 99 of 100 puts may take while it comes back, such as 1.2")
+            description = "Highest allowed ratio of p99 during catch-up to the baseline, such as 1.2")
     private Double p99Ratio;
 
-    @Option(names = "--flag", description = "One more flag of the servers, such as --checkpoint-bytes=4194304")
+    @Option(names = "--flag", description = "An extra server flag, such as --checkpoint-bytes=4194304")
     private List<String> serverFlags = List.of();
 
     @Spec
@@ -89,7 +88,7 @@ final class RejoinCommand implements Callable<Integer> {
         if (members < 3 || bytes < missed || missed < valueSize || valueSize < 1 || puts < 1) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "at least three members, one value of one byte, one put per second, and no more missed than bytes");
+                    "requires --members >= 3, --puts >= 1 and --bytes >= --missed >= --value-size >= 1");
         }
         try (ScratchDirectory directory = new ScratchDirectory("stele-rejoin")) {
             RejoinPlan plan = new RejoinPlan(members, bytes, missed, valueSize, puts, phase);
@@ -120,7 +119,7 @@ final class RejoinCommand implements Callable<Integer> {
         findings.figure(
                 "memory",
                 "leader " + Figures.bytes(rejoined.leaderBytes()) + ", member " + Figures.bytes(rejoined.memberBytes())
-                        + ", at most, without what caches files");
+                        + " (peak anonymous memory)");
         findings.figure("members", result.isEqual() ? "all the same" : "DIFFER");
         String failure = failure(result);
         findings.figure("verdict", failure == null ? "PASS" : "FAIL: " + failure);
@@ -130,7 +129,7 @@ final class RejoinCommand implements Callable<Integer> {
     /** What was not as it should be, or null. */
     private String failure(RejoinResult result) {
         if (!result.isBySnapshot()) {
-            return "it did not need a snapshot: more must be --missed";
+            return "the follower needed no snapshot; increase --missed";
         }
         if (!result.isEqual()) {
             return "members differ";

@@ -14,7 +14,7 @@ final class ServersOptions {
             names = "--target",
             order = 0,
             paramLabel = "stele|etcd",
-            description = "What the endpoints speak. Default: ${DEFAULT-VALUE}")
+            description = "Protocol: stele (native) or etcd (gRPC). Default: ${DEFAULT-VALUE}")
     String target = "stele";
 
     @Option(
@@ -23,13 +23,17 @@ final class ServersOptions {
             split = ",",
             paramLabel = "HOST:PORT",
             converter = EndpointConverter.class,
-            description = "Comma-separated. Default: ${DEFAULT-VALUE}")
+            description = "Members, separated by commas. Default: ${DEFAULT-VALUE}")
     List<String> endpoints = List.of("127.0.0.1:2379");
 
-    @Option(names = "--members", order = 2, paramLabel = "N", description = "Start a cluster of so many. Default: none")
+    @Option(
+            names = "--members",
+            order = 2,
+            paramLabel = "N",
+            description = "Start a local cluster of this size. Default: none")
     int members;
 
-    @Option(names = "--flag", order = 3, description = "With --members: one more flag of the servers.")
+    @Option(names = "--flag", order = 3, description = "With --members: an extra server flag; repeatable.")
     List<String> serverFlags = List.of();
 
     @Spec(Spec.Target.MIXEE)

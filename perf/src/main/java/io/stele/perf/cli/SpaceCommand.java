@@ -25,10 +25,10 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Loads keys, overwrites them all, compacting after each time, deletes nine of ten, compacts, and watches "
-                    + "the node's data directory shrink while a light load of puts goes on.",
-            "Exit code 1 if it does not shrink to --ratio times the live bytes within --within, or if a put took "
-                    + "longer than --put-max meanwhile, unless a bare force of the same disk was as slow right then.",
+            "Measures how fast disk space is reclaimed after deletes and compaction.",
+            "Loads and overwrites keys, deletes nine in ten, compacts, and then applies a light put load.",
+            "Exits with 1 if the directory does not shrink to --ratio within --within, or if a put exceeds",
+            "--put-max while a plain fsync on the same disk does not.",
             "Start with an empty node; etcd needs a --quota-backend-bytes of 8 GiB."
         })
 final class SpaceCommand implements Callable<Integer> {
@@ -40,13 +40,13 @@ final class SpaceCommand implements Callable<Integer> {
             names = "--data-dir",
             required = true,
             paramLabel = "DIR",
-            description = "The node's data directory, read from outside.")
+            description = "The node's data directory, whose size is measured.")
     private Path dataDir;
 
     @Option(
             names = "--target",
             paramLabel = "stele|etcd",
-            description = "What the endpoint speaks. Default: ${DEFAULT-VALUE}")
+            description = "Protocol: stele (native) or etcd (gRPC). Default: ${DEFAULT-VALUE}")
     private String target = "stele";
 
     @Option(
@@ -56,53 +56,59 @@ final class SpaceCommand implements Callable<Integer> {
             description = "The node. Default: ${DEFAULT-VALUE}")
     private String endpoint = "127.0.0.1:2379";
 
-    @Option(names = "--keys", paramLabel = "N", description = "A multiple of 10. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--keys",
+            paramLabel = "N",
+            description = "Number of keys, a multiple of 10. Default: ${DEFAULT-VALUE}")
     private long keyCount = 1_000_000;
 
     @Option(
             names = "--value-size",
             paramLabel = "BYTES",
             converter = LengthConverter.class,
-            description = "Default: 1KiB")
+            description = "Size of each value. Default: 1KiB")
     private int valueSize = 1024;
 
-    @Option(names = "--overwrites", paramLabel = "N", description = "Of all keys. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--overwrites",
+            paramLabel = "N",
+            description = "Times to overwrite every key. Default: ${DEFAULT-VALUE}")
     private int overwrites = 5;
 
     @Option(
             names = "--in-flight",
             paramLabel = "N",
-            description = "Operations under way while loading, overwriting and deleting. Default: ${DEFAULT-VALUE}")
+            description = "Concurrent requests while loading and deleting. Default: ${DEFAULT-VALUE}")
     private int inFlight = 256;
 
-    @Option(names = "--rate", paramLabel = "N", description = "Puts per second meanwhile. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--rate", paramLabel = "N", description = "Background puts per second. Default: ${DEFAULT-VALUE}")
     private long rate = 200;
 
     @Option(
             names = "--ratio",
             paramLabel = "N",
             description =
-                    "Directory over live bytes, without two log segments and the reserve. Default: ${DEFAULT-VALUE}")
+                    "Target directory size per live byte, less two WAL segments and ballast. Default: ${DEFAULT-VALUE}")
     private double ratio = 1.3;
 
     @Option(
             names = "--within",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "How long that may take. Default: 60s")
+            description = "Time allowed to reach --ratio. Default: 60s")
     private Duration within = Duration.ofSeconds(60);
 
     @Option(
             names = "--put-max",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "How long a put may take meanwhile. Default: any time")
+            description = "Highest put latency allowed. Default: no limit")
     private Duration putMax;
 
     @Option(
             names = "--progress",
             paramLabel = "auto|always|never",
-            description = "Live line. Default: ${DEFAULT-VALUE}")
+            description = "Show a progress line. Default: ${DEFAULT-VALUE}")
     private String progress = "auto";
 
     @Mixin
@@ -154,7 +160,7 @@ final class SpaceCommand implements Callable<Integer> {
                 within.toSeconds()));
         print(String.format(
                 Locale.ROOT,
-                "slowest put %s%s where the disk was not as slow itself, of all %s; slowest bare force %s, "
+                "slowest put %s%s where the disk was not as slow itself, of all %s; slowest plain fsync %s, "
                         + "afterwards %s",
                 Figures.time(outcome.ownPutNs()),
                 putMax == null ? "" : " (wanted: " + Figures.time(putMax.toNanos()) + ")",

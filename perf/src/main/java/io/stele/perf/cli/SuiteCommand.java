@@ -53,52 +53,58 @@ final class SuiteCommand implements Callable<Integer> {
             description = "Such as stele=127.0.0.1:2379,etcd=127.0.0.1:3379; a target may have several.")
     private List<String> endpoints = List.of();
 
-    @Option(names = "--rounds", paramLabel = "N", description = "Turns of every target. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "Measurements per load and target. Default: ${DEFAULT-VALUE}")
     private int rounds = 3;
 
     @Option(
             names = "--duration",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "Of each measurement. Default: 10s")
+            description = "Length of each measurement. Default: 10s")
     private Duration duration = Duration.ofSeconds(10);
 
     @Option(
             names = "--warm-up",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "Before each measurement. Default: 3s and until this client's code is compiled, 20s at most")
+            description = "Unmeasured load before each run. Default: 3s to 20s, until JIT compilation settles")
     private Duration warmUp;
 
     @Option(
             names = "--only",
             split = ",",
             paramLabel = "NAME",
-            description = "Some of put-1, put-256, get-256, txn-256, list-50k.")
+            description = "Run only these loads: put-1, put-256, get-256, txn-256, list-50k.")
     private List<String> only = List.of();
 
-    @Option(names = "--connections", paramLabel = "N", description = "As for a single run.")
+    @Option(
+            names = "--connections",
+            paramLabel = "N",
+            description = "Connections that the clients share. Default: up to 8")
     private int connections;
 
-    @Option(names = "--io-threads", paramLabel = "N", description = "As for a single run.")
+    @Option(names = "--io-threads", paramLabel = "N", description = "Network threads of the client. Default: 1")
     private int ioThreads = 1;
 
     @Option(
             names = "--disk-dir",
             paramLabel = "DIR",
-            description = "Set one put at a time against a bare write and fdatasync there.")
+            description = "Compare put-1 with a plain write and fdatasync in this directory.")
     private Path diskDir;
 
     @Option(
             names = "--report",
             paramLabel = "DIR",
-            description = "Write index.html over all there, and every run's own report in a directory below.")
+            description = "Write index.html and each run's report to this directory.")
     private Path report;
 
     @Option(
             names = "--progress",
             paramLabel = "auto|always|never",
-            description = "Live line. Default: ${DEFAULT-VALUE}")
+            description = "Show a progress line. Default: ${DEFAULT-VALUE}")
     private String progress = "auto";
 
     @Mixin
@@ -178,7 +184,7 @@ final class SuiteCommand implements Callable<Integer> {
             List<String> names = ITEMS.stream().map(Item::name).toList();
             for (String name : only) {
                 if (!names.contains(name)) {
-                    throw wrong("--only knows " + String.join(", ", names) + ", not '" + name + "'");
+                    throw wrong("--only accepts " + String.join(", ", names) + ", not '" + name + "'");
                 }
             }
             chosen.removeIf(item -> !only.contains(item.name()));

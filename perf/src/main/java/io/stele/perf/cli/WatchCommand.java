@@ -33,22 +33,30 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Puts at a rate while many watch, and checks that each watcher gets exactly the log, once and in order.",
-            "Lag is from the sending of a put to its event. With --behind the watchers start so many puts late; with "
-                    + "--stall-connections some connections stop reading from time to time.",
-            "Exit code 1 if anything was lost, repeated or out of order. Nobody else may write."
+            "Measures watch lag and checks that every watcher receives each event once and in order.",
+            "Lag is the time from sending a put to receiving its event. No other client may write during the run.",
+            "Exits with 1 if an event was lost, repeated or out of order."
         })
 final class WatchCommand implements Callable<Integer> {
     @Mixin
     private ServersOptions servers;
 
-    @Option(names = "--watchers", paramLabel = "N", description = "Of all keys. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--watchers",
+            paramLabel = "N",
+            description = "Watchers of the whole prefix. Default: ${DEFAULT-VALUE}")
     private int watchers = 1000;
 
-    @Option(names = "--key-watchers", paramLabel = "N", description = "Of one key each. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--key-watchers",
+            paramLabel = "N",
+            description = "Watchers of a single key. Default: ${DEFAULT-VALUE}")
     private int keyWatchers;
 
-    @Option(names = "--connections", paramLabel = "N", description = "They share them. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--connections",
+            paramLabel = "N",
+            description = "Connections that the watchers share. Default: ${DEFAULT-VALUE}")
     private int connections = 20;
 
     @Option(names = "--rate", paramLabel = "N", description = "Puts per second. Default: ${DEFAULT-VALUE}")
@@ -58,23 +66,23 @@ final class WatchCommand implements Callable<Integer> {
             names = "--duration",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "Default: 10s")
+            description = "Length of the run. Default: 10s")
     private Duration duration = Duration.ofSeconds(10);
 
-    @Option(names = "--keys", paramLabel = "N", description = "That are written. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--keys", paramLabel = "N", description = "Number of distinct keys. Default: ${DEFAULT-VALUE}")
     private long keys = 1000;
 
     @Option(
             names = "--value-size",
             paramLabel = "BYTES",
             converter = LengthConverter.class,
-            description = "At least 24. Default: 256")
+            description = "Size of each value, at least 24. Default: 256")
     private int valueSize = 256;
 
     @Option(
             names = "--behind",
             paramLabel = "N",
-            description = "Puts before the watchers start, at the first of them. Default: none")
+            description = "Start the watchers this many revisions in the past. Default: none")
     private long behind;
 
     @Option(
@@ -87,14 +95,14 @@ final class WatchCommand implements Callable<Integer> {
             names = "--stall",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "For how long. Default: 20s")
+            description = "Length of each stall. Default: 20s")
     private Duration stall = Duration.ofSeconds(20);
 
     @Option(
             names = "--stall-every",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "How often. Default: 60s")
+            description = "Interval between stalls. Default: 60s")
     private Duration stallEvery = Duration.ofSeconds(60);
 
     @Option(
@@ -122,7 +130,8 @@ final class WatchCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (connections < 1 || rate < 1 || keys < 1 || watchers + keyWatchers < 1 || valueSize < 24) {
-            throw new ParameterException(spec.commandLine(), "counts and rates must be positive, values 24 bytes");
+            throw new ParameterException(
+                    spec.commandLine(), "counts and rates must be positive, and --value-size at least 24");
         }
         if (stallConnections > 0 && stall.compareTo(stallEvery) >= 0) {
             throw new ParameterException(spec.commandLine(), "--stall must be shorter than --stall-every");
@@ -183,7 +192,7 @@ final class WatchCommand implements Callable<Integer> {
     private record OtherServers(List<String> endpoints, List<ServerMemory> memories) implements WatchedServers {
         @Override
         public void killLeader() {
-            throw new UnsupportedOperationException("they are not ours");
+            throw new UnsupportedOperationException("cannot kill a server that this run did not start");
         }
 
         @Override

@@ -157,7 +157,7 @@ public final class FencingRun {
         } catch (ExecutionException e) {
             throw new BenchException(Reason.of(e), e);
         } catch (TimeoutException e) {
-            throw new BenchException("nothing within " + WAIT_MAX_SECONDS + " s", e);
+            throw new BenchException("no result within " + WAIT_MAX_SECONDS + " s", e);
         }
     }
 

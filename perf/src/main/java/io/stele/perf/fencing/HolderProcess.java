@@ -53,7 +53,7 @@ final class HolderProcess implements AutoCloseable {
     String[] next(String first) throws InterruptedException {
         String line = lines.poll(LINE_MAX_SECONDS, TimeUnit.SECONDS);
         if (line == null || !line.startsWith(first + " ")) {
-            throw new BenchException("a holder of locks was to say '" + first + "' and said "
+            throw new BenchException("expected the lock holder to print '" + first + "' but got "
                     + (line == null ? "nothing" : line.equals(END) ? "nothing more" : "'" + line + "'"));
         }
         return line.split(" ");

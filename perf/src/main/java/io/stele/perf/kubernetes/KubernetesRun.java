@@ -83,8 +83,8 @@ public final class KubernetesRun implements AutoCloseable {
         ByteString from = ByteString.copyFromUtf8(prefix);
         try (ApiServer server = new ApiServer(endpoint, access)) {
             if (server.count(from, ObjectBytes.end(from)).join().getCount() > 0) {
-                throw new BenchException("there is something under " + prefix + " at " + endpoint
-                        + " already: give another --prefix, or delete it with stelectl --endpoints " + endpoint
+                throw new BenchException("keys exist under " + prefix + " at " + endpoint
+                        + ": use another --prefix, or delete them with stelectl --endpoints " + endpoint
                         + " del --prefix " + prefix);
             }
         }
@@ -189,7 +189,7 @@ public final class KubernetesRun implements AutoCloseable {
         room.acquire();
         if (failure.get() != null) {
             room.release();
-            throw new BenchException("a write has failed: " + Reason.of(failure.get()), failure.get());
+            throw new BenchException("a write failed: " + Reason.of(failure.get()), failure.get());
         }
         Histogram times = result.time(what);
         long leaseId = Resource.of(object) == Resource.EVENTS && generation >= 0 ? leaseOf(object) : 0;
@@ -234,13 +234,13 @@ public final class KubernetesRun implements AutoCloseable {
                         0)
                 .join();
         if (response.getSucceeded()) {
-            differences.add("an update of an old version went through: object " + object);
+            differences.add("an update of a stale version succeeded: object " + object);
             return;
         }
         KeyValue now = response.getResponses(0).getResponseRange().getKvs(0);
         if (now.getModRevision() != log.revision(object)
                 || bytes.generation(object, now.getValue()) != log.generation(object)) {
-            differences.add("a refused update was shown something else than the newest: object " + object);
+            differences.add("a rejected update did not return the latest version: object " + object);
         }
     }
 
@@ -285,7 +285,7 @@ public final class KubernetesRun implements AutoCloseable {
         room.acquire(plan.inFlight());
         room.release(plan.inFlight());
         if (failure.get() != null) {
-            throw new BenchException("a write has failed: " + Reason.of(failure.get()), failure.get());
+            throw new BenchException("a write failed: " + Reason.of(failure.get()), failure.get());
         }
     }
 

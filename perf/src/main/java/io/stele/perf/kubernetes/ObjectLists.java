@@ -47,7 +47,7 @@ final class ObjectLists {
         long[] revisions = new long[objects];
         take(response, revisions);
         if (response.getMore() || response.getCount() != response.getKvsCount()) {
-            differences.add("a list says there is more than it was given: " + response.getCount());
+            differences.add("a list is incomplete: " + response.getCount());
         }
         all.add(new Listed(response.getHeader().getRevision(), revisions));
     }
@@ -78,7 +78,7 @@ final class ObjectLists {
             take(response, revisions);
             more = response.getMore();
             if (more && response.getKvsCount() == 0) {
-                differences.add("an empty page with more behind it");
+                differences.add("an empty page reports more keys");
                 return;
             }
             if (more) {
@@ -94,8 +94,8 @@ final class ObjectLists {
         for (KeyValue pair : response.getKvsList()) {
             int object = bytes.object(pair.getKey());
             if (object < 0 || bytes.generation(object, pair.getValue()) == ObjectBytes.WRONG) {
-                differences.add(
-                        "a list holds what nobody wrote: " + pair.getKey().toStringUtf8());
+                differences.add("a list contains a key that was never written: "
+                        + pair.getKey().toStringUtf8());
             } else {
                 revisions[object] = pair.getModRevision();
             }
@@ -114,7 +114,7 @@ final class ObjectLists {
             for (int object = 0; object < objects; object++) {
                 if (Resource.of(object) == Resource.PODS && listed.revisions[object] != expected[object]) {
                     differences.add("a list at revision " + listed.revision + " has object " + object + " of revision "
-                            + listed.revisions[object] + ", written was " + expected[object]);
+                            + listed.revisions[object] + ", expected " + expected[object]);
                     break;
                 }
             }

@@ -164,15 +164,15 @@ final class ObjectWatch implements StreamObserver<WatchResponse>, AutoCloseable 
             }
             String what = "a watch of " + resource + ", event " + seen + ": ";
             if (seen == revisions.size()) {
-                differences.add(what + "nothing came after revision " + lastRevision + ", written was " + entry.getKey()
-                        + " " + write);
+                differences.add(what + "no event after revision " + lastRevision + ", expected " + entry.getKey() + " "
+                        + write);
                 return;
             }
             if (revisions.getLong(seen) != entry.getKey()
                     || objects.getInt(seen) != write.object()
                     || generations.getInt(seen) != write.generation()) {
                 differences.add(what + "revision " + revisions.getLong(seen) + ", object " + objects.getInt(seen)
-                        + ", generation " + generations.getInt(seen) + "; written was " + entry.getKey() + " " + write);
+                        + ", generation " + generations.getInt(seen) + "; expected " + entry.getKey() + " " + write);
                 return;
             }
             boolean isCompacted = previous.getInt(seen) == COMPACTED;
@@ -180,7 +180,7 @@ final class ObjectWatch implements StreamObserver<WatchResponse>, AutoCloseable 
                     && (previous.getInt(seen) != write.previousGeneration()
                             || previousRevisions.getLong(seen) != write.previousRevision())) {
                 differences.add(what + "before it was generation " + previous.getInt(seen) + " of revision "
-                        + previousRevisions.getLong(seen) + "; written was " + entry.getKey() + " " + write);
+                        + previousRevisions.getLong(seen) + "; expected " + entry.getKey() + " " + write);
                 return;
             }
             seen++;
@@ -193,7 +193,7 @@ final class ObjectWatch implements StreamObserver<WatchResponse>, AutoCloseable 
     @Override
     public void onError(Throwable thrown) {
         if (!isClosed) {
-            differences.add("a watch of " + resource + " has failed: " + thrown);
+            differences.add("a watch of " + resource + " failed: " + thrown);
         }
         created.completeExceptionally(new BenchException("cannot watch: " + Reason.of(thrown), thrown));
     }

@@ -137,7 +137,7 @@ public final class LeaseRun {
         try {
             ledger.onTerm(links.get(0).term().get(TERM_MAX_SECONDS, TimeUnit.SECONDS), System.nanoTime());
         } catch (ExecutionException | TimeoutException e) {
-            throw new BenchException("nobody says who leads: " + Reason.of(e), e);
+            throw new BenchException("cannot find the leader: " + Reason.of(e), e);
         }
     }
 
@@ -222,7 +222,7 @@ public final class LeaseRun {
         try {
             end.get();
         } catch (ExecutionException e) {
-            throw new BenchException("cannot make trouble: " + Reason.of(e), e);
+            throw new BenchException("cannot inject the fault: " + Reason.of(e), e);
         }
     }
 

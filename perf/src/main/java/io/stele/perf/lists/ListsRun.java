@@ -200,7 +200,7 @@ public final class ListsRun {
         }
         room.acquire(PUTS_IN_FLIGHT); // the slowest are those that the lists held up to the end
         if (failure.get() != null) {
-            throw new BenchException("a put has failed: " + Reason.of(failure.get()), failure.get());
+            throw new BenchException("a put failed: " + Reason.of(failure.get()), failure.get());
         }
         return times;
     }

@@ -103,7 +103,7 @@ public final class Findings {
                 Figures.time(latency.p999()),
                 Figures.time(latency.max()))));
         body.append(Html.table(List.of("", "count", "p50", "p90", "p99", "p99.9", "max"), rows));
-        body.append(Html.heading(2, violations.isEmpty() ? "Nothing was violated" : "Violated"));
+        body.append(Html.heading(2, violations.isEmpty() ? "No violations" : "Violated"));
         violations.forEach(violation -> body.append(Html.dim(violation)));
         body.append(Html.heading(2, "Options")).append(Html.table(null, rows(options)));
         body.append(Html.heading(2, "Machine")).append(Html.table(null, rows(machine)));

@@ -24,7 +24,7 @@ public final class RunPage {
         body.append(Html.heading(2, "Latency"));
         body.append(Html.table(HEADING, latencies(summary)));
         if (!summary.errors().isEmpty() || summary.unsent() > 0 || summary.empty() > 0) {
-            body.append(Html.heading(2, "Not as asked"));
+            body.append(Html.heading(2, "Errors and anomalies"));
             body.append(Html.table(null, troubles(summary)));
         }
         body.append(Curves.all(List.of(new Curves.Named(summary.title(), summary))));

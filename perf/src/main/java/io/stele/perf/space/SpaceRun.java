@@ -154,7 +154,7 @@ public final class SpaceRun {
             lines.accept(String.format(
                     Locale.ROOT,
                     "%5.1f s  live %s; directory %s = %.2f ×; without two log segments and reserve %s = %.2f ×; "
-                            + "slowest put %s, bare force %s",
+                            + "slowest put %s, plain fsync %s",
                     seconds,
                     Figures.bytes(live),
                     Figures.bytes(directory.bytes()),

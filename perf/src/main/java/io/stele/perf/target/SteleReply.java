@@ -49,7 +49,7 @@ final class SteleReply implements ReplyHandler {
         try {
             read(buffer, offset, length);
         } catch (RuntimeException e) {
-            trouble = "reply not understood: " + e.getMessage();
+            trouble = "cannot decode the reply: " + e.getMessage();
         }
         if (trouble != null) {
             completion.onFailure(trouble);

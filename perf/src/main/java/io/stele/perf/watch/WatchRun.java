@@ -87,7 +87,7 @@ public final class WatchRun {
         List<String> violations = check(truth);
         if (late > 0) {
             long seconds = TimeUnit.NANOSECONDS.toSeconds(SETTLE_MAX_NS);
-            violations.add(0, late + " watchers had not got their last event after " + seconds + " s");
+            violations.add(0, late + " watchers were missing their last event after " + seconds + " s");
         }
         Histogram lag = new Histogram(1_000, 3_600_000_000_000L, 3);
         for (int i = plan.stalledConnections(); i < lags.size(); i++) {
@@ -276,9 +276,10 @@ public final class WatchRun {
     private List<String> check(Truth truth) {
         List<String> violations = new ArrayList<>();
         if (truth.missing > 0) {
-            violations.add(truth.missing + " of " + truth.acknowledged + " acknowledged puts had not come to one more"
-                    + " watcher of the whole log after " + TimeUnit.NANOSECONDS.toSeconds(SETTLE_MAX_NS)
-                    + " s: lost, or the server has not caught up");
+            violations.add(
+                    truth.missing + " of " + truth.acknowledged + " acknowledged puts had not reached the reference"
+                            + " watcher of the whole log after " + TimeUnit.NANOSECONDS.toSeconds(SETTLE_MAX_NS)
+                            + " s: lost, or the server has not caught up");
             return violations; // there is nothing to hold the others against
         }
         for (int i = 0; i < observers.size() && violations.size() < VIOLATIONS_SHOWN; i++) {

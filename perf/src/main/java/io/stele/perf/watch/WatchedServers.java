@@ -22,7 +22,7 @@ public interface WatchedServers {
 
             @Override
             public void killLeader() {
-                throw new UnsupportedOperationException("they are not ours");
+                throw new UnsupportedOperationException("cannot kill a server that this run did not start");
             }
 
             @Override

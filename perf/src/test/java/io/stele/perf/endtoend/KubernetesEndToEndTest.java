@@ -76,7 +76,8 @@ final class KubernetesEndToEndTest {
             run.run(Phase.LIST);
             List<String> differences = run.finish().differences();
             assertTrue(
-                    differences.stream().anyMatch(text -> text.startsWith("a list holds what nobody wrote")),
+                    differences.stream()
+                            .anyMatch(text -> text.startsWith("a list contains a key that was never written")),
                     differences::toString);
             assertTrue(differences.stream().anyMatch(text -> text.endsWith("events too many")), differences::toString);
         }
