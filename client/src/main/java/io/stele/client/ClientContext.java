@@ -250,7 +250,7 @@ public final class ClientContext {
         }
         boolean isTlsDefault = tls != null || urls.stream().anyMatch(url -> url.startsWith("https://"));
         endpoints = urls.stream().map(url -> Endpoint.parse(url, isTlsDefault)).toList();
-        useEpoll |= endpoints.stream().anyMatch(Endpoint::isUnix);
+
         if (isCluster == null) {
             isCluster = endpoints.size() > 1;
         }

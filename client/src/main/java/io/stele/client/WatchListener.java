@@ -23,7 +23,7 @@ public interface WatchListener {
             System.getLogger(WatchListener.class.getName())
                     .log(
                             System.Logger.Level.WARNING,
-                            "the watch of listener {0} ended and delivers no more events: {1}; override onEnd to handle this",
+                            "the watch of listener {0} has ended: {1}; override onEnd to handle this",
                             getClass().getName(),
                             end.text());
         }

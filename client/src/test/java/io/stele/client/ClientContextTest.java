@@ -28,4 +28,20 @@ final class ClientContextTest {
             assertThrows(IllegalArgumentException.class, () -> new ClientContext().endpoints(wrong), wrong);
         }
     }
+
+    @Test
+    void shouldNeverFallBackToPlaintext() {
+        ClientContext context = new ClientContext().endpoints("a:1").tls(ClientTls.DEFAULT);
+        context.conclude();
+        Endpoints endpoints = new Endpoints(context.endpoints, context.loadTls());
+        Member leader = new Member(2, "b", List.of(), List.of("http://b:1", "b:2", "https://b:3"), false);
+        endpoints.learn(List.of(leader), 2, new Header(1, 1, 1, 1));
+        assertEquals(2, endpoints.count());
+        assertEquals(new Endpoint("b", 3, true), endpoints.leader(0));
+
+        ClientContext contradictory =
+                new ClientContext().endpoints("http://a:1").tls(ClientTls.DEFAULT);
+        contradictory.conclude();
+        assertThrows(IllegalArgumentException.class, contradictory::loadTls);
+    }
 }

@@ -31,6 +31,7 @@ import io.stele.transport.codec.TxnReplyEncoder;
 import io.stele.transport.codec.TxnRequestDecoder;
 import io.stele.transport.codec.WatchCancelRequestDecoder;
 import io.stele.transport.codec.WatchCreateRequestDecoder;
+import io.stele.transport.codec.WatchProgressRequestDecoder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -266,7 +267,9 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
                 watches.incrementAndGet();
                 return;
             }
-            case WatchCancelRequestDecoder.TEMPLATE_ID, CloseSessionRequestDecoder.TEMPLATE_ID -> {
+            case WatchCancelRequestDecoder.TEMPLATE_ID,
+                    WatchProgressRequestDecoder.TEMPLATE_ID,
+                    CloseSessionRequestDecoder.TEMPLATE_ID -> {
                 return; // nobody waits for it
             }
             default -> {

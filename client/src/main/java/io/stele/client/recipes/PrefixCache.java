@@ -218,7 +218,7 @@ public final class PrefixCache implements AutoCloseable {
 
     private synchronized void advance(long reached) {
         revision = reached;
-        for (Waiter waiter : waiters) {
+        for (Waiter waiter : List.copyOf(waiters)) {
             if (waiter.revision <= reached && waiters.remove(waiter)) {
                 waiter.reached.completeAsync(() -> null);
             }

@@ -105,7 +105,7 @@ final class ShellTest {
     @Test
     void shouldEndWhereItCannotTellWhetherATransactionFollows() {
         String rest = "\n\nput k new\n\nput k old\n\n";
-        String end = "Error: this ends the shell: the lines that follow may be those of a transaction\n";
+        String end = "Error: exiting the shell: the following lines may belong to the invalid txn\n";
         for (String line : new String[] {"txn --bad", "-w json txn --bad", "txn \"x", "tnx"}) {
             err.reset();
             assertEquals(1, shell(line + rest), line);
@@ -139,7 +139,7 @@ final class ShellTest {
     @Test
     void shouldRefuseAShellWithinAShell() {
         assertEquals(1, shell("shell\nput a 1\n"));
-        assertEquals("Error: this is a shell already\n", err());
+        assertEquals("Error: already in a shell\n", err());
         assertEquals("OK\n", out());
         assertEquals(128, shell("", "x"));
     }

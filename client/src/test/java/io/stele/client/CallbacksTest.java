@@ -1,0 +1,161 @@
+package io.stele.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Application code that blocks must not stop the client. */
+@Timeout(60)
+final class CallbacksTest {
+    private final FakeServer server = new FakeServer();
+    private final ClientContext context = new ClientContext().endpoints(server.endpoint());
+    private final CompletableFuture<Void> gate = new CompletableFuture<>();
+
+    @AfterEach
+    void stop() {
+        gate.complete(null);
+        server.close();
+    }
+
+    /** Holds the reply back until the stage is attached, so that the test's thread cannot be the one to run it. */
+    private <T> CompletableFuture<T> inCallback(SteleClient client, Supplier<T> action) {
+        server.readSlowly();
+        CompletableFuture<T> result = client.kv().get("a").thenApply(got -> action.get());
+        server.endReads();
+        return result;
+    }
+
+    @Test
+    void shouldCompleteARequestThatACallbackWaitsFor() {
+        try (SteleClient client = SteleClient.connect(context)) {
+            client.blocking().put("in/a", "1");
+            assertEquals(
+                    1,
+                    inCallback(client, () -> client.kv().get("in/a").join())
+                            .join()
+                            .count());
+            BlockingClient derived = client.namespace(Bytes.of("in/")).blocking();
+            assertEquals(
+                    Optional.of("1"),
+                    inCallback(client, () -> derived.value("a")).join());
+        }
+    }
+
+    @Test
+    void shouldRefuseToWaitOnTheNetworkThread() {
+        try (SteleClient client = SteleClient.connect(context.directCallbacks(true))) {
+            CompletableFuture<GetResult> nested =
+                    inCallback(client, () -> client.kv().get("a").join());
+            String message = assertThrows(IllegalStateException.class, () -> BlockingClient.await(nested))
+                    .getMessage();
+            assertTrue(message.startsWith("cannot wait for this result"), message);
+        }
+    }
+
+    @Test
+    void shouldRenewAndCloseWhileEveryKindOfCallbackBlocks() throws Exception {
+        CountDownLatch blocked = new CountDownLatch(5);
+        Supplier<Void> block = () -> {
+            blocked.countDown();
+            return gate.join();
+        };
+        SteleClient client = SteleClient.connect(context.connectionListener(state -> block.get()));
+        client.blocking().put("a", "1");
+        CompletableFuture<Void> callback = inCallback(client, block);
+        CompletableFuture<StreamResult> stream =
+                client.kv().stream(Bytes.of("a"), GetOptions.DEFAULT, pair -> block.get());
+        client.lease().keepAlive(60, onRenewed(block::get));
+        client.watch()
+                .watch("a", new WatchListener() {
+                    @Override
+                    public void onEvents(WatchEvents events) {}
+
+                    @Override
+                    public void onEnd(WatchEnd end) {
+                        block.get();
+                    }
+                })
+                .close();
+        blocked.await();
+
+        CountDownLatch renewed = new CountDownLatch(2);
+        client.lease().keepAlive(61, onRenewed(renewed::countDown));
+        client.lease().keepAlive(62, onRenewed(renewed::countDown));
+        renewed.await();
+        server.isMute = true;
+        CompletableFuture<Throwable> pending = client.kv().get("a").handle((result, failure) -> failure);
+        client.close();
+        assertInstanceOf(SteleException.class, pending.join());
+        assertFalse(callback.isDone() || stream.isDone());
+    }
+
+    @Test
+    void shouldUseTheCallbackExecutorUntilItIsShutDown() {
+        ExecutorService executor = Executors.newSingleThreadExecutor(task -> new Thread(task, "application"));
+        try (SteleClient client = SteleClient.connect(context.callbackExecutor(executor))) {
+            assertEquals(
+                    "application",
+                    inCallback(client, () -> Thread.currentThread().getName()).join());
+            assertEquals(
+                    0,
+                    inCallback(client, () -> client.blocking().get("a")).join().count());
+            executor.shutdown();
+            assertEquals(
+                    "stele-callback",
+                    inCallback(client, () -> Thread.currentThread().getName()).join());
+        }
+    }
+
+    @Test
+    void shouldCompleteAfterATimedWaitGaveUp() {
+        try (SteleClient client = SteleClient.connect(context)) {
+            server.readSlowly();
+            CompletableFuture<GetResult> get = client.kv().get("a");
+            assertThrows(TimeoutException.class, () -> get.get(1, TimeUnit.MILLISECONDS));
+            server.endReads();
+            assertEquals(0, get.join().count());
+        }
+    }
+
+    @Test
+    void shouldReportConnectionStatesInOrder() throws Exception {
+        BlockingQueue<ConnectionState> states = new LinkedBlockingQueue<>();
+        try (SteleClient client = SteleClient.connect(context.connectionListener(states::add))) {
+            server.hangUps.set(1);
+            assertThrows(UnknownOutcomeException.class, () -> client.blocking().put("a", "1"));
+            assertEquals(
+                    List.of(ConnectionState.CONNECTED, ConnectionState.DISCONNECTED, ConnectionState.CONNECTED),
+                    List.of(states.take(), states.take(), states.take()));
+        }
+        assertEquals(ConnectionState.CLOSED, states.take());
+    }
+
+    private static LeaseListener onRenewed(Runnable action) {
+        return new LeaseListener() {
+            @Override
+            public void onRenewed(long ttl) {
+                action.run();
+            }
+
+            @Override
+            public void onLost(String why) {}
+        };
+    }
+}
