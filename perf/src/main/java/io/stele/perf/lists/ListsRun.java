@@ -5,7 +5,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.stub.StreamObserver;
@@ -47,7 +48,8 @@ public final class ListsRun {
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final RangeRequest request;
     /** Of the puts alone: what is measured is not how long this client's threads take for the lists. */
-    private final EventLoopGroup putLoop = new NioEventLoopGroup(1, new DefaultThreadFactory("lists-puts", true));
+    private final EventLoopGroup putLoop =
+            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("lists-puts", true), NioIoHandler.newFactory());
 
     private ListsRun(ListsPlan plan, String endpoint, Access access, ServerMemory memory) {
         this.plan = plan;

@@ -3,10 +3,11 @@ package io.stele.perf.target;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.stele.gateway.etcdserverpb.CompactionRequest;
 import io.stele.gateway.etcdserverpb.KVGrpc;
@@ -37,7 +38,8 @@ final class EtcdTarget implements Target {
     EtcdTarget(List<String> endpoints, Access access, int ioThreads) {
         this.endpoints = endpoints;
         this.access = access;
-        this.eventLoops = Epoll.isAvailable() ? new EpollEventLoopGroup(ioThreads) : new NioEventLoopGroup(ioThreads);
+        this.eventLoops = new MultiThreadIoEventLoopGroup(
+                ioThreads, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.stele.client.Bytes;
 import io.stele.client.Permission;
 import io.stele.client.SteleClient;
 import io.stele.client.VersionResult;
-import io.stele.gateway.authpb.Permission.Type;
 import io.stele.gateway.etcdserverpb.AuthEnableRequest;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.AuthRoleAddRequest;
@@ -98,7 +97,7 @@ public enum ClusterAdmin {
                 }
                 var grant = AuthRoleGrantPermissionRequest.newBuilder().setName(USER);
                 grant.getPermBuilder()
-                        .setPermType(Type.READWRITE)
+                        .setPermType(io.stele.gateway.authpb.Permission.Type.READWRITE)
                         .setKey(ByteString.copyFrom(PREFIX.toArray()))
                         .setRangeEnd(ByteString.copyFrom(PREFIX.prefixEnd().toArray()));
                 auth.roleGrantPermission(grant.build());
