@@ -246,4 +246,10 @@ public final class LeaseRun {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
         }
     }
+
+    /** Runs without TLS or a user. */
+    public static LeaseResult run(LeasePlan plan, String target, List<String> endpoints, Trouble trouble)
+            throws InterruptedException {
+        return run(plan, target, Access.PLAINTEXT, endpoints, trouble);
+    }
 }

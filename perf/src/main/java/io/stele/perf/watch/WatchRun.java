@@ -393,4 +393,10 @@ public final class WatchRun {
         private long sum;
         private long last;
     }
+
+    /** Runs without TLS or a user. */
+    public static WatchResult run(WatchPlan plan, String target, WatchedServers servers, Putter puts)
+            throws InterruptedException {
+        return run(plan, target, Access.PLAINTEXT, servers, puts);
+    }
 }
