@@ -4,10 +4,13 @@ import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
+import io.stele.server.config.PeerUrls;
 import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.node.Joining;
 import io.stele.server.node.state.NodeIdentity;
+import io.stele.transport.peer.PeerDialer;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -22,10 +25,12 @@ final class ClusterInquiry {
 
     private final ClusterConfig cluster;
     private final String name;
+    private final PeerDialer dialer;
 
-    ClusterInquiry(ClusterConfig cluster, String name) {
+    ClusterInquiry(ClusterConfig cluster, String name, PeerDialer dialer) {
         this.cluster = cluster;
         this.name = name;
+        this.dialer = dialer;
     }
 
     /**
@@ -41,35 +46,42 @@ final class ClusterInquiry {
     }
 
     private Joining ask(boolean linearizable, int timeoutMs) {
-        String failure = "--initial-cluster names no other member";
+        List<String> failures = new ArrayList<>();
         ConfigException unknown = null;
         for (InitialMember member : cluster.members()) {
             if (member.name().equals(name)) {
                 continue;
             }
-            ListenUrl url = member.peerUrls().get(0);
             try {
-                MemberInquiry.Answer answer = MemberInquiry.ask(url, linearizable, timeoutMs);
+                MemberInquiry.Answer answer = MemberInquiry.ask(dialer, member.peerUrls(), linearizable, timeoutMs);
                 return new Joining(new NodeIdentity(answer.clusterId(), ownId(answer.members())), answer.members());
             } catch (ConfigException e) {
                 unknown = e; // it may be behind: another one may know
             } catch (IOException e) {
-                failure = url + ": " + e.getMessage();
+                failures.add(member.name() + " at " + e.getMessage());
             }
         }
         if (unknown != null) {
             throw unknown;
         }
-        throw new IllegalStateException("could not retrieve cluster information from the given URLs, last " + failure);
+        throw new IllegalStateException("could not retrieve cluster information from the given URLs: "
+                + (failures.isEmpty() ? "--initial-cluster names no other member" : String.join("; ", failures)));
     }
 
-    /** The member at one of this one's addresses. */
+    /** The member at one of this one's addresses: by the URL's text, else by what it resolves to. */
     private long ownId(List<MemberRecord> members) {
         List<String> own =
                 cluster.advertisePeerUrls().stream().map(ListenUrl::toString).toList();
         for (MemberRecord member : members) {
             if (member.peerUrls().stream().anyMatch(own::contains)) {
                 return member.memberId();
+            }
+        }
+        for (MemberRecord member : members) {
+            for (String url : member.peerUrls()) {
+                if (!url.isEmpty() && PeerUrls.contains(cluster.advertisePeerUrls(), ListenUrl.parse("member", url))) {
+                    return member.memberId();
+                }
             }
         }
         throw new ConfigException(

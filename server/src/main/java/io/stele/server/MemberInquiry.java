@@ -3,6 +3,7 @@ package io.stele.server;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.Version;
 import io.stele.server.machine.record.MemberRecord;
+import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.FrameDescriptor;
 import io.stele.transport.codec.ClientHelloEncoder;
@@ -12,7 +13,11 @@ import io.stele.transport.codec.MemberListRequestEncoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.ServerHelloDecoder;
+import io.stele.transport.peer.PeerAddress;
+import io.stele.transport.peer.PeerDialer;
+import io.stele.transport.tls.TlsFailures;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
@@ -23,8 +28,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Asks a member who the members are: each listens on its peer address for the clients' protocol too. One question on a
- * connection of its own; blocks.
+ * Requests the member list from another member's peer TCP port, on a connection of its own. Blocks.
  */
 final class MemberInquiry {
     private static final int FRAME_LENGTH_MAX = 16 * 1024 * 1024;
@@ -34,11 +38,28 @@ final class MemberInquiry {
 
     private MemberInquiry() {}
 
-    /** @param linearizable whether a quorum must stand behind the answer, or the member's own state will do */
-    static Answer ask(ListenUrl url, boolean linearizable, int timeoutMs) throws IOException {
-        try (Socket socket = new Socket()) {
-            socket.connect(url.address(), timeoutMs);
-            socket.setSoTimeout(timeoutMs);
+    /**
+     * Tries one member's URLs in order; only the https ones, if it has any.
+     *
+     * @param linearizable whether a quorum must stand behind the answer, or the member's own state will do
+     */
+    static Answer ask(PeerDialer dialer, List<ListenUrl> urls, boolean linearizable, int timeoutMs) throws IOException {
+        List<String> failures = new ArrayList<>();
+        for (PeerAddress url : PeerAddress.usable(PeerNetwork.addresses(urls))) {
+            try {
+                return ask(dialer, url, linearizable, timeoutMs);
+            } catch (EOFException e) {
+                failures.add(url + ": the connection was closed; check the URL's scheme and that member's log");
+            } catch (IOException | MalformedMessageException e) {
+                failures.add(url + ": " + TlsFailures.describe(e));
+            }
+        }
+        throw new IOException(String.join("; ", failures));
+    }
+
+    private static Answer ask(PeerDialer dialer, PeerAddress url, boolean linearizable, int timeoutMs)
+            throws IOException {
+        try (Socket socket = dialer.connect(url, timeoutMs)) {
             OutputStream out = socket.getOutputStream();
             DataInputStream in = new DataInputStream(socket.getInputStream());
             out.write(FrameDescriptor.preface().byteArray());
@@ -85,13 +106,13 @@ final class MemberInquiry {
     private static UnsafeBuffer receive(DataInputStream in, int templateId) throws IOException {
         int length = Integer.reverseBytes(in.readInt());
         if (length < MessageHeaderDecoder.ENCODED_LENGTH || length > FRAME_LENGTH_MAX) {
-            throw new IOException("no Stele member answers there");
+            throw new IOException("the response is not from a Stele peer port; check the URL");
         }
         byte[] frame = new byte[length];
         in.readFully(frame);
         UnsafeBuffer buffer = new UnsafeBuffer(frame);
         if (new MessageHeaderDecoder().wrap(buffer, 0).templateId() != templateId) {
-            throw new IOException("no Stele member answers there");
+            throw new IOException("the request was refused; check the URL's scheme and that member's log");
         }
         return buffer;
     }

@@ -3,6 +3,7 @@ package io.stele.server;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.node.Node;
+import io.stele.transport.peer.PeerDialer;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -21,12 +22,14 @@ final class RemovalInquiry implements AutoCloseable {
     private static final int TIMEOUT_MS = 2_000;
 
     private final Node node;
+    private final PeerDialer dialer;
     private final Thread thread = new Thread(this::run, "stele-removal");
     private volatile boolean isOver;
     private volatile boolean isRemoved;
 
-    RemovalInquiry(Node node) {
+    RemovalInquiry(Node node, PeerDialer dialer) {
         this.node = node;
+        this.dialer = dialer;
         thread.setDaemon(true);
         thread.start();
     }
@@ -67,16 +70,20 @@ final class RemovalInquiry implements AutoCloseable {
 
     /** How many voters there are according to this one, if this member is none of the members; else 0. */
     private int votersWithoutThis(MemberRecord other) {
-        ListenUrl url = ListenUrl.parse("member", other.peerUrls().get(0));
+        List<ListenUrl> urls = ListenUrl.parseList("member", String.join(",", other.peerUrls()));
         try {
-            MemberInquiry.Answer answer = MemberInquiry.ask(url, true, TIMEOUT_MS);
+            MemberInquiry.Answer answer = MemberInquiry.ask(dialer, urls, true, TIMEOUT_MS);
             boolean isUnknown = answer.clusterId() == node.identity().clusterId()
                     && answer.members().stream()
                             .noneMatch(member ->
                                     member.memberId() == node.identity().memberId());
             return isUnknown ? answer.voterCount() : 0;
         } catch (IOException e) {
-            LOG.debug("{} does not say who the members are: {}", url, e.getMessage()); // down too, or has no leader
+            LOG.debug(
+                    "cannot get the member list from member {} ({}): {}",
+                    other.name(),
+                    Long.toHexString(other.memberId()),
+                    e.getMessage());
             return 0;
         }
     }

@@ -3,11 +3,9 @@ package io.stele.server;
 import io.stele.index.ChronicleKeyIndex;
 import io.stele.index.IndexContext;
 import io.stele.index.KeyIndex;
-import io.stele.server.config.FaceConfig;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
-import io.stele.server.config.Version;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
 import io.stele.server.node.NodeStatus;
@@ -16,21 +14,11 @@ import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.agent.ParkingIdleStrategy;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.watch.WatchLimits;
-import io.stele.transport.client.ClientFace;
+import io.stele.storage.file.FileStore;
 import io.stele.transport.client.ClientLinkContext;
-import io.stele.transport.client.FaceContext;
 import io.stele.transport.client.NettyClientLink;
-import io.stele.transport.client.PortProtocol;
-import io.stele.transport.client.PortUse;
-import io.stele.transport.peer.AeronPeerLink;
-import io.stele.transport.peer.PeerAddress;
-import io.stele.transport.peer.PeerIdentity;
-import io.stele.transport.peer.PeerLink;
-import io.stele.transport.peer.PeerLinkContext;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.ServiceLoader;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
@@ -57,11 +45,11 @@ public final class Server implements AutoCloseable {
 
     private static final long LEAVE_CLUSTER_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final String FAILED = "the node failed while it started; see the log";
+    private static final String FAILED = "the member failed during start-up; see the log for the cause";
     private static final String REMOVED = "this member has been removed from its cluster: to join again, add it with"
             + " 'stelectl member add' and start it with an empty --data-dir and --initial-cluster-state existing";
-    private static final String CLONE = "another process is this member already: a data directory serves one process,"
-            + " and its copy cannot join beside it; to have one more member, add it with 'stelectl member add' and"
+    private static final String CLONE = "duplicate member ID: another process is already running as this member,"
+            + " probably from a copy of the data directory; to add a member, run 'stelectl member add' and"
             + " start it with an empty --data-dir and --initial-cluster-state existing";
     private static final long READY_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -69,24 +57,20 @@ public final class Server implements AutoCloseable {
     private final Node node;
     private final NodeThreads threads;
     private final RemovalInquiry removal;
-    private final List<ListenUrl> clientUrls;
-    private final List<ListenUrl> httpUrls;
-    private final List<ListenUrl> metricsUrls;
-    private final List<ClientFace> faces;
+    private final ClientListeners listeners;
     private final NettyClientLink link;
-    private final PeerBuffers buffers;
+    private final PeerNetwork peers;
+    private final ServerTls tls;
 
     private Server(Launch launch, Node node, NodeThreads threads) {
         config = launch.config;
         this.node = node;
         this.threads = threads;
-        removal = new RemovalInquiry(node);
-        clientUrls = launch.bound(config.listenClientUrls(), 0);
-        httpUrls = launch.bound(config.faces().listenHttpUrls(), clientUrls.size());
-        metricsUrls = launch.bound(config.faces().listenMetricsUrls(), clientUrls.size() + httpUrls.size());
-        faces = launch.faces;
+        removal = new RemovalInquiry(node, launch.peers.dialer());
+        listeners = launch.listeners;
         link = launch.link;
-        buffers = launch.buffers;
+        peers = launch.peers;
+        tls = launch.tls;
     }
 
     /** Starts a node and returns when it serves. When it cannot, throws with one clear line and leaves nothing open. */
@@ -97,17 +81,17 @@ public final class Server implements AutoCloseable {
 
     /** Where clients may connect to, with the ports that were really taken. */
     public List<ListenUrl> clientUrls() {
-        return clientUrls;
+        return listeners.clientUrls();
     }
 
     /** Where HTTP/1.1 has ports of its own, if it has. */
     public List<ListenUrl> httpUrls() {
-        return httpUrls;
+        return listeners.httpUrls();
     }
 
     /** Where metrics have ports of their own, if they have. */
     public List<ListenUrl> metricsUrls() {
-        return metricsUrls;
+        return listeners.metricsUrls();
     }
 
     public Node node() {
@@ -147,22 +131,22 @@ public final class Server implements AutoCloseable {
     public void close() {
         removal.close();
         handOver();
-        CloseHelper.closeAll(faces);
+        listeners.close();
         sendClientsAway();
         threads.close();
         node.closeCleanly();
         node.close();
-        buffers.close();
-        LOG.info("data directory {} is closed", config.dataDirectory());
+        CloseHelper.closeAll(peers, tls);
+        LOG.info("closed data directory {}", config.dataDirectory());
     }
 
     private static final class Launch {
         private final ServerConfig config;
         private final FailStop failStop;
-        private final PeerSockets peerSockets = new PeerSockets();
-        private final List<ClientFace> faces = new ArrayList<>();
+        private ServerTls tls;
+        private PeerNetwork peers;
+        private ClientListeners listeners;
         private NettyClientLink link;
-        private PeerBuffers buffers;
         private ParkingIdleStrategy idle;
         private volatile boolean failed;
 
@@ -171,16 +155,32 @@ public final class Server implements AutoCloseable {
             this.failStop = failStop;
         }
 
-        Server run() {
-            long startNs = System.nanoTime();
-            boolean dedicated = config.threadingMode() == ThreadingMode.DEDICATED;
-            Node node = Node.open(new NodeContext()
+        private Node openNode(boolean dedicated) {
+            FileStore files = DataDirectory.open(config.dataDirectory());
+            try {
+                tls = ServerTls.open(config);
+            } catch (RuntimeException e) {
+                CloseHelper.quietClose(files);
+                throw e;
+            }
+            peers = new PeerNetwork(config, tls.peer());
+            listeners = new ClientListeners(config, tls);
+            try {
+                return Node.open(nodeContext(files, dedicated));
+            } catch (RuntimeException e) {
+                CloseHelper.quietCloseAll(listeners, peers, tls);
+                throw e;
+            }
+        }
+
+        private NodeContext nodeContext(FileStore files, boolean dedicated) {
+            return new NodeContext()
                     .config(config)
-                    .files(DataDirectory.open(config.dataDirectory()))
+                    .files(files)
                     .index(Launch::keyIndex)
                     .clients(this::listen)
-                    .peers(this::peers)
-                    .joining(new ClusterInquiry(config.cluster(), config.name())::ask)
+                    .peers(peers::openLink)
+                    .joining(new ClusterInquiry(config.cluster(), config.name(), peers.dialer())::ask)
                     .forcesForLoneWriter(!dedicated) // else a core of its own waits for the log
                     .walRetainedBytes(config.cluster().isListening() ? WAL_RETAINED_BYTES : 0)
                     .watchLimits(new WatchLimits()
@@ -189,7 +189,13 @@ public final class Server implements AutoCloseable {
                             .progressIntervalNs(TimeUnit.MILLISECONDS.toNanos(config.watchProgressNotifyMs())))
                     .spaceListener(Launch::onSpaceChanged)
                     .clock(SystemNanoClock.INSTANCE)
-                    .seed(new SecureRandom().nextLong()));
+                    .seed(new SecureRandom().nextLong());
+        }
+
+        Server run() {
+            long startNs = System.nanoTime();
+            boolean dedicated = config.threadingMode() == ThreadingMode.DEDICATED;
+            Node node = openNode(dedicated);
             NodeThreads threads = new NodeThreads(node, idle, dedicated, this::onFailure);
             Server server = new Server(this, node, threads);
             NodeStatus status = node.status();
@@ -198,14 +204,14 @@ public final class Server implements AutoCloseable {
                 status = node.status();
             }
             if (!status.ready() || status.duplicate()) {
-                CloseHelper.closeAll(faces);
-                CloseHelper.closeAll(server.removal, threads, node, buffers);
+                CloseHelper.closeAll(listeners, server.removal, threads, node, peers, tls);
                 throw failed
                         ? new IllegalStateException(FAILED)
                         : new NoPlaceException(status.duplicate() ? CLONE : REMOVED);
             }
             LOG.info(
-                    "member {} of cluster {} is ready: revision {}, applied index {}, {} ms",
+                    "member {} ({}) of cluster {} is ready: revision {}, applied index {}, started in {} ms",
+                    config.name(),
                     Long.toHexString(node.identity().memberId()),
                     Long.toHexString(node.identity().clusterId()),
                     node.status().revision(),
@@ -221,9 +227,12 @@ public final class Server implements AutoCloseable {
 
         private static void onSpaceChanged(boolean outOfSpace, long freeBytes) {
             if (outOfSpace) {
-                LOG.warn("the disk is nearly full, {} bytes are free: writes that add data are refused", freeBytes);
+                LOG.warn(
+                        "the disk is nearly full ({} bytes free): rejecting writes that add data; free disk space,"
+                                + " or delete keys and compact",
+                        freeBytes);
             } else {
-                LOG.info("the disk has space again, {} bytes are free: writes are accepted", freeBytes);
+                LOG.info("the disk has space again ({} bytes free): accepting writes", freeBytes);
             }
         }
 
@@ -232,76 +241,15 @@ public final class Server implements AutoCloseable {
         }
 
         private NettyClientLink listen(NodeIdentity identity) {
-            ClientLinkContext context = new ClientLinkContext()
-                    .identity(identity.clusterId(), identity.memberId(), config.name(), Version.NUMBER)
-                    .requestBytesMax(config.maxRequestBytes())
-                    .goodbyes(new GoodbyeLog(SystemNanoClock.INSTANCE, LOG::warn));
-            ServiceLoader.load(ClientFace.class).forEach(faces::add);
-            FaceConfig face = config.faces();
-            boolean isHttpApart = !face.listenHttpUrls().isEmpty();
-            listen(context, config.listenClientUrls(), isHttpApart ? PortUse.CLIENTS_WITHOUT_HTTP : PortUse.CLIENTS);
-            listen(context, face.listenHttpUrls(), PortUse.HTTP);
-            listen(context, face.listenMetricsUrls(), PortUse.METRICS);
-            if (config.cluster().isListening()) { // those who want to join ask there who they are: ClusterInquiry
-                listen(context, config.cluster().listenPeerUrls().subList(0, 1), PortUse.MEMBERS);
-            }
+            ClientLinkContext context = listeners.context(identity.clusterId(), identity.memberId());
+            peers.addListeners(listeners);
             long yieldNs = config.threadingMode() == ThreadingMode.DEDICATED ? Long.MAX_VALUE : NodeThreads.YIELD_NS;
             long sleepNsMax = TimeUnit.MILLISECONDS.toNanos(config.heartbeatIntervalMs()) / 2;
-            NodeSleep sleep = new NodeSleep(context, config.ioThreads(), yieldNs, sleepNsMax, peerSockets);
+            NodeSleep sleep = new NodeSleep(context, config.ioThreads(), yieldNs, sleepNsMax, peers.sockets());
             idle = sleep.idle();
             link = sleep.link();
-            for (ClientFace each : faces) {
-                each.start(new FaceContext(
-                        link,
-                        identity.clusterId(),
-                        identity.memberId(),
-                        config.name(),
-                        Version.ETCD_API,
-                        config.maxRequestBytes(),
-                        config.electionTimeoutMs(),
-                        face.settings(),
-                        LOG::info));
-            }
+            listeners.start(link, identity.clusterId(), identity.memberId());
             return link;
-        }
-
-        private void listen(ClientLinkContext context, List<ListenUrl> urls, PortUse use) {
-            List<PortProtocol> protocols = new ArrayList<>();
-            faces.forEach(face -> protocols.addAll(face.protocols(use)));
-            for (ListenUrl url : urls) {
-                context.address(url.address(), use, protocols);
-            }
-        }
-
-        private PeerLink peers(PeerIdentity identity) {
-            ListenUrl listen = config.cluster().listenPeerUrls().get(0);
-            buffers = PeerBuffers.open(config.dataDirectory());
-            return new AeronPeerLink(new PeerLinkContext()
-                    .identity(identity)
-                    .listen(new PeerAddress(listen.host(), listen.port()))
-                    .directory(buffers.directory())
-                    .inMemory(buffers.inMemory())
-                    .mtu(isLocal() ? PeerLinkContext.MTU_LOOPBACK : PeerLinkContext.MTU_DEFAULT)
-                    .dedicated(config.threadingMode() == ThreadingMode.DEDICATED)
-                    .sockets(peerSockets)
-                    .log(LOG::warn));
-        }
-
-        /** Whether all members are on this machine. */
-        private boolean isLocal() {
-            return config.cluster().members().stream()
-                    .flatMap(member -> member.peerUrls().stream())
-                    .allMatch(
-                            url -> url.host().equals("localhost") || url.host().startsWith("127."));
-        }
-
-        /** With the ports that were really taken, in the order in which they were listened on. */
-        private List<ListenUrl> bound(List<ListenUrl> urls, int firstPort) {
-            List<ListenUrl> bound = new ArrayList<>();
-            for (int i = 0; i < urls.size(); i++) {
-                bound.add(new ListenUrl(urls.get(i).host(), link.ports()[firstPort + i]));
-            }
-            return bound;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.stele.server.config;
 
+import io.stele.transport.peer.PeerLinkContext;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -10,12 +11,13 @@ import java.util.Set;
  * directory: from then on that says who its peers are.
  *
  * @param token what tells clusters apart that have members at the same addresses
- * @param listenPeerUrls where this member listens for its peers; the first one counts
+ * @param listenPeerUrls where this member listens for its peers
  * @param advertisePeerUrls where its peers find it
  * @param members who is there at the beginning, this one included
  * @param existing whether to join a cluster instead of beginning one
  * @param rules which changes of the members are carried out; counts always
  * @param forcesNew whether a member that has a cluster already goes on alone, without the others; counts always
+ * @param peerMtu bytes of the longest IP packet that is sent to a peer on another host; counts always
  */
 public record ClusterConfig(
         String token,
@@ -24,13 +26,40 @@ public record ClusterConfig(
         List<InitialMember> members,
         boolean existing,
         MemberRules rules,
-        boolean forcesNew) {
+        boolean forcesNew,
+        int peerMtu) {
     private static final int DEFAULT_PORT = 2380;
+    private static final int PEER_MTU_MIN = 576;
+    private static final int PEER_MTU_MAX = 16_384;
 
     public ClusterConfig {
         listenPeerUrls = List.copyOf(listenPeerUrls);
         advertisePeerUrls = List.copyOf(advertisePeerUrls);
         members = List.copyOf(members);
+        if (peerMtu < PEER_MTU_MIN || peerMtu > PEER_MTU_MAX) {
+            throw new ConfigException(
+                    "--peer-mtu must be between " + PEER_MTU_MIN + " and " + PEER_MTU_MAX + ", got " + peerMtu);
+        }
+    }
+
+    /** With the default MTU. */
+    public ClusterConfig(
+            String token,
+            List<ListenUrl> listenPeerUrls,
+            List<ListenUrl> advertisePeerUrls,
+            List<InitialMember> members,
+            boolean existing,
+            MemberRules rules,
+            boolean forcesNew) {
+        this(
+                token,
+                listenPeerUrls,
+                advertisePeerUrls,
+                members,
+                existing,
+                rules,
+                forcesNew,
+                PeerLinkContext.PATH_MTU_DEFAULT);
     }
 
     /** With the usual rules. */
@@ -77,15 +106,19 @@ public record ClusterConfig(
         if (listenPeerUrls.isEmpty() || advertisePeerUrls.isEmpty()) {
             throw new ConfigException("--listen-peer-urls and --initial-advertise-peer-urls must name a URL");
         }
+        if (hasPeers() && listenPeerUrls.stream().anyMatch(url -> url.port() == 0)) {
+            throw new ConfigException(
+                    "--listen-peer-urls needs a fixed port in a cluster, got " + join(listenPeerUrls));
+        }
         List<ListenUrl> own = member(name).peerUrls();
         for (ListenUrl url : own) {
-            if (!advertisePeerUrls.contains(url)) {
+            if (!PeerUrls.contains(advertisePeerUrls, url)) {
                 throw new ConfigException("--initial-cluster has " + name + "=" + url
                         + " but missing from --initial-advertise-peer-urls=" + join(advertisePeerUrls));
             }
         }
         for (ListenUrl url : advertisePeerUrls) {
-            if (!own.contains(url)) {
+            if (!PeerUrls.contains(own, url)) {
                 throw new ConfigException("--initial-advertise-peer-urls has " + url
                         + " but missing from --initial-cluster=" + initialCluster());
             }

@@ -1,5 +1,6 @@
 package io.stele.server.config;
 
+import io.stele.transport.peer.PeerLinkContext;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -8,48 +9,52 @@ final class ClusterOptions {
     @Option(
             names = "--listen-peer-urls",
             defaultValue = "http://127.0.0.1:2380",
-            description =
-                    "Where this member listens for its peers; one that is alone takes no others as long as this is"
-                            + " not given (default: ${DEFAULT-VALUE}).")
+            description = "Comma-separated URLs to listen on for peer traffic, over both UDP and TCP; https://"
+                    + " encrypts it. A single member must set this before others can be added (default:"
+                    + " ${DEFAULT-VALUE}).")
     private String listenPeerUrls;
 
     @Option(
             names = "--initial-advertise-peer-urls",
-            description = "Where this member's peers find it (default: what it listens on).")
+            description = "Comma-separated peer URLs at which the other members reach this one (default:"
+                    + " --listen-peer-urls).")
     private String advertisePeerUrls;
 
     @Option(
             names = "--initial-cluster",
-            description = "All members at the beginning: name=URL, comma-separated (default: this one alone).")
+            description =
+                    "Members to bootstrap or join, as comma-separated name=URL pairs (default: this member" + " only).")
     private String initialCluster;
 
     @Option(
             names = "--discovery-srv",
-            description = "Domain whose records _etcd-server._tcp SRV name all members at the beginning.")
+            description = "DNS domain whose _etcd-server-ssl._tcp and _etcd-server._tcp SRV records list the"
+                    + " initial members.")
     private String discoverySrv;
 
     @Option(
             names = "--discovery-srv-name",
             defaultValue = "",
-            description = "Asks for _etcd-server-NAME instead, where a domain has several clusters.")
+            description = "Suffix of the SRV service name, for several clusters in one domain.")
     private String discoverySrvName;
 
     @Option(
             names = "--initial-cluster-state",
             defaultValue = "new",
-            description = "new, or existing to join a cluster (default: ${DEFAULT-VALUE}).")
+            description = "'new' to bootstrap a cluster, 'existing' to join one (default: ${DEFAULT-VALUE}).")
     private String initialClusterState;
 
     @Option(
             names = "--initial-cluster-token",
             defaultValue = "stele-cluster",
-            description = "Tells clusters apart whose members have the same names (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Token that makes the cluster and member IDs unique at bootstrap (default:" + " ${DEFAULT-VALUE}).")
     private String clusterToken;
 
     @Option(
             names = "--max-learners",
             defaultValue = "1",
-            description = "Learners that a cluster may have at once (default: ${DEFAULT-VALUE}).")
+            description = "Maximum number of learners in the cluster (default: ${DEFAULT-VALUE}).")
     private int maxLearners;
 
     @Option(
@@ -57,8 +62,7 @@ final class ClusterOptions {
             arity = "0..1",
             defaultValue = "true",
             fallbackValue = "true",
-            description = "Refuse to add or remove a member if the cluster might not be able to decide then"
-                    + " (default: ${DEFAULT-VALUE}).")
+            description = "Reject membership changes that could cause quorum loss (default: ${DEFAULT-VALUE}).")
     private boolean strictReconfigCheck;
 
     @Option(
@@ -66,9 +70,17 @@ final class ClusterOptions {
             arity = "0..1",
             defaultValue = "false",
             fallbackValue = "true",
-            description = "Go on alone, with all that this member has: for a cluster that has lost its majority for"
-                    + " good.")
+            description = "Recover from permanent quorum loss: remove all other members and start a single-member"
+                    + " cluster from this member's data. Writes it never received are lost. Use for one start"
+                    + " only, and delete the other members' data.")
     private boolean forceNewCluster;
+
+    @Option(
+            names = "--peer-mtu",
+            defaultValue = "" + PeerLinkContext.PATH_MTU_DEFAULT,
+            description = "Largest IP packet sent to a peer, in bytes. Raise it only if every path between the members"
+                    + " carries such packets (default: ${DEFAULT-VALUE}).")
+    private int peerMtu;
 
     /** {@code isFounded}: whether the member has a cluster already; then nobody is asked who belongs to it. */
     ClusterConfig toConfig(String name, boolean isFounded) {
@@ -82,13 +94,18 @@ final class ClusterOptions {
                 : ListenUrl.parseList("--initial-advertise-peer-urls", advertisePeerUrls);
         boolean isByDns = discoverySrv != null && !discoverySrv.isEmpty();
         if (isByDns && initialCluster != null) {
-            throw new ConfigException("--discovery-srv and --initial-cluster both say who the members are: choose one");
+            throw new ConfigException("--discovery-srv and --initial-cluster cannot be used together: choose one");
         }
         List<InitialMember> members = List.of(new InitialMember(name, advertise));
         if (initialCluster != null) {
             members = InitialMember.parseList("--initial-cluster", initialCluster);
         } else if (isByDns && !isFounded) {
             members = new DnsCluster("dns:").find(discoverySrv, discoverySrvName, name, advertise);
+        }
+        for (InitialMember member : members) {
+            if (isFounded && member.name().equals(name)) {
+                advertise = member.peerUrls(); // as in etcd, the --initial flags need not agree after the first start
+            }
         }
         return new ClusterConfig(
                 clusterToken,
@@ -97,6 +114,7 @@ final class ClusterOptions {
                 members,
                 initialClusterState.equals("existing") || (isByDns && isFounded),
                 new MemberRules(maxLearners, strictReconfigCheck),
-                forceNewCluster);
+                forceNewCluster,
+                peerMtu);
     }
 }

@@ -1,6 +1,5 @@
 package io.stele.server.config;
 
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Hashtable;
@@ -13,7 +12,7 @@ import javax.naming.directory.InitialDirContext;
 
 /**
  * The members of a new cluster as a domain's records name them, the way etcd has it: each is a record
- * {@code _etcd-server._tcp.DOMAIN SRV 0 0 PORT HOST}.
+ * {@code _etcd-server._tcp.DOMAIN SRV 0 0 PORT HOST}, or {@code _etcd-server-ssl} for an https peer URL.
  *
  * @param server which name server to ask, as in {@code dns://10.0.0.1}; {@code dns:} for the host's own
  */
@@ -30,25 +29,34 @@ record DnsCluster(String server) {
      * @param suffix tells clusters of one domain apart; may be empty
      */
     List<InitialMember> find(String domain, String suffix, String name, List<ListenUrl> own) {
-        String service = suffix.isEmpty() ? "_etcd-server" : "_etcd-server-" + suffix;
-        String question = service + "._tcp." + domain;
+        String tail = (suffix.isEmpty() ? "" : "-" + suffix) + "._tcp." + domain;
+        String secure = "_etcd-server-ssl" + tail;
+        String plain = "_etcd-server" + tail;
         List<InitialMember> members = new ArrayList<>();
-        List<InetSocketAddress> addresses = own.stream().map(ListenUrl::address).toList();
-        for (String record : records(question)) {
-            String[] fields = record.split(" ", -1); // priority weight port host.
-            ListenUrl url = new ListenUrl(fields[3].replaceFirst("\\.$", ""), Integer.parseInt(fields[2]));
-            boolean isOwn = own.contains(url) || addresses.contains(url.address());
-            members.add(new InitialMember(isOwn ? name : "dns" + members.size(), List.of(url)));
+        String cause = "";
+        for (String question : List.of(secure, plain)) {
+            ListenUrl.Scheme scheme = question.equals(secure) ? ListenUrl.Scheme.HTTPS : ListenUrl.Scheme.HTTP;
+            try {
+                for (String record : records(question)) {
+                    String[] fields = record.split(" ", -1); // priority weight port host.
+                    ListenUrl url =
+                            new ListenUrl(fields[3].replaceFirst("\\.$", ""), Integer.parseInt(fields[2]), scheme);
+                    members.add(new InitialMember(
+                            PeerUrls.contains(own, url) ? name : "dns" + members.size(), List.of(url)));
+                }
+            } catch (NamingException e) { // as in etcd, one successful lookup is enough
+                cause = ": " + e.getMessage();
+            }
         }
         if (members.isEmpty()) {
-            throw new ConfigException("--discovery-srv: there are no records " + question + " SRV");
+            throw new ConfigException("--discovery-srv: found no " + secure + " or " + plain + " SRV records" + cause);
         }
         return members;
     }
 
     /** JNDI is dangerous where it makes objects of what it finds: DNS, the only one that is asked here, has none. */
     @SuppressWarnings({"BanJNDI", "JdkObsolete"})
-    private List<String> records(String question) {
+    private List<String> records(String question) throws NamingException {
         Hashtable<String, String> environment = new Hashtable<>(); // as it is asked for
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
         environment.put(Context.PROVIDER_URL, server);
@@ -71,8 +79,6 @@ record DnsCluster(String server) {
             }
         } catch (NameNotFoundException e) {
             return List.of();
-        } catch (NamingException e) {
-            throw new ConfigException("--discovery-srv: cannot ask for " + question + " SRV: " + e.getMessage());
         }
     }
 }

@@ -16,8 +16,8 @@ public record InitialMember(String name, List<ListenUrl> peerUrls) {
         for (String part : text.split(",", -1)) {
             int equals = part.indexOf('=');
             if (equals <= 0) {
-                throw new ConfigException(flag + ": '" + part
-                        + "' must name a member and its address, as in default=http://127.0.0.1:2380");
+                throw new ConfigException(
+                        flag + ": '" + part + "' must have the form name=URL, as in default=http://127.0.0.1:2380");
             }
             String name = part.substring(0, equals).trim();
             int place = names.indexOf(name);

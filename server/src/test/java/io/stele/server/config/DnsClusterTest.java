@@ -58,7 +58,7 @@ class DnsClusterTest {
             end += 1 + length;
         }
         end += 5; // the end of the name, type and class
-        boolean isKnown = name.toString().equals("_etcd-server-blue._tcp.stele.example.");
+        boolean isKnown = name.toString().matches("_etcd-server-(blue|ssl-green)._tcp.stele.example.");
         ByteBuffer answer = ByteBuffer.allocate(512);
         answer.putShort(question.getShort(0)).putShort((short) (0x8580 | (isKnown ? 0 : NO_SUCH_NAME)));
         answer.putShort((short) 1).putShort((short) (isKnown ? 2 : 0)).putInt(0);
@@ -95,6 +95,15 @@ class DnsClusterTest {
                         new InitialMember("dns0", List.of(new ListenUrl("127.0.0.1", 2380))),
                         new InitialMember("n1", List.of(own))),
                 members);
+    }
+
+    @Test
+    void shouldFindHttpsMembersAndItselfByAddress() {
+        List<InitialMember> members =
+                dns.find("stele.example", "green", "n1", ListenUrl.parseList("own", "https://localhost:2480"));
+
+        assertEquals(
+                InitialMember.parseList("expected", "dns0=https://127.0.0.1:2380,n1=https://127.0.0.1:2480"), members);
     }
 
     @Test

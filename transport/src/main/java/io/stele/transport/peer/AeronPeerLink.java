@@ -1,13 +1,12 @@
 package io.stele.transport.peer;
 
-import io.aeron.ChannelUriStringBuilder;
-import io.aeron.FragmentAssembler;
 import io.aeron.Image;
-import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.Header;
+import io.aeron.protocol.SetupFlyweight;
 import io.aeron.status.PublicationErrorFrame;
 import io.stele.transport.SendResult;
+import java.net.Inet6Address;
 import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongArrayList;
@@ -23,17 +23,21 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 /**
  * The peer port over UDP.
  *
- * <p>Each member listens on one port. Every pair of members has a stream for each lane and direction; who it is from is
+ * <p>Every pair of members has a stream for each lane and direction; who it is from is
  * said in every frame, so the port, the sender's address and the order of joining mean nothing. The media driver runs
  * within {@link #poll} and {@link #flush}, on the polling thread, unless it is told to have one of its own.
+ *
+ * <p>With https peer URLs the frames are encrypted: see {@link PeerKeys} and {@link KeyExchange}. Aeron's own headers
+ * and control frames are not. Forging them can stall streams and use up memory, but not deliver or reveal a frame.
  *
  * <p>Nothing is launched before there is a peer.
  */
 public final class AeronPeerLink implements PeerLink {
     private static final int URGENT_TERM_LENGTH = 256 * 1024;
     private static final int BULK_TERM_LENGTH = 4 * 1024 * 1024;
-    private static final int FIRST_STREAM_ID = 1;
+    /** Part of the wire protocol. */
     private static final String CLONE = "another process is this member";
+
     private static final int ABSENCES_MAX = 64; // what finds no room shows again
     private static final long CARE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
     /** For what nobody tells of: that there is room to send again, that a packet was lost, that a host is gone. */
@@ -41,18 +45,20 @@ public final class AeronPeerLink implements PeerLink {
 
     private static final long LAUNCH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
+    private record Peer(PeerRoute route, PeerKeys keys, KeyRenewal renewal) {}
+
     private final PeerLinkContext context;
     private final PeerCounters counters = new PeerCounters();
     private final RefusalLog refusalLog;
     private final FrameSealer sealer;
     private final FrameGate gate;
     private final PeerSessions sessions;
-    private final Long2ObjectHashMap<PeerRoute> peers = new Long2ObjectHashMap<>();
-    private final List<PeerRoute> inOrder = new ArrayList<>();
-    private final FragmentAssembler[] assemblers = {
-        new FragmentAssembler(this::onPiece), new FragmentAssembler(this::onPiece)
-    };
-    private final Subscription[] subscriptions = new Subscription[2];
+    private final FrameEncrypter encrypter = new FrameEncrypter();
+    private final FrameAuthenticator authenticator;
+    private final KeyExchange keyExchange;
+    private final PeerListeners listeners;
+    private final Long2ObjectHashMap<Peer> peers = new Long2ObjectHashMap<>();
+    private final List<Peer> inOrder = new ArrayList<>();
     private final ManyToOneConcurrentArrayQueue<InetSocketAddress> absences =
             new ManyToOneConcurrentArrayQueue<>(ABSENCES_MAX);
     private PeerDriver driver;
@@ -70,8 +76,9 @@ public final class AeronPeerLink implements PeerLink {
      * By place, the number of an attempt that has opened nothing yet. The driver keeps the socket that it opened for
      * it, and would keep another one for each further number.
      */
-    private final Map<String, Integer> unusedAttempts = new HashMap<>();
+    private final Map<InetSocketAddress, Integer> unusedAttempts = new HashMap<>();
 
+    private boolean isOwnUrlSecure;
     private boolean wasLaunched;
     private boolean isWatched; // somebody says when packets come: known from the first time
     private boolean hasArrivals;
@@ -80,111 +87,136 @@ public final class AeronPeerLink implements PeerLink {
 
     public AeronPeerLink(PeerLinkContext context) {
         this.context = context;
-        refusalLog = new RefusalLog(context.log);
+        refusalLog = new RefusalLog(context.log, context.clock);
         sealer = new FrameSealer(context.identity);
         gate = new FrameGate(context.identity, context.frameLengthMax, counters, refusalLog, new Doorstep());
-        sessions = new PeerSessions(context.identity, BULK_TERM_LENGTH, this::onStreamRefused, this::watch);
-        nextCareNs = System.nanoTime();
+        sessions = new PeerSessions(context.identity, BULK_TERM_LENGTH);
+        authenticator = new FrameAuthenticator(gate, this::keysOf);
+        keyExchange = new KeyExchange(context.identity, context.clock, context.dialer::isRevoked);
+        listeners = new PeerListeners(context.listen, this::onPiece, this::onError);
+        listeners.advertise(context.advertise);
+        nextCareNs = context.clock.nanoTime();
         nextLookNs = nextCareNs;
+    }
+
+    /** To be served on the https peer ports. */
+    public KeyExchange keyExchange() {
+        return keyExchange;
+    }
+
+    @Override
+    public void ownAddresses(List<PeerAddress> addresses) {
+        isOwnUrlSecure = addresses.stream().anyMatch(PeerAddress::isSecure);
+        listeners.advertise(addresses);
+        for (Peer peer : inOrder) {
+            peer.keys.onUrls(isOwnUrlSecure, peer.route.isSecure(), context.clock.nanoTime());
+        }
     }
 
     @Override
     public void addPeer(long memberId, PeerAddress address) {
-        PeerRoute known = peers.get(memberId);
-        if (known != null) {
-            if (known.leadsTo(address)) {
-                return;
-            }
-            forget(known);
-        }
-        PeerRoute peer = new PeerRoute(memberId, address, sealer, this::openStreams, context.patienceNs);
-        gate.addPeer(memberId);
-        peers.put(memberId, peer);
-        inOrder.add(peer);
-        sessions.allow(memberIds());
+        addPeer(memberId, "", List.of(address));
+    }
+
+    @Override
+    public void addPeer(long memberId, String name, List<PeerAddress> addresses) {
+        nowNs = context.clock.nanoTime();
+        Peer peer = peers.containsKey(memberId) ? peers.get(memberId) : register(memberId);
+        peer.route.update(name, addresses, nowNs);
+        peer.keys.onUrls(isOwnUrlSecure, peer.route.isSecure(), nowNs);
+        refusalLog.addPeer(memberId, peer.route.label());
         if (driver == null && !wasLaunched) { // else it has died, and polling launches it again
-            nextLaunchNs = System.nanoTime() + LAUNCH_INTERVAL_NS;
+            nextLaunchNs = nowNs + LAUNCH_INTERVAL_NS;
             launch();
         }
         if (driver != null) {
-            peer.open(System.nanoTime());
+            peer.route.onTick(nowNs);
         }
     }
 
+    private Peer register(long memberId) {
+        gate.addPeer(memberId);
+        PeerKeys keys = new PeerKeys(context.dialer.hasCertificate(), () -> gate.acceptedBootId(memberId));
+        PeerStream[] streams = {
+            new PeerStream(memberId, PeerLane.URGENT, sealer, encrypter, keys),
+            new PeerStream(memberId, PeerLane.BULK, sealer, encrypter, keys)
+        };
+        PeerRoute route = new PeerRoute(streams, this::openStreams, context, this::onError);
+        Peer peer = new Peer(route, keys, new KeyRenewal(route, keys, keyExchange, context));
+        peers.put(memberId, peer);
+        inOrder.add(peer);
+        keyExchange.addPeer(memberId, keys);
+        sessions.allow(memberIds());
+        return peer;
+    }
+
     private long[] memberIds() {
-        return inOrder.stream().mapToLong(PeerRoute::memberId).toArray();
+        return inOrder.stream().mapToLong(peer -> peer.route.memberId()).toArray();
+    }
+
+    PeerKeys keysOf(long memberId) {
+        Peer peer = peers.get(memberId);
+        return peer == null ? null : peer.keys;
     }
 
     @Override
     public void removePeer(long memberId) {
-        PeerRoute peer = peers.get(memberId);
+        Peer peer = peers.remove(memberId);
         if (peer != null) {
-            forget(peer);
+            inOrder.remove(peer);
+            peer.route.close();
+            sessions.allow(memberIds());
+            keyExchange.removePeer(memberId);
+            refusalLog.removePeer(memberId);
             gate.removePeer(memberId);
         }
     }
 
-    private void forget(PeerRoute peer) {
-        peers.remove(peer.memberId());
-        inOrder.remove(peer);
-        peer.close();
-        sessions.allow(memberIds());
-    }
-
     private void launch() {
-        String host = new HostResolver(context.listen.host()).resolve();
-        if (host == null) {
-            throw new IllegalStateException("cannot listen for peers on " + context.listen + ": unknown host");
-        }
+        Map<Integer, DatagramChannel> wildcards = new HashMap<>();
         try {
             driver = PeerDriver.launch(
                     context,
-                    sessions::endpoint,
+                    (channel, dispatcher, status, own) -> new PeerReceiveEndpoint(
+                            channel, dispatcher, status, own, wildcards, this::admit, this::watch),
                     (channel, status, own) -> new PeerSendEndpoint(channel, status, own, absences::offer, this::watch),
                     this::onError,
                     this::onPublicationError);
-            for (PeerLane lane : PeerLane.values()) {
-                subscriptions[lane.code()] = driver.aeron()
-                        .addSubscription(
-                                channel(host, context.listen.port()).build(),
-                                FIRST_STREAM_ID + lane.code(),
-                                null,
-                                image -> assemblers[lane.code()].freeSessionBuffer(image.sessionId()));
-            }
+            listeners.open(driver.aeron(), nowNs);
             wasLaunched = true;
         } catch (Exception e) { // also what no signature tells of, such as a disk without room
-            if (driver != null) {
-                driver.close();
-                driver = null;
-            }
+            closeDriver();
             String reason = e instanceof AeronException ? e.getMessage() : e.toString();
-            throw new IllegalStateException("cannot listen for peers on " + context.listen + ": " + reason, e);
+            throw new IllegalStateException(
+                    "cannot listen for peers on " + PeerAddress.join(context.listen) + ": " + reason, e);
         }
     }
 
-    private static ChannelUriStringBuilder channel(String host, int port) {
-        return new ChannelUriStringBuilder().media("udp").endpoint(host + ":" + port);
+    private void closeDriver() {
+        inOrder.forEach(peer -> peer.route.close());
+        listeners.onDriverClosed();
+        CloseHelper.close(driver);
+        driver = null;
+        hasUnflushed = false;
     }
 
     /**
      * The port 0 and a tag that is new make the driver open another socket; without them it would go on with the one
      * that it has for this address until some time after the last stream on it has ended.
      */
-    private void openStreams(PeerStream[] streams, String host, int port) {
-        String place = host + ":" + port;
+    private void openStreams(PeerStream[] streams, InetSocketAddress place) {
         int attempt = unusedAttempts.computeIfAbsent(place, none -> streamsOpened++);
         for (PeerStream stream : streams) {
             if (!stream.isConnected()) {
                 boolean urgent = stream.lane() == PeerLane.URGENT;
-                String channel = channel(host, port)
-                        .controlEndpoint(host.startsWith("[") ? "[::]:0" : "0.0.0.0:0")
+                String channel = PeerDriver.channel(place)
+                        .mtu(PeerDriver.datagramLength(place.getAddress(), context.pathMtu))
+                        .controlEndpoint(place.getAddress() instanceof Inet6Address ? "[::]:0" : "0.0.0.0:0")
                         .tags((long) attempt, null)
                         .sessionId(sessions.outgoing(stream.receiver(), stream.lane(), attempt))
                         .termLength(urgent ? URGENT_TERM_LENGTH : BULK_TERM_LENGTH)
                         .build();
-                stream.open(driver.aeron()
-                        .addExclusivePublication(
-                                channel, FIRST_STREAM_ID + stream.lane().code()));
+                stream.open(driver.aeron().addExclusivePublication(channel, PeerDriver.streamId(stream.lane())));
                 unusedAttempts.remove(place);
             }
         }
@@ -201,8 +233,8 @@ public final class AeronPeerLink implements PeerLink {
     }
 
     private int poll(PeerHandler newHandler, int limit, PeerLane last) {
-        nowNs = System.nanoTime();
-        if (driver == null && (inOrder.isEmpty() || nowNs - nextLaunchNs < 0 || !launchAgain())) {
+        nowNs = context.clock.nanoTime();
+        if (driver == null && (isClosed || inOrder.isEmpty() || nowNs - nextLaunchNs < 0 || !launchAgain())) {
             return 0;
         }
         int workCount = 0;
@@ -210,16 +242,18 @@ public final class AeronPeerLink implements PeerLink {
             workCount = drive();
         }
         handler = newHandler;
-        for (int lane = 0; lane <= last.code(); lane++) {
-            workCount += subscriptions[lane].poll(assemblers[lane], limit);
-        }
+        workCount += listeners.poll(last, limit);
         handler = null;
         speaking = null;
         throwFailure();
         tellTakenForClone(newHandler);
         workCount += absences.isEmpty() ? 0 : tellAbsences(newHandler);
         for (int i = 0; i < inOrder.size(); i++) {
-            int pieces = inOrder.get(i).goOn();
+            Peer peer = inOrder.get(i);
+            if (peer.keys.hasAdded()) {
+                peer.keys.update(nowNs);
+            }
+            int pieces = peer.route.goOn();
             hasUnflushed |= pieces > 0;
             workCount += pieces;
         }
@@ -259,8 +293,8 @@ public final class AeronPeerLink implements PeerLink {
         int count = 0;
         for (InetSocketAddress absent = absences.poll(); absent != null; absent = absences.poll()) {
             for (int i = 0; i < inOrder.size(); i++) {
-                if (inOrder.get(i).leadsTo(absent)) {
-                    newHandler.onGone(inOrder.get(i).memberId());
+                if (inOrder.get(i).route.leadsTo(absent)) {
+                    newHandler.onGone(inOrder.get(i).route.memberId());
                 }
             }
             count++;
@@ -274,7 +308,7 @@ public final class AeronPeerLink implements PeerLink {
         }
         speaking = (Image) header.context();
         try {
-            gate.onPiece(buffer, offset, length, nowNs, handler);
+            authenticator.onPiece(buffer, offset, length, nowNs, handler);
         } catch (AeronException e) {
             onError(e); // the link's own affair: it begins anew
         } catch (RuntimeException e) {
@@ -294,9 +328,9 @@ public final class AeronPeerLink implements PeerLink {
     private final class Doorstep implements FrameGate.Outlet {
         @Override
         public void send(long memberId, byte kind, long question) {
-            PeerRoute peer = peers.get(memberId);
+            Peer peer = peers.get(memberId);
             if (peer != null) {
-                peer.stream(PeerLane.URGENT).sendQuestion(kind, question);
+                peer.route.stream(PeerLane.URGENT).sendQuestion(kind, question);
                 hasUnflushed = true;
             }
         }
@@ -304,19 +338,22 @@ public final class AeronPeerLink implements PeerLink {
         @Override
         public void refuse(long memberId) {
             if (speaking != null) {
-                speaking.reject(CLONE);
+                SessionKeys keys = authenticator.delivering();
+                speaking.reject(keys == null ? CLONE : CLONE + keys.peer().duplicateToken());
             }
         }
     }
 
     /** A peer has closed a stream of ours; in the client's conductor, on the polling thread. */
     private void onPublicationError(PublicationErrorFrame error) {
-        if (!CLONE.equals(error.errorMessage())) {
+        String message = error.errorMessage();
+        if (!message.startsWith(CLONE)) {
             return;
         }
-        for (int i = 0; i < inOrder.size(); i++) {
-            if (inOrder.get(i).isPublication(error.registrationId())) {
-                takenForClone.addLong(inOrder.get(i).memberId());
+        for (Peer peer : inOrder) {
+            if (peer.route.isPublication(error.registrationId())
+                    && peer.keys.isDuplicateToken(message.substring(CLONE.length()))) {
+                takenForClone.addLong(peer.route.memberId());
             }
         }
     }
@@ -338,16 +375,16 @@ public final class AeronPeerLink implements PeerLink {
             return;
         }
         for (int i = 0; i < inOrder.size(); i++) {
-            inOrder.get(i).takeCare(nowNs, context.log);
+            inOrder.get(i).route.onTick(nowNs);
+            inOrder.get(i).renewal.onTick(nowNs);
         }
+        listeners.onTick(nowNs);
     }
 
     private boolean relaunch() {
-        context.log.accept("the peer link has died and begins anew");
-        inOrder.forEach(PeerRoute::close);
-        driver.close();
-        driver = null;
-        hasUnflushed = false;
+        context.log.accept(
+                "the peer transport stopped, or its buffers in " + context.directory + " were deleted; restarting it");
+        closeDriver();
         return launchAgain();
     }
 
@@ -358,18 +395,18 @@ public final class AeronPeerLink implements PeerLink {
             launch();
             return true;
         } catch (IllegalStateException e) {
-            context.log.accept(e.getMessage() + "; it is tried again");
+            context.log.accept(e.getMessage() + "; retrying");
             return false;
         }
     }
 
     @Override
     public int send(long memberId, PeerLane lane, DirectBuffer buffer, int offset, int length) {
-        PeerRoute peer = peers.get(memberId);
+        Peer peer = peers.get(memberId);
         if (isClosed || peer == null || length > context.frameLengthMax) {
             return SendResult.CLOSED;
         }
-        int result = peer.stream(lane).send(buffer, offset, length);
+        int result = peer.route.stream(lane).send(buffer, offset, length);
         if (result == SendResult.QUEUED) {
             counters.onSent(length);
             hasUnflushed = true;
@@ -390,24 +427,17 @@ public final class AeronPeerLink implements PeerLink {
 
     @Override
     public boolean isConnected(long memberId) {
-        PeerRoute peer = peers.get(memberId);
-        return peer != null && peer.isConnected();
+        Peer peer = peers.get(memberId);
+        return peer != null && peer.route.isConnected() && peer.keys.canSend();
     }
 
     @Override
     public boolean isHeard(long memberId) {
-        return isHeard(memberId, PeerLane.URGENT) && isHeard(memberId, PeerLane.BULK);
-    }
-
-    /** Each stream is taken up on its own, and the other side sends nothing before it knows that ours is. */
-    private boolean isHeard(long memberId, PeerLane lane) {
-        Subscription subscription = subscriptions[lane.code()];
-        for (int i = 0; i < subscription.imageCount(); i++) {
-            if (sessions.isFrom(memberId, lane, subscription.imageAtIndex(i).sessionId())) {
-                return true;
-            }
-        }
-        return false;
+        Peer peer = peers.get(memberId);
+        return peer != null
+                && peer.keys.canSend()
+                && listeners.hasStream(memberId, PeerLane.URGENT, sessions)
+                && listeners.hasStream(memberId, PeerLane.BULK, sessions);
     }
 
     @Override
@@ -420,9 +450,15 @@ public final class AeronPeerLink implements PeerLink {
         return counters;
     }
 
-    private void onStreamRefused(InetSocketAddress source) {
+    /** Decides on a new incoming stream; on the driver's thread. */
+    private boolean admit(SetupFlyweight setup, InetSocketAddress source) {
+        if (sessions.isAllowed(setup.sessionId(), setup.termLength(), setup.mtuLength())) {
+            listeners.refreshSoon();
+            return true;
+        }
         counters.onRefused(PeerRefusal.UNKNOWN_STREAM);
         refusalLog.onStreamRefused(source);
+        return false;
     }
 
     private void onError(Throwable error) {
@@ -433,10 +469,7 @@ public final class AeronPeerLink implements PeerLink {
     public void close() {
         if (!isClosed) {
             isClosed = true;
-            inOrder.forEach(PeerRoute::close);
-            if (driver != null) {
-                driver.close();
-            }
+            closeDriver();
         }
     }
 }

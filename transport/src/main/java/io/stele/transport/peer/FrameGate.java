@@ -88,8 +88,18 @@ public final class FrameGate {
         senders.remove(memberId);
     }
 
+    /** The boot ID of the process that is accepted as a known member; 0 if there is none yet. */
+    long acceptedBootId(long memberId) {
+        return senders.get(memberId).claims.believed();
+    }
+
     /** Takes a piece; delivers the frame that it completes. Returns whether it did. */
     public boolean onPiece(DirectBuffer buffer, int offset, int length, long nowNs, PeerHandler handler) {
+        return onPiece(buffer, offset, length, 0, nowNs, handler);
+    }
+
+    /** @param frameNumber pieces are joined only if theirs are equal, so dropping pieces cannot splice two frames */
+    boolean onPiece(DirectBuffer buffer, int offset, int length, int frameNumber, long nowNs, PeerHandler handler) {
         if (length < HEADER_LENGTH || buffer.getShort(offset + MAGIC_OFFSET, LITTLE) != MAGIC) {
             return refuse(PeerRefusal.MALFORMED, 0, 0);
         }
@@ -123,7 +133,7 @@ public final class FrameGate {
         } else {
             return refuseClaim(known.claims, sender, bootId, nowNs);
         }
-        return deliver(known, sender, buffer, offset, length, handler);
+        return deliver(known, sender, frameNumber, buffer, offset, length, handler);
     }
 
     private boolean refuseClaim(LifeClaims claims, long sender, long bootId, long nowNs) {
@@ -169,7 +179,13 @@ public final class FrameGate {
     }
 
     private boolean deliver(
-            Sender known, long sender, DirectBuffer buffer, int offset, int length, PeerHandler handler) {
+            Sender known,
+            long sender,
+            int frameNumber,
+            DirectBuffer buffer,
+            int offset,
+            int length,
+            PeerHandler handler) {
         int frameLength = buffer.getInt(offset + FRAME_LENGTH_OFFSET, LITTLE);
         int pieceAt = buffer.getInt(offset + PIECE_OFFSET_OFFSET, LITTLE);
         int pieceLength = length - HEADER_LENGTH;
@@ -179,7 +195,7 @@ public final class FrameGate {
             return true;
         }
         Assembly assembly = known.assemblies[buffer.getByte(offset + LANE_OFFSET)];
-        if (!assembly.take(frameLength, pieceAt, buffer, offset + HEADER_LENGTH, pieceLength)) {
+        if (!assembly.take(frameNumber, frameLength, pieceAt, buffer, offset + HEADER_LENGTH, pieceLength)) {
             return refuse(PeerRefusal.GAP, sender, identity.clusterId());
         }
         if (assembly.isComplete()) {
@@ -191,7 +207,8 @@ public final class FrameGate {
         return false;
     }
 
-    private boolean refuse(PeerRefusal reason, long claimedSender, long claimedCluster) {
+    /** Counts and reports a rejected piece; returns false. */
+    boolean refuse(PeerRefusal reason, long claimedSender, long claimedCluster) {
         counters.onRefused(reason, claimedSender);
         refusals.onRefused(reason, claimedSender, claimedCluster);
         return false;
@@ -217,12 +234,14 @@ public final class FrameGate {
     private static final class Assembly {
         private final UnsafeBuffer frame = new UnsafeBuffer(0, 0);
         private int frameLength;
+        private int frameNumber;
         private int received;
 
-        boolean take(int length, int pieceAt, DirectBuffer buffer, int offset, int pieceLength) {
+        boolean take(int number, int length, int pieceAt, DirectBuffer buffer, int offset, int pieceLength) {
             if (pieceAt == 0) {
+                frameNumber = number;
                 begin(length);
-            } else if (pieceAt != received || length != frameLength) {
+            } else if (pieceAt != received || length != frameLength || number != frameNumber) {
                 clear();
                 return false;
             }

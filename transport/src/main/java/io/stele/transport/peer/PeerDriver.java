@@ -1,6 +1,7 @@
 package io.stele.transport.peer;
 
 import io.aeron.Aeron;
+import io.aeron.ChannelUriStringBuilder;
 import io.aeron.CommonContext;
 import io.aeron.PublicationErrorFrameHandler;
 import io.aeron.driver.MediaDriver;
@@ -9,8 +10,13 @@ import io.aeron.driver.SendChannelEndpointSupplier;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.reports.LossReportUtil;
 import io.aeron.exceptions.StorageSpaceException;
+import io.aeron.logbuffer.FrameDescriptor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
@@ -38,6 +44,9 @@ final class PeerDriver implements AutoCloseable {
 
     private static final long PATIENCE_MS = TimeUnit.DAYS.toMillis(1);
 
+    private static final int FIRST_STREAM_ID = 1;
+    private static final int IPV6_AND_UDP_HEADER_LENGTH = 48;
+    private static final int LOOPBACK_DATAGRAM_LENGTH = 8192;
     private static final int WINDOW_MAX = 1024 * 1024;
     private static final int SOCKET_BUFFER_MAX = 2 * 1024 * 1024;
     private static final int CONTROL_BUFFER_LENGTH = 1024 * 1024;
@@ -76,7 +85,8 @@ final class PeerDriver implements AutoCloseable {
         IoUtil.delete(context.directory.toFile(), true); // what a killed process has left
         long room = context.directory.toAbsolutePath().getParent().toFile().getUsableSpace();
         if (room < ROOM_MIN) {
-            throw new StorageSpaceException("no room for buffers in " + context.directory + ": " + room + " bytes");
+            throw new StorageSpaceException("not enough space for peer buffers in " + context.directory + ": " + room
+                    + " bytes free, " + ROOM_MIN + " needed");
         }
         MediaDriver driver = MediaDriver.launch(driverContext(context, errorHandler)
                 .receiveChannelEndpointSupplier(receiving)
@@ -108,7 +118,7 @@ final class PeerDriver implements AutoCloseable {
                 file.write(zeros);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("no room for " + report, e);
+            throw new UncheckedIOException("cannot allocate " + report, e);
         }
     }
 
@@ -128,7 +138,6 @@ final class PeerDriver implements AutoCloseable {
                 .performStorageChecks(true)
                 .lowStorageWarningThreshold(0)
                 .counterValuesBufferLength(COUNTERS_LENGTH)
-                .mtuLength(context.mtu)
                 .socketRcvbufLength(receiveBuffer)
                 .socketSndbufLength(Math.min(SOCKET_BUFFER_MAX, grantedSendBuffer()))
                 .initialWindowLength(Math.min(WINDOW_MAX, receiveBuffer))
@@ -160,6 +169,31 @@ final class PeerDriver implements AutoCloseable {
             return probe.getOption(StandardSocketOptions.SO_SNDBUF);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open a UDP socket", e);
+        }
+    }
+
+    static ChannelUriStringBuilder channel(InetSocketAddress address) {
+        return new ChannelUriStringBuilder().media("udp").endpoint(PeerTarget.endpoint(address));
+    }
+
+    static int streamId(PeerLane lane) {
+        return FIRST_STREAM_ID + lane.code();
+    }
+
+    /** The longest UDP payload that reaches a destination without IP fragments. */
+    static int datagramLength(InetAddress destination, int pathMtu) {
+        int length = destination.isLoopbackAddress()
+                ? Math.min(LOOPBACK_DATAGRAM_LENGTH, loopbackMtu(pathMtu) - IPV6_AND_UDP_HEADER_LENGTH)
+                : pathMtu - IPV6_AND_UDP_HEADER_LENGTH;
+        return length & -FrameDescriptor.FRAME_ALIGNMENT;
+    }
+
+    private static int loopbackMtu(int fallback) {
+        try {
+            NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
+            return loopback == null ? fallback : Math.max(fallback, loopback.getMTU());
+        } catch (SocketException e) {
+            return fallback;
         }
     }
 

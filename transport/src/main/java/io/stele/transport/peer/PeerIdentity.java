@@ -10,7 +10,7 @@ package io.stele.transport.peer;
 public record PeerIdentity(long clusterId, long memberId, long bootId) {
     public PeerIdentity {
         if (memberId == 0 || bootId == 0) {
-            throw new IllegalArgumentException("0 is nobody's id");
+            throw new IllegalArgumentException("member ID and boot ID must not be 0");
         }
     }
 }

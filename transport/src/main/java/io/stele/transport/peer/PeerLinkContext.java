@@ -1,22 +1,28 @@
 package io.stele.transport.peer;
 
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemNanoClock;
 
 /** What an {@link AeronPeerLink} is told once. Identity, address and directory must be set. */
 public final class PeerLinkContext {
-    /** Fits the usual Ethernet frame. */
-    public static final int MTU_DEFAULT = 1408;
-
-    /** For links that carry longer packets, as the loopback does. */
-    public static final int MTU_LOOPBACK = 8192;
+    /** The least that IPv6 allows, which tunnels and overlay networks therefore carry. */
+    public static final int PATH_MTU_DEFAULT = 1280;
 
     PeerIdentity identity;
-    PeerAddress listen;
+    List<PeerAddress> listen;
+    List<PeerAddress> advertise = List.of();
+    PeerDialer dialer = new PeerDialer(null);
+    Predicate<InetSocketAddress> tcpProbe = address -> false;
+    NanoClock clock = SystemNanoClock.INSTANCE;
     Path directory;
     boolean inMemory;
-    int mtu = MTU_DEFAULT;
+    int pathMtu = PATH_MTU_DEFAULT;
     int frameLengthMax = 16 * 1024 * 1024;
     boolean dedicated;
     /** How long a stream outlives its last packet, and what is on its way with it. */
@@ -24,6 +30,7 @@ public final class PeerLinkContext {
 
     long patienceNs = TimeUnit.SECONDS.toNanos(10); // tests have less
     Consumer<String> log = line -> {};
+    Consumer<String> info = line -> {};
     SocketWatcher sockets = (channel, onPacket) -> () -> {};
 
     public PeerLinkContext identity(PeerIdentity value) {
@@ -32,8 +39,21 @@ public final class PeerLinkContext {
     }
 
     /** Where to listen; one port does for all peers. */
-    public PeerLinkContext listen(PeerAddress value) {
+    public PeerLinkContext listen(List<PeerAddress> value) {
         listen = value;
+        return this;
+    }
+
+    /** The addresses at which peers reach this member, if it listens on a wildcard. */
+    public PeerLinkContext advertise(List<PeerAddress> value) {
+        advertise = value;
+        return this;
+    }
+
+    /** Connects to the peers' TCP ports, to exchange keys and to probe their addresses. */
+    public PeerLinkContext dialer(PeerDialer value) {
+        dialer = value;
+        tcpProbe = PeerDialer::isOpen;
         return this;
     }
 
@@ -55,9 +75,9 @@ public final class PeerLinkContext {
         return this;
     }
 
-    /** Bytes of the longest packet, without IP's and UDP's headers. */
-    public PeerLinkContext mtu(int value) {
-        mtu = value;
+    /** Bytes of the longest IP packet to another host, headers included. */
+    public PeerLinkContext pathMtu(int value) {
+        pathMtu = value;
         return this;
     }
 
@@ -78,7 +98,13 @@ public final class PeerLinkContext {
         return this;
     }
 
-    /** Told, in one line and not too often, what an operator should know. */
+    /** Receives log lines about normal events. */
+    public PeerLinkContext info(Consumer<String> value) {
+        info = value;
+        return this;
+    }
+
+    /** Receives warnings, rate-limited. */
     public PeerLinkContext log(Consumer<String> value) {
         log = value;
         return this;

@@ -1,32 +1,44 @@
 package io.stele.transport.peer;
 
-/** Why a frame is dropped unread. */
+/** Why a frame is rejected. */
 public enum PeerRefusal {
     /** Shorter than a header, a length that does not fit, an unknown lane, or longer than anything may be. */
-    MALFORMED("a malformed frame"),
-    CHECKSUM("a frame whose checksum is wrong"),
-    VERSION("a frame of an unknown protocol version"),
-    FOREIGN_CLUSTER("a frame of another cluster"),
-    WRONG_RECEIVER("a frame for another member"),
-    STRANGER("a frame of a member that is not known"),
-    /** From a life that another one has followed. */
-    STALE_LIFE("a frame of a member's earlier life"),
-    /** From a life that is not known yet, while it is being found out whether the one before it has ended. */
-    NEW_LIFE("a frame of a new life of a member, which may live already"),
-    /** From a process that claims to be a member, which has answered from its own address that it is another one. */
-    CLONE("a frame of a second process that claims to be a member which runs already"),
-    /** Of another cluster, or of somebody who is no peer: refused before it can cost memory. */
-    UNKNOWN_STREAM("a stream that is no peer's: of another cluster, or of a member that is not known here"),
-    /** A piece of a long frame whose beginning was lost. */
-    GAP("a piece of a frame whose other pieces are lost");
+    MALFORMED(false, "malformed or oversized frame"),
+    CHECKSUM(false, "checksum mismatch; check the network hardware"),
+    VERSION(false, "unsupported peer protocol version"),
+    FOREIGN_CLUSTER(false, "cluster ID mismatch"),
+    WRONG_RECEIVER(false, "addressed to another member; check the peer URLs"),
+    STRANGER(true, "the sender is not in the member list"),
+    STALE_LIFE(true, "boot ID from before the member's last restart"),
+    /** While it is being checked whether the previous process has stopped. */
+    NEW_LIFE(true, "unconfirmed boot ID; check for a second process with the same member ID"),
+    /** Another process has responded from the member's own address. */
+    CLONE(false, "a second process uses the ID of a running member"),
+    /** Rejected before it can cost memory. */
+    UNKNOWN_STREAM(
+            true,
+            "cluster ID mismatch, or the sender is not in the member list; check its --initial-cluster,"
+                    + " --initial-cluster-token and --data-dir"),
+    GAP(true, "part of a large frame was lost"),
+    PLAINTEXT(true, "not encrypted; check that the sender has an https:// peer URL and a peer certificate"),
+    UNKNOWN_KEY(true, "unknown or expired key; check both members' logs for failed key exchanges"),
+    NOT_AUTHENTIC(false, "authentication failed; the frame was altered or forged"),
+    REPLAY(false, "replayed or out of order");
 
+    private final boolean isTransient;
     private final String text;
 
-    PeerRefusal(String text) {
+    PeerRefusal(boolean isTransient, String text) {
+        this.isTransient = isTransient;
         this.text = text;
     }
 
-    /** For people. */
+    /** Whether it is normal for a moment when a member starts, restarts or leaves. */
+    boolean isTransient() {
+        return isTransient;
+    }
+
+    /** The reason, for a log line. */
     public String text() {
         return text;
     }

@@ -2,6 +2,7 @@ package io.stele.transport.peer;
 
 import io.aeron.exceptions.AeronException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -19,11 +20,14 @@ final class PeerRoute {
      * opened stays as it was, and throws {@link AeronException}.
      */
     interface Opener {
-        void open(PeerStream[] streams, String host, int port);
+        void open(PeerStream[] streams, InetSocketAddress address);
     }
 
     private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(10);
-    private static final long ASK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SEARCH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Searches that must find TCP open before UDP is blamed: a starting member opens its TCP port first. */
+    private static final int OPEN_COUNT_MIN = 3;
 
     /** Each attempt that fails is written down by the driver, which has room for so many. */
     private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
@@ -32,43 +36,70 @@ final class PeerRoute {
     private static final long PATIENCE_NS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     private final long memberId;
-    private final PeerAddress address;
-    private final HostResolver host;
     private final Opener opener;
     private final PeerStream[] streams;
-    private final long patienceNsMin;
-    private String openedTo;
+    private final PeerLinkContext context;
+    private final Consumer<Throwable> errors;
+    private String label;
+    private List<PeerAddress> urls = List.of();
+    private PeerLocator locator;
+    private PeerTarget target;
     private String trouble = "";
+    private String loggedCause = "";
     private long patienceNs;
     private long dueNs;
-    private long askedNs;
-    private long silentSinceNs;
-    private boolean saidSilent;
+    private long nextSearchNs;
+    private long connectedNs;
 
-    /** @param patienceNs how long streams wait for an answer before they begin anew; longer each time */
-    PeerRoute(long memberId, PeerAddress address, FrameSealer sealer, Opener opener, long patienceNs) {
-        this.memberId = memberId;
-        this.address = address;
+    /** @param streams by lane */
+    PeerRoute(PeerStream[] streams, Opener opener, PeerLinkContext context, Consumer<Throwable> errors) {
+        this.streams = streams;
         this.opener = opener;
-        this.patienceNs = patienceNs;
-        patienceNsMin = patienceNs;
-        host = new HostResolver(address.host());
-        streams = new PeerStream[] {
-            new PeerStream(memberId, PeerLane.URGENT, sealer), new PeerStream(memberId, PeerLane.BULK, sealer)
-        };
+        this.context = context;
+        this.errors = errors;
+        memberId = streams[0].receiver();
+        patienceNs = context.patienceNs;
+    }
+
+    /** Sets the member's name and URLs. If any URL is https, the others are not used. */
+    void update(String name, List<PeerAddress> addresses, long nowNs) {
+        String id = Long.toHexString(memberId);
+        if (!name.isEmpty() || label == null) {
+            label = "member " + (name.isEmpty() ? id : name.replaceAll("\\p{Cntrl}", "?") + " (" + id + ")");
+        }
+        List<PeerAddress> usable = PeerAddress.usable(addresses);
+        if (!usable.equals(urls)) {
+            urls = usable;
+            locator = new PeerLocator(urls, target, context.tcpProbe, errors);
+            followLocator();
+            connectedNs = nowNs;
+            nextSearchNs = nowNs + SEARCH_INTERVAL_NS;
+            if (target == null) {
+                locator.startSearch();
+            }
+        }
     }
 
     long memberId() {
         return memberId;
     }
 
-    boolean leadsTo(PeerAddress place) {
-        return address.equals(place);
+    /** The member as log lines name it. */
+    String label() {
+        return label;
     }
 
-    boolean leadsTo(InetSocketAddress place) {
-        return place.getPort() == address.port()
-                && HostResolver.text(place.getAddress()).equals(openedTo);
+    boolean isSecure() {
+        return urls.get(0).isSecure();
+    }
+
+    /** The address in use; null as long as no host name has resolved. */
+    PeerTarget target() {
+        return target;
+    }
+
+    boolean leadsTo(InetSocketAddress address) {
+        return target != null && target.address().equals(address);
     }
 
     PeerStream stream(PeerLane lane) {
@@ -88,35 +119,51 @@ final class PeerRoute {
         return streams[0].goOn() + streams[1].goOn();
     }
 
-    /** Now and then: follows the host when it moves, opens what could not be opened, and what nobody has answered. */
-    void takeCare(long nowNs, Consumer<String> log) {
+    /** Follows the member to another address, and reopens streams that failed or got no response. */
+    void onTick(long nowNs) {
         if (isConnected()) {
-            silentSinceNs = 0;
-            trouble = "";
-            patienceNs = patienceNsMin;
-            dueNs = nowNs + patienceNs;
-        } else {
-            askAgain(nowNs);
-            sayIfSilent(nowNs, log);
+            onConnected(nowNs);
+            return;
         }
-        if (openedTo != null && !openedTo.equals(host.found())) {
-            close();
+        if (nowNs - nextSearchNs >= 0) {
+            nextSearchNs = nowNs + SEARCH_INTERVAL_NS;
+            locator.startSearch();
+        }
+        followLocator();
+        if (nowNs - connectedNs >= SILENCE_NS) {
+            logUnreachable(nowNs);
         }
         boolean isClosed = !streams[0].isOpen() || !streams[1].isOpen();
-        if ((isClosed && trouble.isEmpty()) || nowNs - dueNs >= 0) {
+        if (target != null && ((isClosed && trouble.isEmpty()) || nowNs - dueNs >= 0)) {
             open(nowNs);
         }
     }
 
-    void open(long nowNs) {
-        String found = host.found();
-        if (found == null) {
-            askAgain(nowNs);
-            return;
+    private void onConnected(long nowNs) {
+        if (!loggedCause.isEmpty()) {
+            context.info.accept(label + " is now reachable at " + target.url());
+            loggedCause = "";
         }
-        openedTo = found;
+        locator.onConnected(target);
+        connectedNs = nowNs;
+        nextSearchNs = nowNs + SEARCH_INTERVAL_NS;
+        trouble = "";
+        patienceNs = context.patienceNs;
+        dueNs = nowNs + patienceNs;
+    }
+
+    private void followLocator() {
+        PeerTarget found = locator.target();
+        if (found == null || !leadsTo(found.address())) {
+            close();
+            patienceNs = context.patienceNs;
+        }
+        target = found;
+    }
+
+    private void open(long nowNs) {
         try {
-            opener.open(streams, found, address.port());
+            opener.open(streams, target.address());
             trouble = "";
             dueNs = nowNs + patienceNs;
             patienceNs = Math.min(2 * patienceNs, PATIENCE_NS_MAX);
@@ -126,24 +173,25 @@ final class PeerRoute {
         }
     }
 
-    private void askAgain(long nowNs) {
-        if (askedNs == 0 || nowNs - askedNs > ASK_INTERVAL_NS) {
-            askedNs = nowNs;
-            host.ask();
+    /** Logs once for each outage, and again when its cause changes. */
+    private void logUnreachable(long nowNs) {
+        int openCount = locator.openCount();
+        String cause;
+        if (target == null) {
+            cause = "its host name does not resolve";
+        } else if (openCount == 0) {
+            cause = "no response over UDP or TCP; it is stopped or cut off by the network";
+        } else if (openCount >= OPEN_COUNT_MIN) {
+            cause = "its TCP port is open but UDP gets no response. Stele replicates over UDP: allow UDP on the peer"
+                    + " port in the firewall. If UDP is not blocked, the peer is paused, belongs to another cluster"
+                    + " or does not list this member";
+        } else {
+            return;
         }
-    }
-
-    /** Once for each time that it falls silent. */
-    private void sayIfSilent(long nowNs, Consumer<String> log) {
-        if (silentSinceNs == 0) {
-            silentSinceNs = nowNs;
-            saidSilent = false;
-        }
-        if (!saidSilent && nowNs - silentSinceNs >= SILENCE_NS) {
-            saidSilent = true;
-            log.accept("member " + Long.toHexString(memberId) + " at " + address + " does not answer: it is down or"
-                    + " out of reach, belongs to another cluster, or does not know this member (any more)"
-                    + trouble);
+        if (!cause.equals(loggedCause)) {
+            loggedCause = cause;
+            context.log.accept(label + " at " + PeerAddress.join(urls) + " has been unreachable for "
+                    + TimeUnit.NANOSECONDS.toSeconds(nowNs - connectedNs) + " s: " + cause + trouble);
         }
     }
 
@@ -151,7 +199,6 @@ final class PeerRoute {
         for (PeerStream stream : streams) {
             stream.close();
         }
-        openedTo = null;
         trouble = "";
     }
 }

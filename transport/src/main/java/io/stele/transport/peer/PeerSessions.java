@@ -1,17 +1,6 @@
 package io.stele.transport.peer;
 
-import io.aeron.driver.DataPacketDispatcher;
-import io.aeron.driver.MediaDriver;
-import io.aeron.driver.media.ReceiveChannelEndpoint;
-import io.aeron.driver.media.UdpChannel;
-import io.aeron.protocol.SetupFlyweight;
-import java.net.InetSocketAddress;
-import java.nio.channels.DatagramChannel;
 import java.util.Arrays;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.status.AtomicCounter;
 
 /**
  * Which streams may come in: a stream costs memory before its first frame is seen, so it is looked at before.
@@ -33,25 +22,11 @@ final class PeerSessions {
 
     private final PeerIdentity identity;
     private final int termLengthMax;
-    private final Consumer<InetSocketAddress> refusals;
-    private final Function<DatagramChannel, Runnable> sockets;
     private volatile int[] allowedTags = {};
 
-    /**
-     * What is told is told on the driver's thread.
-     *
-     * @param refusals told where a stream comes from that was not let in
-     * @param sockets told of the socket that is listened on; gives what is to be run before it is closed
-     */
-    PeerSessions(
-            PeerIdentity identity,
-            int termLengthMax,
-            Consumer<InetSocketAddress> refusals,
-            Function<DatagramChannel, Runnable> sockets) {
+    PeerSessions(PeerIdentity identity, int termLengthMax) {
         this.identity = identity;
         this.termLengthMax = termLengthMax;
-        this.refusals = refusals;
-        this.sockets = sockets;
     }
 
     /** A session id for the stream to a peer. */
@@ -92,42 +67,5 @@ final class PeerSessions {
     /** Whether a peer has chosen the id for its stream to this member. */
     boolean isFrom(long memberId, PeerLane lane, int sessionId) {
         return (sessionId & TAG_MASK) == tag(memberId, identity.memberId(), lane);
-    }
-
-    /** The driver's end of the port, with a doorkeeper. */
-    ReceiveChannelEndpoint endpoint(
-            UdpChannel channel,
-            DataPacketDispatcher dispatcher,
-            AtomicCounter statusIndicator,
-            MediaDriver.Context context) {
-        return new ReceiveChannelEndpoint(channel, dispatcher, statusIndicator, context) {
-            private Runnable closing = () -> {};
-
-            @Override
-            public void openChannel() {
-                super.openChannel();
-                closing = sockets.apply(receiveDatagramChannel);
-            }
-
-            @Override
-            public void close() {
-                closing.run();
-                super.close();
-            }
-
-            @Override
-            public void onSetupMessage(
-                    SetupFlyweight header,
-                    UnsafeBuffer buffer,
-                    int length,
-                    InetSocketAddress source,
-                    int transportIndex) {
-                if (isAllowed(header.sessionId(), header.termLength(), header.mtuLength())) {
-                    super.onSetupMessage(header, buffer, length, source, transportIndex);
-                } else {
-                    refusals.accept(source);
-                }
-            }
-        };
     }
 }

@@ -3,6 +3,7 @@ package io.stele.transport.peer;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.stele.transport.SendResult;
+import java.util.Collection;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -14,16 +15,21 @@ final class PeerStream {
     private final long receiver;
     private final PeerLane lane;
     private final FrameSealer sealer;
+    private final FrameEncrypter encrypter;
+    private final PeerKeys keys;
     private final UnsafeBuffer unfinished = new UnsafeBuffer(0, 0);
     private ExclusivePublication publication;
     private int pieceLengthMax;
+    private int frameNumber;
     private int sent;
     private boolean isUnfinished;
 
-    PeerStream(long receiver, PeerLane lane, FrameSealer sealer) {
+    PeerStream(long receiver, PeerLane lane, FrameSealer sealer, FrameEncrypter encrypter, PeerKeys keys) {
         this.receiver = receiver;
         this.lane = lane;
         this.sealer = sealer;
+        this.encrypter = encrypter;
+        this.keys = keys;
     }
 
     long receiver() {
@@ -46,7 +52,9 @@ final class PeerStream {
     void open(ExclusivePublication newPublication) {
         close();
         publication = newPublication;
-        pieceLengthMax = newPublication.maxMessageLength() - PeerFrameDescriptor.HEADER_LENGTH;
+        pieceLengthMax = newPublication.maxMessageLength()
+                - PeerFrameDescriptor.HEADER_LENGTH
+                - EncryptedFrameDescriptor.OVERHEAD;
     }
 
     int send(DirectBuffer buffer, int offset, int length) {
@@ -56,6 +64,7 @@ final class PeerStream {
         if (isUnfinished) {
             return SendResult.BACK_PRESSURED;
         }
+        frameNumber = encrypter.nextFrameNumber();
         int first = Math.min(length, pieceLengthMax);
         int result = offer(length, 0, buffer, offset, first);
         if (result == SendResult.QUEUED && first < length) {
@@ -68,18 +77,21 @@ final class PeerStream {
         return result;
     }
 
-    /** Sends a gate's question or answer, if it can go at once. */
+    /**
+     * Sends a gate's question or answer, if it can go at once. It is not known which process listens at the member's
+     * address, so there is a copy that each can read.
+     */
     void sendQuestion(byte kind, long number) {
-        if (publication != null) {
-            sealer.sealQuestion(receiver, kind, number);
-            publication.offer(
-                    sealer.header(),
-                    0,
-                    PeerFrameDescriptor.HEADER_LENGTH,
-                    sealer.question(),
-                    0,
-                    PeerFrameDescriptor.QUESTION_LENGTH,
-                    null);
+        if (publication == null) {
+            return;
+        }
+        sealer.sealQuestion(receiver, kind, number);
+        Collection<SessionKeys> processes = keys.forEachProcess();
+        for (SessionKeys session : processes) {
+            publish(session, sealer.question(), 0, PeerFrameDescriptor.QUESTION_LENGTH);
+        }
+        if (processes.isEmpty()) {
+            publish(null, sealer.question(), 0, PeerFrameDescriptor.QUESTION_LENGTH);
         }
     }
 
@@ -113,8 +125,7 @@ final class PeerStream {
     private int offer(int frameLength, int pieceAt, DirectBuffer buffer, int offset, int length) {
         sealer.seal(receiver, lane, frameLength, pieceAt, buffer, offset, length);
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            long result = publication.offer(
-                    sealer.header(), 0, PeerFrameDescriptor.HEADER_LENGTH, buffer, offset, length, null);
+            long result = publish(keys.forSending(), buffer, offset, length);
             if (result > 0) {
                 return SendResult.QUEUED;
             }
@@ -130,6 +141,21 @@ final class PeerStream {
             }
         }
         return SendResult.BACK_PRESSURED;
+    }
+
+    /** Offers the sealer's header and a body, in plaintext if there are no keys and that is allowed. */
+    private long publish(SessionKeys session, DirectBuffer body, int offset, int length) {
+        if (session == null) {
+            return keys.allowsPlaintext()
+                    ? publication.offer(
+                            sealer.header(), 0, PeerFrameDescriptor.HEADER_LENGTH, body, offset, length, null)
+                    : Publication.NOT_CONNECTED;
+        }
+        if (!publication.isClosed() && publication.availableWindow() <= 0) { // do not encrypt what cannot be sent
+            return publication.isConnected() ? Publication.BACK_PRESSURED : Publication.NOT_CONNECTED;
+        }
+        int pieceLength = encrypter.encrypt(session, lane, frameNumber, sealer.header(), body, offset, length);
+        return publication.offer(encrypter.piece(), 0, pieceLength);
     }
 
     void close() {

@@ -2,80 +2,100 @@ package io.stele.transport.peer;
 
 import java.net.InetSocketAddress;
 import java.util.EnumMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.agrona.collections.MutableLong;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.NanoClock;
 
-/** Says what was refused, each reason at once and then at most so often, with how much there was in between. */
+/**
+ * Logs rejected frames and network errors, rate-limited by member and reason. A transient reason is logged only if it
+ * persists. Any thread.
+ */
 final class RefusalLog implements FrameGate.RefusalListener {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long PERSISTENT_NS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final long KNOCKING_NS = TimeUnit.SECONDS.toNanos(5);
+    /** A longer pause ends a series. Members send to each other more often than this. */
+    private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private record Source(String label, Map<PeerRefusal, Series> series) {}
 
     private final Consumer<String> log;
-    private final EnumMap<PeerRefusal, MutableLong> counts = new EnumMap<>(PeerRefusal.class);
-    private final EnumMap<PeerRefusal, MutableLong> saidNs = new EnumMap<>(PeerRefusal.class);
-    private long knockingSinceNs;
-    private long knockedNs;
-    private long errorCount;
-    private long errorSaidNs;
+    private final NanoClock clock;
+    private final Long2ObjectHashMap<Source> peers = new Long2ObjectHashMap<>();
+    private final Map<PeerRefusal, Series> others = new EnumMap<>(PeerRefusal.class);
+    private final Series errors = new Series();
 
-    RefusalLog(Consumer<String> log) {
+    RefusalLog(Consumer<String> log, NanoClock clock) {
         this.log = log;
-        for (PeerRefusal reason : PeerRefusal.values()) {
-            counts.put(reason, new MutableLong());
-            saidNs.put(reason, new MutableLong());
-        }
+        this.clock = clock;
+    }
+
+    synchronized void addPeer(long memberId, String label) {
+        peers.put(memberId, new Source(label, new EnumMap<>(PeerRefusal.class)));
+    }
+
+    synchronized void removePeer(long memberId) {
+        peers.remove(memberId);
     }
 
     @Override
-    public void onRefused(PeerRefusal reason, long claimedSender, long claimedCluster) {
-        say(
-                reason,
-                () -> "it names member " + Long.toHexString(claimedSender) + " of cluster "
-                        + Long.toHexString(claimedCluster));
+    public synchronized void onRefused(PeerRefusal reason, long claimedSender, long claimedCluster) {
+        Source peer = peers.get(claimedSender);
+        long count = count(peer == null ? others : peer.series, reason);
+        if (count > 0) {
+            String unknown = claimedSender == 0 ? "an unknown sender" : "member " + Long.toHexString(claimedSender);
+            String cluster =
+                    reason == PeerRefusal.FOREIGN_CLUSTER ? " of cluster " + Long.toHexString(claimedCluster) : "";
+            log(count, (peer == null ? unknown : peer.label) + cluster, reason);
+        }
     }
 
-    /**
-     * A stream was not let in; on the driver's thread. Members that start together knock before they have been made
-     * known to each other: only who goes on knocking is a stranger.
-     */
     synchronized void onStreamRefused(InetSocketAddress source) {
-        long nowNs = System.nanoTime();
-        if (knockedNs == 0 || nowNs - knockedNs > INTERVAL_NS) {
-            knockingSinceNs = nowNs;
+        long count = count(others, PeerRefusal.UNKNOWN_STREAM);
+        if (count > 0) {
+            log(count, PeerTarget.endpoint(source), PeerRefusal.UNKNOWN_STREAM);
         }
-        knockedNs = nowNs;
-        if (nowNs - knockingSinceNs < KNOCKING_NS) {
-            return;
-        }
-        say(PeerRefusal.UNKNOWN_STREAM, () -> "it comes from " + source);
     }
 
-    private synchronized void say(PeerRefusal reason, Supplier<String> detail) {
-        MutableLong count = counts.get(reason);
-        MutableLong said = saidNs.get(reason);
-        count.increment();
-        long nowNs = System.nanoTime();
-        if (said.get() != 0 && nowNs - said.get() < INTERVAL_NS) {
-            return;
-        }
-        said.set(nowNs);
-        log.accept("dropped " + reason.text() + "; " + detail.get() + "; " + count.get()
-                + " such since the last time this was said");
-        count.set(0);
-    }
-
-    /** Trouble of the network or its driver; any thread. */
     synchronized void onError(Throwable error) {
-        errorCount++;
-        long nowNs = System.nanoTime();
-        if (errorSaidNs != 0 && nowNs - errorSaidNs < INTERVAL_NS) {
-            return;
+        long count = errors.add(clock.nanoTime(), false);
+        if (count > 0) {
+            log.accept("peer network error (" + count + " since the last report): " + error);
         }
-        errorSaidNs = nowNs;
-        log.accept("trouble with the network between members (" + errorCount + " since this was last said): " + error);
-        errorCount = 0;
+    }
+
+    private long count(Map<PeerRefusal, Series> series, PeerRefusal reason) {
+        return series.computeIfAbsent(reason, none -> new Series()).add(clock.nanoTime(), reason.isTransient());
+    }
+
+    private void log(long count, String sender, PeerRefusal reason) {
+        log.accept(
+                "rejected " + count + (count == 1 ? " frame" : " frames") + " from " + sender + ": " + reason.text());
+    }
+
+    private static final class Series {
+        private long total;
+        private long reported;
+        private long firstNs;
+        private long lastNs;
+        private long reportedNs;
+
+        /** Counts an event; returns how many are to be reported now. */
+        long add(long nowNs, boolean mustPersist) {
+            if (total++ == 0 || nowNs - lastNs > PAUSE_NS) {
+                firstNs = nowNs;
+            }
+            lastNs = nowNs;
+            if ((mustPersist && nowNs - firstNs < PERSISTENT_NS)
+                    || (reported > 0 && nowNs - reportedNs < INTERVAL_NS)) {
+                return 0;
+            }
+            long count = total - reported;
+            reported = total;
+            reportedNs = nowNs;
+            return count;
+        }
     }
 }

@@ -48,9 +48,8 @@ class AeronPeerLinkTest extends PeerLinkContract {
     private PeerLinkContext context(PeerIdentity identity, PeerAddress address) {
         PeerLinkContext context = new PeerLinkContext()
                 .identity(identity)
-                .listen(address)
+                .listen(List.of(address))
                 .directory(directory.resolve("aeron-" + linkCount++))
-                .mtu(PeerLinkContext.MTU_LOOPBACK)
                 .log(said::add);
         context.livenessNs = TimeUnit.SECONDS.toNanos(10);
         return context;
@@ -192,7 +191,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
         Member two = open(new PeerIdentity(CLUSTER, 2, 22));
         try (one.link;
                 two.link) {
-            one.link.addPeer(3, new PeerAddress("255.255.255.255", 2380));
+            one.link.addPeer(3, new PeerAddress("127.255.255.255", freePort(LOOPBACK)));
             one.link.addPeer(2, two.address);
             two.link.addPeer(1, one.address);
             for (long round = 0; two.received.frames.isEmpty(); round++) {
@@ -271,7 +270,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
                 two.link) {
             one.link.addPeer(3, new PeerAddress(LOOPBACK, freePort(LOOPBACK)));
             IoUtil.delete(memory.toFile(), false);
-            for (long round = 0; said.stream().noneMatch(line -> line.endsWith("it is tried again")); round++) {
+            for (long round = 0; said.stream().noneMatch(line -> line.endsWith("retrying")); round++) {
                 assertFalse(isTimeUp(round), "it goes on without buffers");
                 one.link.poll(one.received, 100);
             }
@@ -344,9 +343,46 @@ class AeronPeerLinkTest extends PeerLinkContract {
     }
 
     @Test
+    void shouldListenOnEveryUrl() {
+        PeerAddress second = new PeerAddress(LOOPBACK, freePort(LOOPBACK));
+        reach(List.of(new PeerAddress(LOOPBACK, freePort(LOOPBACK)), second), second);
+    }
+
+    @Test
+    void shouldReplyFromTheAdvertisedAddressWhenListeningOnAWildcard() {
+        assumeTrue(hasAddress("127.0.0.2"), "no second loopback address here");
+        int port = freePort("0.0.0.0");
+        reach(List.of(new PeerAddress("0.0.0.0", port)), new PeerAddress("127.0.0.2", port));
+    }
+
+    private void reach(List<PeerAddress> listen, PeerAddress advertised) {
+        Member one = open(new PeerIdentity(CLUSTER, 1, 11));
+        Received received = new Received();
+        try (one.link;
+                PeerLink two = new AeronPeerLink(
+                        context(new PeerIdentity(CLUSTER, 2, 22), advertised).listen(listen))) {
+            two.ownAddresses(List.of(advertised));
+            two.addPeer(1, one.address);
+            one.link.addPeer(2, advertised);
+            for (long round = 0; received.frames.isEmpty(); round++) {
+                assertFalse(isTimeUp(round), "nothing arrives");
+                one.send(2, PeerLane.URGENT, "hello");
+                one.link.poll(one.received, 100);
+                two.poll(received, 100);
+            }
+        }
+    }
+
+    @Test
+    void shouldFitDatagramsIntoTheSmallestIpv6Packet() throws IOException {
+        InetAddress remote = InetAddress.getByAddress(new byte[] {10, 0, 0, 1});
+        assertEquals(1216, PeerDriver.datagramLength(remote, PeerLinkContext.PATH_MTU_DEFAULT));
+    }
+
+    @Test
     void shouldOnlyLetItsPeersStreamsIn() {
-        PeerSessions one = new PeerSessions(new PeerIdentity(CLUSTER, 1, 11), 4096, source -> {}, channel -> () -> {});
-        PeerSessions two = new PeerSessions(new PeerIdentity(CLUSTER, 2, 22), 4096, source -> {}, channel -> () -> {});
+        PeerSessions one = new PeerSessions(new PeerIdentity(CLUSTER, 1, 11), 4096);
+        PeerSessions two = new PeerSessions(new PeerIdentity(CLUSTER, 2, 22), 4096);
         int session = two.outgoing(1, PeerLane.BULK, 0);
         assertFalse(one.isAllowed(session, 4096, 1408));
         one.allow(new long[] {2, 3});

@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -56,7 +57,7 @@ final class PeerFloodTest {
         PeerAddress address = new PeerAddress("127.0.0.1", freePort());
         PeerAddress other = new PeerAddress("127.0.0.1", freePort());
         PeerIdentity two = new PeerIdentity(CLUSTER, 2, 22);
-        PeerSessions forger = new PeerSessions(two, BULK_TERM_LENGTH, source -> {}, channel -> () -> {});
+        PeerSessions forger = new PeerSessions(two, BULK_TERM_LENGTH);
         try (AeronPeerLink link = open(new PeerIdentity(CLUSTER, 1, 11), address, "one")) {
             link.addPeer(2, other);
             flood(link, address, i -> forger.outgoing(1, i % LANES == 0 ? PeerLane.URGENT : PeerLane.BULK, i));
@@ -146,9 +147,8 @@ final class PeerFloodTest {
     private AeronPeerLink open(PeerIdentity identity, PeerAddress address, String name) {
         return new AeronPeerLink(new PeerLinkContext()
                 .identity(identity)
-                .listen(address)
-                .directory(directory.resolve(name))
-                .mtu(PeerLinkContext.MTU_LOOPBACK));
+                .listen(List.of(address))
+                .directory(directory.resolve(name)));
     }
 
     private void until(String what, AeronPeerLink link, BooleanSupplier condition) {

@@ -4,46 +4,72 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.exceptions.AeronException;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** When streams are opened; the time is the test's. */
 class PeerRouteTest {
-    private static final long PATIENCE_S = 10;
-
     private final List<Long> openedS = new ArrayList<>();
     private final List<String> said = new ArrayList<>();
     private long nowNs;
     private boolean hasWay = true;
 
+    private final PeerLinkContext context = new PeerLinkContext().log(said::add);
     private final PeerRoute route = new PeerRoute(
-            2,
-            new PeerAddress("10.0.0.2", 2380),
-            new FrameSealer(new PeerIdentity(1, 1, 1)),
-            this::open,
-            TimeUnit.SECONDS.toNanos(PATIENCE_S));
+            new PeerStream[] {stream(PeerLane.URGENT), stream(PeerLane.BULK)}, this::open, context, Assertions::fail);
 
-    private void open(PeerStream[] streams, String host, int port) {
+    private static PeerStream stream(PeerLane lane) {
+        return new PeerStream(
+                2,
+                lane,
+                new FrameSealer(new PeerIdentity(1, 1, 1)),
+                new FrameEncrypter(),
+                new PeerKeys(false, () -> 0));
+    }
+
+    private void start() {
+        route.update("b", List.of(new PeerAddress("10.0.0.2", 2380)), nowNs);
+        route.onTick(nowNs);
+    }
+
+    private void open(PeerStream[] streams, InetSocketAddress address) {
         openedS.add(TimeUnit.NANOSECONDS.toSeconds(nowNs));
         if (!hasWay) {
-            throw new AeronException("no way to " + host + ":" + port);
+            throw new AeronException("no way to " + PeerTarget.endpoint(address));
         }
     }
 
     private void takeCareUntil(long seconds) {
         while (nowNs < TimeUnit.SECONDS.toNanos(seconds)) {
             nowNs += TimeUnit.MILLISECONDS.toNanos(100);
-            route.takeCare(nowNs, said::add);
+            route.onTick(nowNs);
         }
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldBlameUdpWhenTheTcpPortIsOpen() throws InterruptedException {
+        context.tcpProbe = address -> true;
+        start();
+
+        for (int seconds = 1; said.stream().noneMatch(line -> line.contains("allow UDP")); seconds++) {
+            takeCareUntil(seconds);
+            Thread.sleep(1); // the probe runs on another thread
+        }
+
+        assertTrue(said.get(0).startsWith("member b (2) at 10.0.0.2:2380 has been unreachable"), said.get(0));
     }
 
     /** Each failure takes room in the driver's log, and what finds none there went to the standard error at once. */
     @Test
     void shouldNotTryAllTheTimeWhereThereIsNoWay() {
         hasWay = false;
-        route.open(nowNs);
+        start();
         takeCareUntil(21);
         assertEquals(List.of(0L, 5L, 10L, 15L, 20L), openedS);
         assertEquals(1, said.size());

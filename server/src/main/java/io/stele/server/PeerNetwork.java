@@ -1,0 +1,82 @@
+package io.stele.server;
+
+import io.stele.server.config.ClusterConfig;
+import io.stele.server.config.ListenUrl;
+import io.stele.server.config.ServerConfig;
+import io.stele.server.config.ThreadingMode;
+import io.stele.transport.client.KeyExchangeProtocol;
+import io.stele.transport.peer.AeronPeerLink;
+import io.stele.transport.peer.PeerAddress;
+import io.stele.transport.peer.PeerDialer;
+import io.stele.transport.peer.PeerIdentity;
+import io.stele.transport.peer.PeerLinkContext;
+import io.stele.transport.tls.TlsContext;
+import java.util.List;
+import org.agrona.CloseHelper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sets up a member's peer ports: the UDP link with its buffers, and the TCP listeners. */
+final class PeerNetwork implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
+
+    private final ServerConfig config;
+    private final PeerDialer dialer;
+    private final PeerSockets sockets = new PeerSockets();
+    private PeerBuffers buffers;
+    private AeronPeerLink link;
+
+    /** @param tls null if this member has no peer certificate */
+    PeerNetwork(ServerConfig config, TlsContext tls) {
+        this.config = config;
+        dialer = new PeerDialer(tls);
+    }
+
+    PeerDialer dialer() {
+        return dialer;
+    }
+
+    PeerSockets sockets() {
+        return sockets;
+    }
+
+    /** The caller closes the link. */
+    AeronPeerLink openLink(PeerIdentity identity) {
+        ClusterConfig cluster = config.cluster();
+        buffers = PeerBuffers.open(config.dataDirectory());
+        link = new AeronPeerLink(new PeerLinkContext()
+                .identity(identity)
+                .listen(addresses(cluster.listenPeerUrls()))
+                .advertise(addresses(cluster.advertisePeerUrls()))
+                .dialer(dialer)
+                .directory(buffers.directory())
+                .inMemory(buffers.inMemory())
+                .pathMtu(cluster.peerMtu())
+                .frameLengthMax(2 * ServerConfig.MAX_REQUEST_BYTES_MAX) // peers may have a higher limit than ours
+                .dedicated(config.threadingMode() == ThreadingMode.DEDICATED)
+                .sockets(sockets)
+                .info(LOG::info)
+                .log(LOG::warn));
+        return link;
+    }
+
+    /** Adds the TCP ports, which serve the member list and, with TLS, the key exchange. Follows {@link #openLink}. */
+    void addListeners(ClientListeners listeners) {
+        if (config.cluster().isListening()) {
+            listeners.addPeers(config.cluster().listenPeerUrls(), List.of(new KeyExchangeProtocol(link.keyExchange())));
+        }
+    }
+
+    /** Port 0 is no address at which a peer could be reached. */
+    static List<PeerAddress> addresses(List<ListenUrl> urls) {
+        return urls.stream()
+                .filter(url -> url.port() != 0)
+                .map(url -> new PeerAddress(url.host(), url.port(), url.isTls()))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        CloseHelper.close(buffers);
+    }
+}

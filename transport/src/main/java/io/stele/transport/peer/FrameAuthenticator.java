@@ -1,0 +1,104 @@
+package io.stele.transport.peer;
+
+import static io.stele.transport.peer.EncryptedFrameDescriptor.FRAME_NUMBER_OFFSET;
+import static io.stele.transport.peer.EncryptedFrameDescriptor.KEY_ID_OFFSET;
+import static io.stele.transport.peer.EncryptedFrameDescriptor.LANE_OFFSET;
+import static io.stele.transport.peer.EncryptedFrameDescriptor.MAGIC;
+import static io.stele.transport.peer.EncryptedFrameDescriptor.MAGIC_OFFSET;
+import static io.stele.transport.peer.EncryptedFrameDescriptor.OVERHEAD;
+import static io.stele.transport.peer.EncryptedFrameDescriptor.SENDER_OFFSET;
+import static io.stele.transport.peer.EncryptedFrameDescriptor.SEQUENCE_OFFSET;
+
+import java.nio.ByteOrder;
+import java.util.function.LongFunction;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The first check of every incoming piece. It decrypts encrypted pieces and rejects altered or replayed ones, and
+ * plaintext from a member that must encrypt. A rejected piece never reaches the {@link FrameGate}, so it has no effect
+ * on boot IDs or duplicate detection. At most it prompts a key exchange.
+ */
+final class FrameAuthenticator {
+    private static final ByteOrder LITTLE = ByteOrder.LITTLE_ENDIAN;
+
+    private final FrameGate gate;
+    private final LongFunction<PeerKeys> peers;
+    private final ExpandableArrayBuffer piece = new ExpandableArrayBuffer();
+    private final ExpandableArrayBuffer plaintext = new ExpandableArrayBuffer();
+    private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
+    private SessionKeys delivering;
+
+    /** @param peers the keys by member ID; null for an unknown member */
+    FrameAuthenticator(FrameGate gate, LongFunction<PeerKeys> peers) {
+        this.gate = gate;
+        this.peers = peers;
+    }
+
+    /** The keys of the piece that the gate is handling; null if it came in plaintext. */
+    SessionKeys delivering() {
+        return delivering;
+    }
+
+    void onPiece(DirectBuffer buffer, int offset, int length, long nowNs, PeerHandler handler) {
+        delivering = null;
+        short magic = length > PeerFrameDescriptor.HEADER_LENGTH ? buffer.getShort(offset + MAGIC_OFFSET, LITTLE) : 0;
+        if (magic == PeerFrameDescriptor.MAGIC) {
+            onPlaintext(buffer, offset, length, nowNs, handler);
+        } else if (magic == MAGIC && length > OVERHEAD + PeerFrameDescriptor.HEADER_LENGTH) {
+            long sender = buffer.getLong(offset + SENDER_OFFSET, LITTLE);
+            PeerRefusal refusal = decrypt(sender, buffer, offset, length, nowNs);
+            if (refusal == null) {
+                gate.onPiece(view, 0, view.capacity(), piece.getInt(FRAME_NUMBER_OFFSET, LITTLE), nowNs, handler);
+            } else {
+                gate.refuse(refusal, sender, 0);
+            }
+        } else {
+            gate.refuse(PeerRefusal.MALFORMED, 0, 0);
+        }
+    }
+
+    private void onPlaintext(DirectBuffer buffer, int offset, int length, long nowNs, PeerHandler handler) {
+        long sender = buffer.getLong(offset + PeerFrameDescriptor.SENDER_OFFSET, LITTLE);
+        boolean isBulk = buffer.getByte(offset + PeerFrameDescriptor.LANE_OFFSET) == PeerLane.BULK.code();
+        PeerKeys peer = peers.apply(sender);
+        if (peer == null || peer.admitPlaintext(isBulk ? PeerLane.BULK : PeerLane.URGENT, nowNs)) {
+            gate.onPiece(buffer, offset, length, nowNs, handler);
+        } else {
+            gate.refuse(PeerRefusal.PLAINTEXT, sender, 0);
+        }
+    }
+
+    /** Decrypts into the view; returns why the piece is rejected, or null. */
+    private PeerRefusal decrypt(long sender, DirectBuffer buffer, int offset, int length, long nowNs) {
+        PeerKeys peer = peers.apply(sender);
+        if (peer == null) {
+            return PeerRefusal.STRANGER;
+        }
+        SessionKeys keys = peer.forReceiving(buffer.getLong(offset + KEY_ID_OFFSET, LITTLE), nowNs);
+        if (keys == null) {
+            return PeerRefusal.UNKNOWN_KEY;
+        }
+        piece.putBytes(0, buffer, offset, length);
+        plaintext.checkLimit(length);
+        if (!keys.decrypt(piece.byteArray(), length, plaintext.byteArray())) {
+            return PeerRefusal.NOT_AUTHENTIC;
+        }
+        PeerLane lane = PeerLane.of(piece.getByte(LANE_OFFSET));
+        if (lane == null
+                || plaintext.getLong(PeerFrameDescriptor.SENDER_OFFSET, LITTLE) != sender
+                || plaintext.getLong(PeerFrameDescriptor.BOOT_OFFSET, LITTLE)
+                        != keys.peer().bootId()) {
+            return PeerRefusal.NOT_AUTHENTIC;
+        }
+        if (!keys.advance(lane, piece.getLong(SEQUENCE_OFFSET, LITTLE))) {
+            return PeerRefusal.REPLAY;
+        }
+        keys.confirm();
+        peer.onEncrypted(lane);
+        delivering = keys;
+        view.wrap(plaintext.byteArray(), 0, length - OVERHEAD);
+        return null;
+    }
+}

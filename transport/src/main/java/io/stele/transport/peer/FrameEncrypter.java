@@ -1,0 +1,55 @@
+package io.stele.transport.peer;
+
+import static io.stele.transport.peer.EncryptedFrameDescriptor.FRAME_NUMBER_OFFSET;
+import static io.stele.transport.peer.EncryptedFrameDescriptor.KEY_ID_OFFSET;
+import static io.stele.transport.peer.EncryptedFrameDescriptor.LANE_OFFSET;
+import static io.stele.transport.peer.EncryptedFrameDescriptor.MAGIC;
+import static io.stele.transport.peer.EncryptedFrameDescriptor.MAGIC_OFFSET;
+import static io.stele.transport.peer.EncryptedFrameDescriptor.OVERHEAD;
+import static io.stele.transport.peer.EncryptedFrameDescriptor.SENDER_OFFSET;
+import static io.stele.transport.peer.EncryptedFrameDescriptor.SEQUENCE_OFFSET;
+
+import java.nio.ByteOrder;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+
+/** Encrypts outgoing pieces; see {@link EncryptedFrameDescriptor}. */
+final class FrameEncrypter {
+    private static final ByteOrder LITTLE = ByteOrder.LITTLE_ENDIAN;
+
+    private final ExpandableArrayBuffer plaintext = new ExpandableArrayBuffer();
+    private final ExpandableArrayBuffer piece = new ExpandableArrayBuffer();
+    private int frameNumber;
+
+    int nextFrameNumber() {
+        return ++frameNumber;
+    }
+
+    /** Encrypts a plaintext header and the bytes that follow it into {@link #piece()}; returns the length. */
+    int encrypt(
+            SessionKeys keys,
+            PeerLane lane,
+            int number,
+            DirectBuffer header,
+            DirectBuffer body,
+            int offset,
+            int length) {
+        int plaintextLength = PeerFrameDescriptor.HEADER_LENGTH + length;
+        plaintext.putBytes(0, header, 0, PeerFrameDescriptor.HEADER_LENGTH);
+        plaintext.putBytes(PeerFrameDescriptor.HEADER_LENGTH, body, offset, length);
+        piece.checkLimit(plaintextLength + OVERHEAD);
+        piece.putInt(FRAME_NUMBER_OFFSET, number, LITTLE);
+        piece.putByte(LANE_OFFSET, (byte) lane.code());
+        piece.putShort(MAGIC_OFFSET, MAGIC, LITTLE);
+        piece.putLong(SENDER_OFFSET, keys.own().sender(), LITTLE);
+        piece.putLong(KEY_ID_OFFSET, keys.own().keyId(), LITTLE);
+        piece.putLong(SEQUENCE_OFFSET, keys.nextSequence(), LITTLE);
+        keys.encrypt(plaintext.byteArray(), plaintextLength, piece.byteArray());
+        return plaintextLength + OVERHEAD;
+    }
+
+    /** Valid until the next {@link #encrypt}. */
+    DirectBuffer piece() {
+        return piece;
+    }
+}

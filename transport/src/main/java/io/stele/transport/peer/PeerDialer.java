@@ -1,0 +1,80 @@
+package io.stele.transport.peer;
+
+import io.stele.transport.tls.TlsContext;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
+
+/** Opens blocking connections to the peer TCP ports of other members. Any thread. */
+public final class PeerDialer {
+    private static final int PROBE_TIMEOUT_MS = 1_000;
+
+    private final TlsContext tls;
+
+    /** @param tls null if this member has no peer certificate */
+    public PeerDialer(TlsContext tls) {
+        this.tls = tls;
+    }
+
+    /** Connects to the first of the URL's addresses that works, with TLS if it is https. Reads time out too. */
+    public Socket connect(PeerAddress url, int timeoutMs) throws IOException {
+        IOException failure = new UnknownHostException("unknown host " + url.host());
+        for (PeerTarget target : PeerTarget.resolve(List.of(url))) {
+            try {
+                return url.isSecure() ? connectTls(target, timeoutMs) : connectTcp(target.address(), timeoutMs);
+            } catch (IOException e) {
+                failure = failure instanceof SSLException ? failure : e;
+            }
+        }
+        throw failure;
+    }
+
+    SSLSocket connectTls(PeerTarget target, int timeoutMs) throws IOException {
+        if (tls == null) {
+            throw new IOException("the peer URL is https:// but this member has no peer certificate (set"
+                    + " --peer-cert-file, --peer-key-file and --peer-trusted-ca-file, or --peer-auto-tls)");
+        }
+        Socket socket = connectTcp(target.address(), timeoutMs);
+        try {
+            return tls.handshake(socket, target.url().host());
+        } catch (IOException | RuntimeException e) {
+            socket.close();
+            throw new SSLException(e.getMessage(), e);
+        }
+    }
+
+    boolean hasCertificate() {
+        return tls != null;
+    }
+
+    /** Does not block. */
+    boolean isRevoked(List<X509Certificate> chain) {
+        return tls.isRevoked(chain);
+    }
+
+    static boolean isOpen(InetSocketAddress address) {
+        try (Socket socket = connectTcp(address, PROBE_TIMEOUT_MS)) {
+            return socket.isConnected();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static Socket connectTcp(InetSocketAddress address, int timeoutMs) throws IOException {
+        Socket socket = new Socket();
+        try {
+            socket.setTcpNoDelay(true);
+            socket.setSoTimeout(timeoutMs);
+            socket.connect(address, timeoutMs);
+            return socket;
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package io.stele.transport.peer;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
+
+/**
+ * The keys shared with one member, and whether its traffic must be encrypted. Used by the polling thread only, except
+ * for {@link #add}.
+ *
+ * <p>Encryption is required
+ *
+ * <ul>
+ *   <li>if the peer's URL is https, and this member has a peer certificate or an https URL;
+ *   <li>if this member's URL is https, and the peer has exchanged keys with this process.
+ * </ul>
+ *
+ * <p>Without keys nothing is then sent or accepted: a failed exchange never leads to plaintext. A pair that is
+ * exchanging plaintext when the requirement begins has {@link #SWITCH_NS} to switch, so that no request is lost.
+ *
+ * <p>Several sets of keys are valid at once: during a rekey, when both sides dial, and when two processes claim to be
+ * the member.
+ */
+final class PeerKeys {
+    static final long SWITCH_NS = TimeUnit.SECONDS.toNanos(5);
+    static final int SESSIONS_MAX = 8;
+
+    /** After an exchange, frames under earlier keys are still on their way and show nothing. */
+    private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final boolean hasCertificate;
+    private final LongSupplier acceptedBootId;
+    private final ManyToOneConcurrentArrayQueue<SessionKeys> added = new ManyToOneConcurrentArrayQueue<>(SESSIONS_MAX);
+
+    /** Newest first. */
+    private final List<SessionKeys> sessions = new ArrayList<>();
+
+    /** By lane, whether the last accepted piece was plaintext. */
+    private final boolean[] isLanePlaintext = new boolean[PeerLane.values().length];
+
+    private boolean isOwnUrlSecure;
+    private boolean isPeerUrlSecure;
+    private boolean hasExchanged;
+    private boolean isRequired;
+    private boolean isSwitching;
+    private long switchDeadlineNs;
+    private boolean isOutOfSync;
+
+    /** @param acceptedBootId the boot ID of the process that is accepted as the member; 0 if there is none yet */
+    PeerKeys(boolean hasCertificate, LongSupplier acceptedBootId) {
+        this.hasCertificate = hasCertificate;
+        this.acceptedBootId = acceptedBootId;
+    }
+
+    void onUrls(boolean isOwnSecure, boolean isPeerSecure, long nowNs) {
+        isOwnUrlSecure = isOwnSecure;
+        isPeerUrlSecure = isPeerSecure;
+        update(nowNs);
+    }
+
+    /** Hands over the result of an exchange, from any thread. Returns false if too many are waiting. */
+    boolean add(SessionKeys keys) {
+        return added.offer(keys);
+    }
+
+    boolean hasAdded() {
+        return !added.isEmpty();
+    }
+
+    /** Installs added keys, drops expired ones and applies the rules. */
+    void update(long nowNs) {
+        for (SessionKeys keys = added.poll(); keys != null; keys = added.poll()) {
+            if (sessions.size() == SESSIONS_MAX) {
+                int oldest = SESSIONS_MAX - 1;
+                sessions.remove(sessions.get(oldest).equals(forSending()) ? oldest - 1 : oldest);
+            }
+            sessions.add(0, keys);
+            hasExchanged = true;
+            isOutOfSync = false;
+        }
+        for (int i = sessions.size() - 1; i >= 0; i--) {
+            if (sessions.get(i).isExpired(nowNs)) {
+                sessions.remove(i);
+            }
+        }
+        boolean wasRequired = isRequired;
+        isRequired = isOwnUrlSecure ? isPeerUrlSecure || hasExchanged : isPeerUrlSecure && hasCertificate;
+        if (isRequired && !wasRequired) {
+            isSwitching = isLanePlaintext[0] || isLanePlaintext[1];
+            switchDeadlineNs = nowNs + SWITCH_NS;
+            Arrays.fill(isLanePlaintext, isSwitching);
+        }
+        isSwitching &= nowNs - switchDeadlineNs < 0;
+    }
+
+    boolean allowsPlaintext() {
+        return !isRequired || isSwitching;
+    }
+
+    boolean canSend() {
+        return allowsPlaintext() || forSending() != null;
+    }
+
+    /** The newest keys of the process that is accepted as the member, else the newest of any, else null. */
+    SessionKeys forSending() {
+        SessionKeys newest = null;
+        for (int i = 0; i < sessions.size(); i++) {
+            SessionKeys keys = sessions.get(i);
+            if (keys.isConfirmed()) {
+                if (keys.peer().bootId() == acceptedBootId.getAsLong()) {
+                    return keys;
+                }
+                newest = newest == null ? keys : newest;
+            }
+        }
+        return newest;
+    }
+
+    /** The newest keys of each process that has claimed to be the member. */
+    Collection<SessionKeys> forEachProcess() {
+        Map<Long, SessionKeys> byBootId = new LinkedHashMap<>();
+        for (SessionKeys keys : sessions) {
+            if (keys.isConfirmed()) {
+                byBootId.putIfAbsent(keys.peer().bootId(), keys);
+            }
+        }
+        return byBootId.values();
+    }
+
+    /** Null if the key is not known. */
+    SessionKeys forReceiving(long keyId, long nowNs) {
+        if (hasAdded()) {
+            update(nowNs);
+        }
+        for (int i = 0; i < sessions.size(); i++) {
+            if (sessions.get(i).peer().keyId() == keyId) {
+                return sessions.get(i);
+            }
+        }
+        isOutOfSync |= isSettled(nowNs);
+        return null;
+    }
+
+    void onEncrypted(PeerLane lane) {
+        isLanePlaintext[lane.code()] = false;
+    }
+
+    /** Handles the arrival of a plaintext piece; returns whether it is accepted. */
+    boolean admitPlaintext(PeerLane lane, long nowNs) {
+        if (isRequired) {
+            isOutOfSync |= isSettled(nowNs);
+            return isSwitching && isLanePlaintext[lane.code()];
+        }
+        if (isSettled(nowNs)) {
+            sessions.clear(); // the URLs are http again, and the peer has restarted without keys
+        }
+        isLanePlaintext[lane.code()] = true;
+        return true;
+    }
+
+    private boolean isSettled(long nowNs) {
+        return sessions.isEmpty() || sessions.get(0).ageNs(nowNs) >= SETTLE_NS;
+    }
+
+    /** Whether this member should dial the peer for new keys. */
+    boolean needsExchange(long nowNs) {
+        if (!isRequired || !isPeerUrlSecure || hasAdded() || !isSettled(nowNs)) {
+            return false;
+        }
+        SessionKeys keys = forSending();
+        return keys == null || isOutOfSync || keys.needsRekey(nowNs);
+    }
+
+    /** Whether a notice that this process is a duplicate comes from the peer; see {@link KeyOffer#duplicateToken}. */
+    boolean isDuplicateToken(String token) {
+        if (token.isEmpty()) {
+            return !isRequired;
+        }
+        byte[] quoted = token.getBytes(StandardCharsets.UTF_8);
+        return sessions.stream()
+                .map(keys -> keys.own().duplicateToken().getBytes(StandardCharsets.UTF_8))
+                .anyMatch(own -> MessageDigest.isEqual(own, quoted));
+    }
+}

@@ -1,0 +1,240 @@
+package io.stele.transport.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.transport.SendResult;
+import io.stele.transport.client.ClientLinkContext;
+import io.stele.transport.client.KeyExchangeProtocol;
+import io.stele.transport.client.NettyClientLink;
+import io.stele.transport.client.PortSecurity;
+import io.stele.transport.client.PortUse;
+import io.stele.transport.tls.CertificateAuthority;
+import io.stele.transport.tls.CertificateFiles;
+import io.stele.transport.tls.TlsContext;
+import io.stele.transport.tls.TlsSettings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real links that exchange keys over real TLS, with a tap on their UDP ports. */
+class EncryptedPeerLinkTest {
+    private static final String HOST = "127.0.0.1";
+
+    @TempDir
+    private Path directory;
+
+    private final long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    private final List<Member> members = new ArrayList<>();
+    private final List<String> warnings = new CopyOnWriteArrayList<>();
+    private final AtomicLong skippedNs = new AtomicLong();
+    private CertificateAuthority ca;
+    private long lastBootId;
+
+    @BeforeEach
+    void createAuthority() {
+        ca = CertificateAuthority.create(directory, "ca");
+    }
+
+    @AfterEach
+    void closeAll() {
+        CloseHelper.closeAll(List.copyOf(members));
+    }
+
+    @Test
+    void shouldHideFramesFromConversionThroughRekeyAndRestart() throws IOException {
+        Member one = new Member(1, trusted("one"), freePort());
+        Member two = new Member(2, trusted("two"), freePort());
+        introduce(one, two, false);
+        deliver(one, two, "visible");
+        deliver(two, one, "visible");
+        assertTrue(one.tap.hasSeen("visible") && two.tap.hasSeen("visible"));
+
+        introduce(one, two, true);
+        assertTrue(one.link.isConnected(2), "the conversion interrupts replication");
+        awaitKeysNewerThan(one, two, TimeUnit.MINUTES.toNanos(1));
+        deliver(one, two, "secret".repeat(100_000));
+
+        skippedNs.addAndGet(SessionKeys.REKEY_AGE_NS);
+        deliver(two, one, "secret during the rekey");
+        awaitKeysNewerThan(one, two, SessionKeys.REKEY_AGE_NS);
+        deliver(one, two, "secret after the rekey");
+        assertEquals(
+                0, one.link.counters().rejectedFrames(2) + two.link.counters().rejectedFrames(1));
+
+        two.close();
+        Member restarted = new Member(2, two.tls, two.port);
+        introduce(one, restarted, true);
+        until(() -> {
+            restarted.send(1, "secret after the restart");
+            return one.received.events.contains("2: secret after the restart");
+        });
+
+        Member duplicate = new Member(2, two.tls, freePort());
+        duplicate.link.addPeer(1, new PeerAddress(HOST, one.port, true));
+        until(() -> {
+            duplicate.send(1, "secret of a duplicate");
+            return !duplicate.received.takenForCloneBy.isEmpty();
+        });
+        assertEquals(List.of(), restarted.received.takenForCloneBy);
+        assertFalse(one.tap.hasSeen("secret") || two.tap.hasSeen("secret") || restarted.tap.hasSeen("secret"));
+    }
+
+    @Test
+    void shouldCutOffAMemberWhenItsCertificateIsRevoked() throws IOException {
+        CertificateFiles revoked = ca.issue("two", HOST);
+        Member one = new Member(1, tls(ca.settings(ca.issue("one", HOST)).crlFile(ca.revoke())), freePort());
+        Member two = new Member(2, tls(ca.settings(revoked)), freePort());
+        introduce(one, two, true);
+        deliver(two, one, "before");
+
+        ca.revoke(revoked);
+        one.tls.reload();
+
+        assertRefused(one, two, "revoked");
+    }
+
+    @Test
+    void shouldRefuseAMemberOfAnotherAuthority() throws IOException {
+        CertificateFiles foreign =
+                CertificateAuthority.create(directory, "other").issue("two", HOST);
+        Member one = new Member(1, trusted("one"), freePort());
+        Member two = new Member(2, tls(ca.settings(foreign)), freePort());
+        introduce(one, two, true);
+
+        assertRefused(one, two, "unknown authority");
+    }
+
+    /** Both directions of dialling must fail, or the refused member would get keys by being dialled. */
+    private void assertRefused(Member one, Member two, String cause) throws IOException {
+        until(() -> one.link.keysOf(2).forSending() == null);
+        skippedNs.addAndGet(SessionKeys.REKEY_AGE_NS);
+        until(() -> {
+            skippedNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(20));
+            two.send(1, "refused");
+            return hasWarned("exchange with member m2 (2)", cause)
+                    && hasWarned("exchange with member m1 (1)", "failed");
+        });
+        assertEquals(SendResult.NOT_CONNECTED, one.send(2, "refused"));
+        assertEquals(1, one.link.counters().sendFailures(2));
+        assertFalse(one.received.events.contains("2: refused") || one.tap.hasSeen("refused"));
+    }
+
+    private boolean hasWarned(String subject, String cause) {
+        return warnings.stream().anyMatch(line -> line.contains(subject) && line.contains(cause));
+    }
+
+    private void awaitKeysNewerThan(Member one, Member two, long ageNs) throws IOException {
+        until(() -> Stream.of(one.link.keysOf(2), two.link.keysOf(1))
+                .map(PeerKeys::forSending)
+                .allMatch(keys -> keys != null && keys.ageNs(nowNs()) < ageNs));
+    }
+
+    private static void introduce(Member one, Member two, boolean isSecure) {
+        one.link.addPeer(2, "m2", List.of(new PeerAddress(HOST, two.port, isSecure)));
+        two.link.addPeer(1, "m1", List.of(new PeerAddress(HOST, one.port, isSecure)));
+    }
+
+    /** Sends once: the frame must not be lost. */
+    private void deliver(Member from, Member to, String text) throws IOException {
+        until(() -> from.link.isConnected(to.id) && from.send(to.id, text) == SendResult.QUEUED);
+        until(() -> !to.received.frames.isEmpty());
+        assertEquals(text, new String(to.received.frames.remove(0), StandardCharsets.UTF_8));
+    }
+
+    private void until(BooleanSupplier condition) throws IOException {
+        while (!condition.getAsBoolean()) {
+            assertTrue(System.nanoTime() - deadlineNs < 0, () -> "timed out: " + warnings);
+            for (Member member : members) {
+                member.tap.relay();
+                member.link.poll(member.received, 100);
+                member.link.flush();
+            }
+            LockSupport.parkNanos(TimeUnit.MICROSECONDS.toNanos(500));
+        }
+    }
+
+    private long nowNs() {
+        return System.nanoTime() + skippedNs.get();
+    }
+
+    private TlsContext trusted(String name) {
+        return tls(ca.settings(ca.issue(name, HOST)));
+    }
+
+    private TlsContext tls(TlsSettings.Builder settings) {
+        return TlsContext.forServer(settings.clientCertAuth(true).build(), (files, cause) -> warnings.add(cause));
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
+    private final class Member implements AutoCloseable {
+        private final Received received = new Received();
+        private final long id;
+        private final int port;
+        private final TlsContext tls;
+        private final AeronPeerLink link;
+        private final NettyClientLink listener;
+        private final UdpTap tap;
+
+        Member(long id, TlsContext tls, int port) throws IOException {
+            this.id = id;
+            this.tls = tls;
+            this.port = port;
+            int udpPort = freePort();
+            lastBootId++;
+            PeerLinkContext context = new PeerLinkContext()
+                    .identity(new PeerIdentity(7, id, lastBootId))
+                    .listen(List.of(new PeerAddress(HOST, udpPort)))
+                    .directory(directory.resolve("aeron-" + lastBootId))
+                    .inMemory(true)
+                    .dialer(new PeerDialer(tls))
+                    .log(warnings::add);
+            context.clock = EncryptedPeerLinkTest.this::nowNs;
+            context.livenessNs = TimeUnit.SECONDS.toNanos(10);
+            link = new AeronPeerLink(context);
+            listener = new NettyClientLink(new ClientLinkContext()
+                    .identity(7, id, "m" + id, "test")
+                    .address(
+                            new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                            PortUse.MEMBERS,
+                            List.of(new KeyExchangeProtocol(link.keyExchange())),
+                            PortSecurity.tls(tls)));
+            tap = new UdpTap(port, udpPort);
+            members.add(this);
+        }
+
+        int send(long to, String text) {
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            return link.send(to, PeerLane.BULK, new UnsafeBuffer(bytes), 0, bytes.length);
+        }
+
+        @Override
+        public void close() {
+            members.remove(this);
+            CloseHelper.closeAll(link, listener, tap);
+        }
+    }
+}

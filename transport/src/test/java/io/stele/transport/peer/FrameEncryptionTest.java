@@ -1,0 +1,233 @@
+package io.stele.transport.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What member 1 accepts from member 2, without a network. */
+class FrameEncryptionTest {
+    private static final PeerIdentity ONE = new PeerIdentity(7, 1, 11);
+    private static final PeerIdentity TWO = new PeerIdentity(7, 2, 22);
+    private static final PeerIdentity TWO_RESTARTED = new PeerIdentity(7, 2, 23);
+
+    private final PeerCounters counters = new PeerCounters();
+    private final Received received = new Received();
+    private final List<String> gateOutput = new ArrayList<>();
+    private final FrameGate gate =
+            new FrameGate(ONE, 1024, counters, (reason, sender, cluster) -> {}, new FrameGate.Outlet() {
+                @Override
+                public void send(long memberId, byte kind, long question) {
+                    gateOutput.add("question");
+                }
+
+                @Override
+                public void refuse(long memberId) {
+                    gateOutput.add("duplicate");
+                }
+            });
+    private final PeerKeys keys = new PeerKeys(true, () -> gate.acceptedBootId(2));
+    private final FrameAuthenticator authenticator = new FrameAuthenticator(gate, id -> id == 2 ? keys : null);
+    private long nowNs;
+    private final KeyExchange exchange = new KeyExchange(ONE, () -> nowNs, chain -> false);
+
+    @BeforeEach
+    void addPeer() {
+        gate.addPeer(2);
+        exchange.addPeer(2, keys);
+        keys.onUrls(true, true, nowNs);
+    }
+
+    @Test
+    void shouldRejectEveryFlippedBitAndEveryTruncation() {
+        byte[] piece = encrypted(exchange(TWO), PeerLane.BULK, "value");
+        for (int bit = 0; bit < piece.length * Byte.SIZE; bit++) {
+            byte[] altered = piece.clone();
+            altered[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+            deliver(altered);
+        }
+        for (int length = 0; length < piece.length; length++) {
+            deliver(Arrays.copyOf(piece, length));
+        }
+        assertEquals(List.of(), received.events);
+        assertEquals(
+                9L * piece.length,
+                Arrays.stream(PeerRefusal.values()).mapToLong(counters::refused).sum());
+
+        deliver(piece);
+        assertEquals(List.of("2 lives", "2: value"), received.events);
+    }
+
+    @Test
+    void shouldRejectReplaysButLetOneLaneOvertakeTheOther() {
+        SessionKeys two = exchange(TWO);
+        byte[] bulk = encrypted(two, PeerLane.BULK, "entry");
+        byte[] urgent = encrypted(two, PeerLane.URGENT, "vote");
+
+        deliver(urgent, bulk, bulk);
+        exchange(TWO);
+        deliver(urgent);
+
+        assertEquals(List.of("2 lives", "2: vote", "2: entry"), received.events);
+        assertEquals(2, counters.refused(PeerRefusal.REPLAY));
+        assertEquals(2, counters.rejectedFrames(2));
+    }
+
+    @Test
+    void shouldUseANewKeyForEachDirectionAndExchange() {
+        SessionKeys first = exchange(TWO);
+        SessionKeys second = exchange(TWO);
+
+        assertEquals(
+                4,
+                Stream.of(first.own(), first.peer(), second.own(), second.peer())
+                        .map(KeyOffer::key)
+                        .distinct()
+                        .count());
+    }
+
+    @Test
+    void shouldNotJoinPiecesOfDifferentFrames() {
+        SessionKeys two = exchange(TWO);
+
+        deliver(
+                encrypt(two, PeerLane.BULK, 1, piece(TWO, PeerLane.BULK, "aa", 0, 4)),
+                encrypt(two, PeerLane.BULK, 2, piece(TWO, PeerLane.BULK, "bb", 2, 4)));
+
+        assertEquals(List.of("2 lives"), received.events);
+        assertEquals(1, counters.refused(PeerRefusal.GAP));
+    }
+
+    @Test
+    void shouldKeepUnauthenticatedBootIdsFromTheGate() {
+        SessionKeys two = exchange(TWO);
+        deliver(encrypted(two, PeerLane.BULK, "first"));
+        byte[] claim = piece(TWO_RESTARTED, PeerLane.URGENT, "x", 0, 1);
+
+        for (int i = 0; i < 3; i++) {
+            deliver(claim, encrypt(two, PeerLane.URGENT, 0, claim));
+            advance(TimeUnit.SECONDS.toNanos(1));
+        }
+
+        assertEquals(List.of("2 lives", "2: first"), received.events);
+        assertEquals(List.of(), gateOutput);
+        assertFalse(keys.isDuplicateToken(""));
+        assertFalse(keys.isDuplicateToken(two.own().duplicateToken()));
+        assertTrue(keys.isDuplicateToken(two.peer().duplicateToken()));
+    }
+
+    @Test
+    void shouldKeepSendingToTheAcceptedProcessWhileAnotherExchangesKeys() {
+        deliver(encrypted(exchange(TWO), PeerLane.BULK, "first"));
+        for (int i = 0; i < 2 * PeerKeys.SESSIONS_MAX; i++) {
+            exchange(TWO_RESTARTED);
+        }
+        assertEquals(TWO.bootId(), keys.forSending().peer().bootId());
+    }
+
+    @Test
+    void shouldExpireKeysWithoutFallingBackToPlaintext() {
+        SessionKeys two = exchange(TWO);
+        advance(SessionKeys.REKEY_AGE_NS - 1);
+        assertFalse(keys.needsExchange(nowNs));
+        advance(1);
+        assertTrue(keys.needsExchange(nowNs) && keys.canSend());
+
+        advance(SessionKeys.AGE_NS_MAX);
+        deliver(encrypted(two, PeerLane.BULK, "late"), plaintext(PeerLane.BULK, "plain"));
+
+        assertFalse(keys.canSend());
+        assertEquals(List.of(), received.events);
+    }
+
+    @Test
+    void shouldSwitchARunningPairLaneByLaneAndWithinALimit() {
+        keys.onUrls(true, false, nowNs);
+        deliver(plaintext(PeerLane.URGENT, "before"));
+
+        deliver(
+                encrypted(exchange(TWO), PeerLane.URGENT, "encrypted"),
+                plaintext(PeerLane.URGENT, "after"),
+                plaintext(PeerLane.BULK, "in flight"));
+        advance(PeerKeys.SWITCH_NS);
+        deliver(plaintext(PeerLane.BULK, "late"));
+
+        assertEquals(List.of("2 lives", "2: before", "2: encrypted", "2: in flight"), received.events);
+        assertFalse(keys.allowsPlaintext());
+    }
+
+    @Test
+    void shouldNotSendPlaintextWhenAnHttpsMemberStartsWithoutItsCertificate() {
+        PeerKeys without = new PeerKeys(false, () -> 0);
+        without.onUrls(true, true, nowNs);
+        assertFalse(without.canSend());
+    }
+
+    @Test
+    void shouldGiveNoKeyToAnotherClusterOrMember() {
+        for (byte[] request : List.of(
+                KeyOffer.generate(new PeerIdentity(8, 2, 22), 1).bytes(),
+                KeyOffer.generate(new PeerIdentity(7, 3, 33), 1).bytes(),
+                KeyOffer.generate(TWO, 3).bytes(),
+                new byte[KeyOffer.LENGTH])) {
+            assertEquals(1, exchange.respond(request, List.of()).bytes().remaining());
+        }
+        assertFalse(keys.hasAdded());
+    }
+
+    /** Returns member 2's side. */
+    private SessionKeys exchange(PeerIdentity dialler) {
+        KeyOffer own = KeyOffer.generate(dialler, 1);
+        KeyExchange.Response response = exchange.respond(own.bytes(), List.of());
+        byte[] offer = new byte[KeyOffer.LENGTH];
+        response.bytes().get(1, offer);
+        response.onConfirmed().run();
+        keys.update(nowNs);
+        return new SessionKeys(own, new KeyOffer(offer), () -> false, nowNs);
+    }
+
+    private void advance(long durationNs) {
+        nowNs += durationNs;
+        keys.update(nowNs);
+    }
+
+    private void deliver(byte[]... pieces) {
+        for (byte[] piece : pieces) {
+            authenticator.onPiece(new UnsafeBuffer(piece), 0, piece.length, nowNs, received);
+        }
+    }
+
+    private static byte[] plaintext(PeerLane lane, String text) {
+        return piece(TWO, lane, text, 0, text.length());
+    }
+
+    private static byte[] encrypted(SessionKeys session, PeerLane lane, String text) {
+        return encrypt(session, lane, 0, plaintext(lane, text));
+    }
+
+    private static byte[] piece(PeerIdentity sender, PeerLane lane, String text, int pieceAt, int frameLength) {
+        byte[] body = text.getBytes(StandardCharsets.US_ASCII);
+        FrameSealer sealer = new FrameSealer(sender);
+        sealer.seal(1, lane, frameLength, pieceAt, new UnsafeBuffer(body), 0, body.length);
+        byte[] piece = Arrays.copyOf(sealer.header().byteArray(), sealer.headerLength() + body.length);
+        System.arraycopy(body, 0, piece, sealer.headerLength(), body.length);
+        return piece;
+    }
+
+    private static byte[] encrypt(SessionKeys session, PeerLane lane, int frameNumber, byte[] piece) {
+        FrameEncrypter encrypter = new FrameEncrypter();
+        UnsafeBuffer buffer = new UnsafeBuffer(piece);
+        int bodyAt = PeerFrameDescriptor.HEADER_LENGTH;
+        int length = encrypter.encrypt(session, lane, frameNumber, buffer, buffer, bodyAt, piece.length - bodyAt);
+        return Arrays.copyOf(encrypter.piece().byteArray(), length);
+    }
+}

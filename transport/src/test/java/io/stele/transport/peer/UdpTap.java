@@ -1,0 +1,64 @@
+package io.stele.transport.peer;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import org.agrona.CloseHelper;
+
+/** Relays datagrams between a public port and a member's real one, and records them. Driven by the test's thread. */
+final class UdpTap implements AutoCloseable {
+    private final DatagramChannel front;
+    private final InetSocketAddress member;
+    private final Map<SocketAddress, DatagramChannel> bySender = new HashMap<>();
+    private final ByteBuffer buffer = ByteBuffer.allocate(64 * 1024);
+    private final StringBuilder seen = new StringBuilder();
+
+    UdpTap(int port, int memberPort) throws IOException {
+        front = open(port);
+        member = new InetSocketAddress(InetAddress.getLoopbackAddress(), memberPort);
+    }
+
+    boolean hasSeen(String text) {
+        return seen.indexOf(text) >= 0;
+    }
+
+    void relay() throws IOException {
+        for (SocketAddress from = receive(front); from != null; from = receive(front)) {
+            if (!bySender.containsKey(from)) {
+                bySender.put(from, open(0));
+            }
+            bySender.get(from).send(buffer, member);
+        }
+        for (Map.Entry<SocketAddress, DatagramChannel> back : bySender.entrySet()) {
+            while (receive(back.getValue()) != null) {
+                front.send(buffer, back.getKey());
+            }
+        }
+    }
+
+    private SocketAddress receive(DatagramChannel channel) throws IOException {
+        SocketAddress from = channel.receive(buffer.clear());
+        seen.append(StandardCharsets.ISO_8859_1.decode(buffer.flip().duplicate()));
+        return from;
+    }
+
+    private static DatagramChannel open(int port) throws IOException {
+        DatagramChannel channel =
+                DatagramChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        channel.setOption(StandardSocketOptions.SO_RCVBUF, 2 * 1024 * 1024).configureBlocking(false);
+        return channel;
+    }
+
+    @Override
+    public void close() {
+        CloseHelper.closeAll(bySender.values());
+        CloseHelper.close(front);
+    }
+}
