@@ -46,7 +46,7 @@ public final class SnapshotReader implements AutoCloseable {
             byte[] hash = hash(file, checksHash);
             UnsafeBuffer buffer = new UnsafeBuffer(begin);
             if (begin.length < SnapshotDescriptor.HEADER_LENGTH) {
-                throw new SnapshotException(file + " is cut off");
+                throw new SnapshotException(file + " is truncated");
             }
             long format =
                     Integer.toUnsignedLong(buffer.getInt(SnapshotDescriptor.FORMAT_OFFSET, ByteOrder.LITTLE_ENDIAN));
@@ -94,8 +94,10 @@ public final class SnapshotReader implements AutoCloseable {
         }
         boolean isEtcds = begin.length >= BBOLT_MAGIC_OFFSET + Integer.BYTES
                 && buffer.getInt(BBOLT_MAGIC_OFFSET, ByteOrder.LITTLE_ENDIAN) == BBOLT_MAGIC;
-        throw new SnapshotException(
-                file + (isEtcds ? " is a snapshot of etcd's, not one of Stele's" : " is not a snapshot of Stele's"));
+        throw new SnapshotException(file
+                + (isEtcds
+                        ? " is an etcd snapshot; 'stele snapshot restore' verifies and converts it"
+                        : " is not a Stele snapshot"));
     }
 
     /** The hash that the file ends with; null where there is none and none is wanted. */
@@ -103,7 +105,7 @@ public final class SnapshotReader implements AutoCloseable {
         long length = Files.size(file);
         if (length % SnapshotDescriptor.BLOCK_LENGTH != SnapshotDescriptor.HASH_LENGTH) {
             if (checks) {
-                throw new SnapshotException(file + " is cut off: it does not end with a SHA-256");
+                throw new SnapshotException(file + " is truncated: it does not end with a SHA-256");
             }
             return null;
         }
@@ -133,7 +135,7 @@ public final class SnapshotReader implements AutoCloseable {
 
     private static SnapshotException unreadable(Path file, IOException e) {
         return new SnapshotException(
-                file + (e instanceof EOFException ? " is cut off" : " cannot be read: " + e.getMessage()), e);
+                file + (e instanceof EOFException ? " is truncated" : " cannot be read: " + e.getMessage()), e);
     }
 
     public SnapshotHeader header() {
