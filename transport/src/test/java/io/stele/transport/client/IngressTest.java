@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.transport.Requests;
+import java.util.List;
 import java.util.Random;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -54,5 +55,18 @@ class IngressTest {
         }
         assertEquals(offered, recorder.correlationIds.size());
         assertEquals(1, recorder.disconnected.size());
+    }
+
+    @Test
+    void shouldQueueOneLongFrameAtATimeInOrder() {
+        recorder.connected.add(1L);
+        assertTrue(ingress.offerRequest(1, null, 0, buffer, 0, Requests.put(buffer, 0, 1, "key", new byte[20_000])));
+        assertTrue(ingress.offerRequest(1, null, 0, buffer, 0, Requests.put(buffer, 0, 2, "key", new byte[1])));
+        int length = Requests.put(buffer, 0, 3, "key", new byte[20_000]);
+        assertFalse(ingress.offerRequest(1, null, 0, buffer, 0, length));
+        ingress.poll(recorder, 10);
+        assertTrue(ingress.offerRequest(1, null, 0, buffer, 0, length));
+        ingress.poll(recorder, 10);
+        assertEquals(List.of(1L, 2L, 3L), recorder.correlationIds);
     }
 }
