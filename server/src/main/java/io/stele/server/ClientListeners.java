@@ -45,6 +45,7 @@ final class ClientListeners implements AutoCloseable {
     ClientLinkContext context(long clusterId, long memberId) {
         context.identity(clusterId, memberId, config.name(), Version.NUMBER)
                 .requestBytesMax(config.maxRequestBytes())
+                .socketsMax(DescriptorBudget.clientSockets(ClientLinkContext.CONNECTIONS_MAX_DEFAULT))
                 .goodbyes(new GoodbyeLog(SystemNanoClock.INSTANCE, LOG::warn));
         ServiceLoader.load(ClientFace.class).forEach(faces::add);
         addClients(config.listenClientUrls(), clientUse());

@@ -270,11 +270,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         channel.closeFuture().addListener(future -> link.limit(point).leave(address));
         channel.pipeline().remove(this);
         HeldReads held = channel.pipeline().get(HeldReads.class);
-        if (held == null) {
-            protocol.adopt(channel, received);
-        } else {
+        if (held != null) {
             held.putBack(received);
-            protocol.adopt(channel, Unpooled.EMPTY_BUFFER);
+        }
+        try {
+            protocol.adopt(channel, held == null ? received : Unpooled.EMPTY_BUFFER);
+        } catch (RuntimeException | OutOfMemoryError e) { // such as no thread or descriptor left to start the gateway
+            link.goodbye(GoodbyeReason.OVERLOADED, channel, "cannot serve the client's protocol: " + e);
+            channel.close();
         }
     }
 

@@ -10,6 +10,8 @@ import org.agrona.BitUtil;
 
 /** How a {@link NettyClientLink} is to be; {@link #conclude} checks it. Limits are bytes or counts. */
 public final class ClientLinkContext {
+    public static final int CONNECTIONS_MAX_DEFAULT = 10_000;
+
     private static final int FRAME_SLACK_BYTES = 512 * 1024 - 64;
     /** The ingress ring takes messages of at most an eighth of its capacity. */
     private static final int RING_MESSAGES_MIN = 8;
@@ -36,7 +38,8 @@ public final class ClientLinkContext {
     long spinNs;
     int requestBytesMax = 1536 * 1024;
     GoodbyeListener goodbyes = (reason, remote, text) -> {};
-    int connectionsMax = 10_000;
+    int connectionsMax = CONNECTIONS_MAX_DEFAULT;
+    int socketsMax = Integer.MAX_VALUE;
     int connectionsPerAddressMax;
     int inFlightMax = 1_000;
     int connectionQueueBytesMax = 4 * 1024 * 1024;
@@ -132,6 +135,12 @@ public final class ClientLinkContext {
     /** Connections from outside, and as many from within the process. */
     public ClientLinkContext connectionsMax(int value) {
         connectionsMax = value;
+        return this;
+    }
+
+    /** A lower limit for connections from outside, which take a file descriptor each. */
+    public ClientLinkContext socketsMax(int value) {
+        socketsMax = value;
         return this;
     }
 

@@ -131,7 +131,7 @@ public final class LocalConnection implements Recipient {
                 discard();
             } else {
                 close();
-                handler.onClosed("a reply could not be taken: " + e);
+                handler.onClosed("cannot process a response: " + e);
             }
             throw e;
         }

@@ -76,7 +76,8 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         context.conclude();
         this.context = context;
         int peersMax = ClientLinkContext.PEER_CONNECTIONS_MAX;
-        clientLimit = new ConnectionLimit(context.connectionsMax, context.connectionsPerAddressMax);
+        clientLimit = new ConnectionLimit(
+                Math.min(context.connectionsMax, context.socketsMax), context.connectionsPerAddressMax);
         peerLimit = new ConnectionLimit(peersMax, peersMax / 2);
         table = new ConnectionTable(context.connectionsMax + peersMax, context.connectionsMax);
         threads = new NetworkThreads(
