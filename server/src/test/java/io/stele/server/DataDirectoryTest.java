@@ -10,6 +10,8 @@ import io.stele.storage.file.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,5 +52,23 @@ final class DataDirectoryTest {
         Files.createFile(parent.resolve("superblock"));
         Files.createFile(parent.resolve("note.txt"));
         DataDirectory.open(parent).close();
+    }
+
+    /** CVE-2020-15113. */
+    @Test
+    void shouldGiveNewAndEmptyDirectoriesMode0700() throws IOException {
+        Files.setPosixFilePermissions(parent, PosixFilePermissions.fromString("rwxrwxrwx"));
+        for (Path directory : List.of(parent, parent.resolve("new"))) {
+            DataDirectory.open(directory).close();
+            assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)));
+        }
+    }
+
+    @Test
+    void shouldNameTheMigrationCommandForADirectoryOfEtcd() throws IOException {
+        Files.createDirectories(parent.resolve("member/wal"));
+        assertTrue(assertThrows(StorageException.class, () -> DataDirectory.open(parent))
+                .getMessage()
+                .contains("stele snapshot restore"));
     }
 }

@@ -27,6 +27,7 @@ public final class EtcdFlags {
             "enable-log-rotation",
             "enable-distributed-tracing",
             "unsafe-no-fsync",
+            "debug",
             "discovery-insecure-transport",
             "discovery-insecure-skip-tls-verify",
             "experimental-initial-corrupt-check",
@@ -73,6 +74,9 @@ public final class EtcdFlags {
             "discovery-fallback",
             "discovery-proxy",
             "logger",
+            "log-package-levels",
+            "log-output",
+            "experimental-enable-v2v3",
             "log-rotation-config-json",
             "distributed-tracing-address",
             "distributed-tracing-service-name",
@@ -99,6 +103,7 @@ public final class EtcdFlags {
     /** These may be lists in a file. */
     private static final Set<String> LISTS = Set.of(
             "log-outputs",
+            "discovery-endpoints",
             "cipher-suites",
             "client-cert-allowed-cn",
             "client-cert-allowed-hostname",
@@ -150,7 +155,7 @@ public final class EtcdFlags {
     /** The value of etcd's variable for a flag; null where it is not set, or to nothing. */
     static String fromEnvironment(Map<String, String> environment, String flag) {
         for (String name : new String[] {flag, EXPERIMENTAL + flag}) {
-            String value = environment.get(ServerOptions.variable(ENVIRONMENT_PREFIX, name));
+            String value = environment.get(FlagDefaults.variable(ENVIRONMENT_PREFIX, name));
             if (value != null && !value.isEmpty()) {
                 return value;
             }

@@ -14,45 +14,51 @@ final class FaceOptions {
 
     @Option(
             names = "--listen-client-http-urls",
-            description = "Comma-separated URLs to listen on for HTTP/1.1 alone; it is not served at"
-                    + " --listen-client-urls then.")
+            paramLabel = "URLS",
+            description = "URLs that serve only HTTP. If set, --listen-client-urls no longer serve HTTP.")
     private String listenHttpUrls;
 
     @Option(
             names = "--listen-metrics-urls",
-            description = "Comma-separated URLs to listen on for /metrics, /health, /livez and /readyz alone.")
+            paramLabel = "URLS",
+            description = "Additional URLs that serve only metrics and health checks.")
     private String listenMetricsUrls;
 
     @Option(
             names = "--max-concurrent-streams",
             defaultValue = "10000",
-            description = "Calls that a gRPC connection may have open at once (default: ${DEFAULT-VALUE}).")
+            paramLabel = "N",
+            description = "Maximum number of open streams on one gRPC connection (default: ${DEFAULT-VALUE}).")
     private long maxConcurrentStreams;
 
     @Option(
             names = "--grpc-keepalive-min-time",
             defaultValue = "5s",
-            description = "A gRPC client that pings more often than this is cut off (default: ${DEFAULT-VALUE}).")
+            paramLabel = "DURATION",
+            description = "Disconnect a gRPC client that pings more often than this (default: ${DEFAULT-VALUE}).")
     private String keepaliveMinTime;
 
     @Option(
             names = "--grpc-keepalive-interval",
             defaultValue = "2h",
-            description = "A gRPC connection that is silent so long is pinged; 0: as gRPC does by itself"
-                    + " (default: ${DEFAULT-VALUE}).")
+            paramLabel = "DURATION",
+            description = "Ping a gRPC client after this long without traffic (default: ${DEFAULT-VALUE}).")
     private String keepaliveInterval;
 
     @Option(
             names = "--grpc-keepalive-timeout",
             defaultValue = "20s",
-            description = "And closed when it has not answered after so long (default: ${DEFAULT-VALUE}).")
+            paramLabel = "DURATION",
+            description = "Disconnect a gRPC client that does not answer a ping within this time (default:"
+                    + " ${DEFAULT-VALUE}).")
     private String keepaliveTimeout;
 
     @Option(
             names = "--bcrypt-cost",
             defaultValue = "10",
-            description = "Work that goes into the hash of a password; each step doubles it"
-                    + " (default: ${DEFAULT-VALUE}).")
+            paramLabel = "N",
+            description = "Cost of new password hashes, 4 to 31. Each step doubles the time of a login (default:"
+                    + " ${DEFAULT-VALUE}).")
     private int bcryptCost;
 
     @Option(
@@ -60,7 +66,8 @@ final class FaceOptions {
             arity = "0..1",
             defaultValue = "false",
             fallbackValue = "true",
-            description = "Serve etcd's API of version 2 (/v2/keys), too (default: ${DEFAULT-VALUE}).")
+            paramLabel = "BOOL",
+            description = "Serve etcd's v2 API at /v2/keys (default: ${DEFAULT-VALUE}).")
     private boolean enableV2;
 
     @Option(
@@ -68,26 +75,30 @@ final class FaceOptions {
             arity = "0..1",
             defaultValue = "true",
             fallbackValue = "true",
-            description = "Serve etcd's API as JSON over HTTP (default: ${DEFAULT-VALUE}).")
+            paramLabel = "BOOL",
+            description = "Serve etcd's v3 API as JSON over HTTP (default: ${DEFAULT-VALUE}).")
     private boolean enableGrpcGateway;
 
     @Option(
             names = "--cors",
             defaultValue = "*",
-            description = "Comma-separated origins whose pages may ask over HTTP (default: ${DEFAULT-VALUE}).")
+            paramLabel = "ORIGINS",
+            description = "Origins that browsers may send cross-origin requests from (default: ${DEFAULT-VALUE}).")
     private String cors;
 
     @Option(
             names = "--host-whitelist",
             defaultValue = "*",
-            description = "Comma-separated names by which this member may be asked over HTTP"
-                    + " (default: ${DEFAULT-VALUE}).")
+            paramLabel = "HOSTS",
+            description = "Host headers accepted over plaintext HTTP, against DNS rebinding (default:"
+                    + " ${DEFAULT-VALUE}).")
     private String hostWhitelist;
 
     @Option(
             names = "--metrics",
             defaultValue = "basic",
-            description = "basic, or extensive: how long calls take, too (default: ${DEFAULT-VALUE}).")
+            paramLabel = "LEVEL",
+            description = "basic, or extensive to add gRPC latency histograms (default: ${DEFAULT-VALUE}).")
     private String metrics;
 
     FaceConfig toConfig() {

@@ -2,6 +2,7 @@ package io.stele.server.config;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -10,31 +11,37 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The server's flags. A value comes from the command line, else from the environment ({@code STELE_NAME} for
- * {@code --name}), else from {@code --config-file}, else from the default. etcd's variables ({@code ETCD_NAME}) count
- * as at etcd: only where there is no file.
+ * The server's flags. {@link FlagDefaults} supplies those that are not on the command line.
  */
 public final class ServerOptions {
-    private static final String ENVIRONMENT_PREFIX = "STELE_";
+    private static final Path DATA_DIRECTORY_DEFAULT = Path.of("stele.data");
+    private static final int ELECTION_TIMEOUT_MS_DEFAULT = 250;
 
-    @Option(names = "--name", defaultValue = "default", description = "Human-readable name of this member.")
+    @Option(
+            names = "--name",
+            defaultValue = "default",
+            paramLabel = "NAME",
+            description = "Name of this member, unique in its cluster (default: ${DEFAULT-VALUE}).")
     private String name;
 
     @Option(
             names = "--data-dir",
-            defaultValue = "stele.data",
-            description = "Directory of everything durable (default: ${DEFAULT-VALUE}).")
-    private Path dataDirectory;
+            paramLabel = "DIR",
+            description = "Directory for the WAL and the page store (default: stele.data).")
+    private Path givenDataDirectory;
 
     @Option(
             names = "--listen-client-urls",
             defaultValue = "http://127.0.0.1:2379",
-            description = "Comma-separated URLs to listen on for clients (default: ${DEFAULT-VALUE}).")
+            paramLabel = "URLS",
+            description = "URLs to listen on for clients: http://, https://, unix:// or unixs://. Each serves the"
+                    + " native protocol, gRPC and HTTP (default: ${DEFAULT-VALUE}).")
     private String listenClientUrls;
 
     @Option(
             names = "--advertise-client-urls",
-            description = "Comma-separated URLs that clients are told (default: those listened on).")
+            paramLabel = "URLS",
+            description = "Client URLs to publish in the member list (default: --listen-client-urls).")
     private String advertiseClientUrls;
 
     @Mixin
@@ -43,15 +50,17 @@ public final class ServerOptions {
     @Option(
             names = "--heartbeat-interval",
             defaultValue = "50",
-            description = "Milliseconds of a heartbeat interval (default: ${DEFAULT-VALUE}).")
+            paramLabel = "MS",
+            description = "Milliseconds between heartbeats from the leader (default: ${DEFAULT-VALUE}).")
     private int heartbeatIntervalMs;
 
     @Option(
             names = "--election-timeout",
-            defaultValue = "250",
-            description =
-                    "A follower campaigns after one to two times as many milliseconds (default: ${DEFAULT-VALUE}).")
-    private int electionTimeoutMs;
+            paramLabel = "MS",
+            description = "A follower starts an election after one to two times this many milliseconds without a"
+                    + " heartbeat. At least 5 heartbeats (default: 250, or 10 heartbeats if --heartbeat-interval"
+                    + " is over 50).")
+    private Integer electionTimeoutMs;
 
     @Mixin
     private final FaceOptions faces = new FaceOptions();
@@ -65,70 +74,84 @@ public final class ServerOptions {
     @Option(
             names = "--max-request-bytes",
             defaultValue = "1572864",
-            description = "Largest request accepted, in bytes (default: ${DEFAULT-VALUE}).")
+            paramLabel = "BYTES",
+            description = "Maximum size of a request. Values over 8 MiB count as 8 MiB (default: ${DEFAULT-VALUE}).")
     private int maxRequestBytes;
 
     @Option(
             names = "--max-txn-ops",
             defaultValue = "128",
-            description = "Most operations in one branch of a transaction (default: ${DEFAULT-VALUE}).")
+            paramLabel = "N",
+            description = "Maximum number of operations in one branch of a transaction (default: ${DEFAULT-VALUE}).")
     private int maxTxnOps;
 
     @Option(
             names = "--auto-compaction-mode",
             defaultValue = "periodic",
-            description = "What --auto-compaction-retention counts: periodic or revision (default: ${DEFAULT-VALUE}).")
+            paramLabel = "MODE",
+            description = "Unit of --auto-compaction-retention: periodic or revision (default: ${DEFAULT-VALUE}).")
     private String autoCompactionMode;
 
     @Option(
             names = "--auto-compaction-retention",
             defaultValue = "0",
-            description = "History that is kept: hours or a time like 30m (periodic), or revisions (revision);"
-                    + " 0 keeps all (default: ${DEFAULT-VALUE}).")
+            paramLabel = "AMOUNT",
+            description = "MVCC history to keep: hours or a duration (periodic), or a number of revisions"
+                    + " (revision). 0 turns auto compaction off (default: ${DEFAULT-VALUE}).")
     private String autoCompactionRetention;
 
     @Option(
             names = "--watch-progress-notify-interval",
             defaultValue = "10m",
-            description = "A watch that asked for it is told how far it is after so long without an event, such as 5s"
+            paramLabel = "DURATION",
+            description = "Interval between progress notifications on idle watches created with progress_notify"
                     + " (default: ${DEFAULT-VALUE}).")
     private String watchProgressNotifyInterval;
 
     @Option(
             names = "--checkpoint-bytes",
             defaultValue = "67108864",
-            description = "Log bytes after which a checkpoint is written (default: ${DEFAULT-VALUE}).")
+            paramLabel = "BYTES",
+            description = "WAL bytes between checkpoints of the page store. Less makes crash recovery faster and"
+                    + " writes more to disk (default: ${DEFAULT-VALUE}).")
     private long checkpointBytes;
 
     @Option(
             names = "--wal-segment-bytes",
             defaultValue = "67108864",
-            description = "Length of one write-ahead log file (default: ${DEFAULT-VALUE}).")
+            paramLabel = "BYTES",
+            description = "Size of one WAL file (default: ${DEFAULT-VALUE}).")
     private int walSegmentBytes;
 
     @Option(
             names = "--quota-backend-bytes",
             defaultValue = "-1",
-            description = "Bytes of live data and history beyond which nothing is added; 0: 2 GiB, as etcd has it;"
-                    + " negative: what the disk holds (default: ${DEFAULT-VALUE}).")
+            paramLabel = "BYTES",
+            description = "Raise the NOSPACE alarm and refuse new data when keys and history exceed this size. 0"
+                    + " means 2 GiB, as in etcd; a negative value means no quota (default: ${DEFAULT-VALUE}).")
     private long quotaBackendBytes;
 
     @Option(
             names = "--io-threads",
             defaultValue = "0",
-            description = "Threads that serve the network; 0: the node's own thread does (default: ${DEFAULT-VALUE}).")
+            paramLabel = "N",
+            description = "Threads for native client connections. With 0, the node thread serves them (default:"
+                    + " ${DEFAULT-VALUE}).")
     private int ioThreads;
 
     @Option(
             names = "--threading-mode",
             defaultValue = "SHARED",
-            description = "SHARED for few cores, DEDICATED for cores to spare (default: ${DEFAULT-VALUE}).")
+            paramLabel = "MODE",
+            description = "SHARED: threads sleep when idle. DEDICATED: they spin for lower latency, and each needs"
+                    + " its own core (default: ${DEFAULT-VALUE}).")
     private ThreadingMode threadingMode;
 
     @Option(
             names = "--log-level",
             defaultValue = "info",
-            description = "One of debug, info, warn, error (default: ${DEFAULT-VALUE}).")
+            paramLabel = "LEVEL",
+            description = "Lowest level to log: debug, info, warn or error (default: ${DEFAULT-VALUE}).")
     private String logLevel;
 
     @Option(
@@ -152,7 +175,10 @@ public final class ServerOptions {
             description = "Log a warning when a request takes longer in total (default: ${DEFAULT-VALUE}).")
     private String warningUnaryRequestDuration;
 
-    @Option(names = "--config-file", description = "YAML file with any of these flags as keys, without the dashes.")
+    @Option(
+            names = "--config-file",
+            paramLabel = "FILE",
+            description = "YAML file with flag names as keys, in etcd's format.")
     @SuppressWarnings("UnusedVariable") // here for the help and for unknown-flag checks; read before parsing
     private Path configFile;
 
@@ -165,6 +191,7 @@ public final class ServerOptions {
         if (!level.matches("debug|info|warn|error")) {
             throw new ConfigException("--log-level must be one of debug, info, warn, error, got '" + logLevel + "'");
         }
+        Path dataDirectory = dataDirectory();
         var listen = ListenUrl.parseClientList("--listen-client-urls", listenClientUrls);
         var advertise = advertiseClientUrls == null
                 ? listen
@@ -176,8 +203,8 @@ public final class ServerOptions {
                 advertise,
                 cluster.toConfig(name, Files.exists(dataDirectory.resolve("superblock"))),
                 heartbeatIntervalMs,
-                electionTimeoutMs,
-                maxRequestBytes,
+                electionTimeoutMs(),
+                Math.min(maxRequestBytes, ServerConfig.MAX_REQUEST_BYTES_MAX),
                 maxTxnOps,
                 checkpointBytes,
                 walSegmentBytes,
@@ -191,6 +218,37 @@ public final class ServerOptions {
                 optionalSettings());
         config.requireCertificates();
         return config;
+    }
+
+    /** The values that etcd accepts, and that {@link #toConfig} had to change. */
+    public List<String> warnings() {
+        return maxRequestBytes <= ServerConfig.MAX_REQUEST_BYTES_MAX
+                ? List.of()
+                : List.of("--max-request-bytes " + maxRequestBytes
+                        + " is more than the page store supports: requests over " + ServerConfig.MAX_REQUEST_BYTES_MAX
+                        + " bytes are rejected");
+    }
+
+    /** Refuses to start empty where the same command line opens etcd's default directory. */
+    private Path dataDirectory() {
+        if (givenDataDirectory != null) {
+            return givenDataDirectory;
+        }
+        Path etcdDefault = Path.of(name + ".etcd");
+        if (!Files.exists(DATA_DIRECTORY_DEFAULT.resolve("superblock")) && EtcdData.isIn(etcdDefault)) {
+            throw new ConfigException(EtcdData.refusal(etcdDefault) + ", or set --data-dir to start empty");
+        }
+        return DATA_DIRECTORY_DEFAULT;
+    }
+
+    /** A heartbeat that is too slow for the default gets etcd's ratio of 1 to 10. */
+    private int electionTimeoutMs() {
+        if (electionTimeoutMs != null) {
+            return electionTimeoutMs;
+        }
+        return 5L * heartbeatIntervalMs <= ELECTION_TIMEOUT_MS_DEFAULT
+                ? ELECTION_TIMEOUT_MS_DEFAULT
+                : (int) Math.min(10L * heartbeatIntervalMs, ServerConfig.ELECTION_TIMEOUT_MS_MAX);
     }
 
     private OptionalSettings optionalSettings() {
@@ -228,45 +286,6 @@ public final class ServerOptions {
 
     /** Where picocli finds values that are not on the command line. */
     public static CommandLine.IDefaultValueProvider defaults(Map<String, String> environment, String[] args) {
-        String path = configFileNamed(environment, args);
-        Map<String, String> file = path == null ? Map.of() : ConfigFile.read(path);
-        return argument -> {
-            // Images often say in STELE_VERSION or ETCD_VERSION what they hold: that asks for nothing.
-            if (!(argument instanceof CommandLine.Model.OptionSpec option)
-                    || option.versionHelp()
-                    || option.usageHelp()) {
-                return null;
-            }
-            String flag = option.longestName().substring(2);
-            String own = fromEnvironment(environment, flag);
-            if (own != null || path != null) {
-                return own != null ? own : file.get(flag);
-            }
-            return EtcdFlags.fromEnvironment(environment, flag);
-        };
-    }
-
-    /** Null where the variable is not set, or to nothing. */
-    private static String fromEnvironment(Map<String, String> environment, String flag) {
-        String value = environment.get(variable(ENVIRONMENT_PREFIX, flag));
-        return value == null || value.isEmpty() ? null : value;
-    }
-
-    static String variable(String prefix, String flag) {
-        return prefix + flag.toUpperCase(Locale.ROOT).replace('-', '_');
-    }
-
-    /** On the command line the last one counts, as with every flag. */
-    private static String configFileNamed(Map<String, String> environment, String[] args) {
-        for (int i = args.length - 1; i >= 0; i--) {
-            if (args[i].startsWith("--config-file=")) {
-                return args[i].substring("--config-file=".length());
-            }
-            if (args[i].equals("--config-file") && i + 1 < args.length) {
-                return args[i + 1];
-            }
-        }
-        String own = fromEnvironment(environment, "config-file");
-        return own != null ? own : EtcdFlags.fromEnvironment(environment, "config-file");
+        return new FlagDefaults(environment, args);
     }
 }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.transport.tls.TlsSettings;
+import io.stele.transport.tls.TlsVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -226,12 +228,12 @@ final class ServerOptionsTest {
         Path lists = Files.writeString(directory.resolve("lists.yml"), "initial-cluster: [a, b]\n");
         Path broken = Files.writeString(directory.resolve("broken.yml"), "a: [1,\n");
         Path missing = directory.resolve("missing.yml");
-        assertMessage("sets 'nmae', which is no flag", "--config-file=" + unknown);
-        assertMessage("gives 'initial-cluster' more than one value", "--config-file=" + lists);
+        assertMessage("line 1: unknown key 'nmae'", "--config-file=" + unknown);
+        assertMessage("line 1: 'initial-cluster' takes a single value", "--config-file=" + lists);
         Path section =
                 Files.writeString(directory.resolve("section.yml"), "peer-transport-security:\n  cret-file: x\n");
-        assertMessage("sets 'peer-transport-security.cret-file', which is no flag", "--config-file=" + section);
-        assertMessage("is not YAML", "--config-file=" + broken);
+        assertMessage("line 2: unknown key 'peer-transport-security.cret-file'", "--config-file=" + section);
+        assertMessage("line 2: invalid YAML", "--config-file=" + broken);
         assertMessage("cannot read", "--config-file=" + missing);
     }
 
@@ -261,6 +263,11 @@ final class ServerOptionsTest {
                 "--grpc-keepalive-interval=often | must be a time such as 2h or 20s",
                 "--listen-metrics-urls=127.0.0.1:2379 | --listen-metrics-urls",
                 "--listen-client-http-urls=https://127.0.0.1:2379 | needs a certificate",
+                "--peer-cert-file=a.pem | --peer-cert-file and --peer-key-file must be set together",
+                "--peer-cert-allowed-cn=a | needs --peer-trusted-ca-file",
+                "--tls-min-version=TLS1.1 | must be TLS1.2 or TLS1.3",
+                "--listen-client-urls=unix:// | must name a socket path",
+                "--feature-level-max=0 | must be at least 1",
                 "--bcrypt-cost=3 | --bcrypt-cost must be between",
             })
     void shouldSayInOneLineWhatIsWrong(String flag, String expected) {
@@ -298,6 +305,67 @@ final class ServerOptionsTest {
         assertMessage("--auto-compaction-retention must be hours", "--auto-compaction-retention=-1");
         assertMessage("--auto-compaction-retention must be hours", "--auto-compaction-retention=5 minutes");
         assertMessage("a number of revisions", "--auto-compaction-mode=revision", "--auto-compaction-retention=5m");
+    }
+
+    @Test
+    void shouldReadTlsSectionsAndNumbersAsEtcdDoes(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("etcd.yml"), """
+    watch-progress-notify-interval: 5000000000
+    warning-apply-duration: 2.5e+08
+    quota-backend-bytes: 8.589934592e+09
+    heartbeat-interval: 100
+    initial-cluster: ''
+    listen-client-urls: unixs:///run/s,unix://etcd.socket:1
+    tls-min-version: TLS1.3
+    client-transport-security: {cert-file: c, key-file: k, client-cert-auth: yes, allowed-hostname: h}
+    peer-transport-security:
+      trusted-ca-file: ca
+      allowed-cn: [a, b]
+      skip-client-san-verification: true
+    """);
+        String[] args = {"--config-file=" + file};
+        ServerConfig config = parse(Map.of(), args);
+        assertEquals(5000, config.watchProgressNotifyMs());
+        assertEquals(250_000_000, config.warningApplyDurationNs());
+        assertEquals(8L << 30, config.quotaBackendBytes());
+        assertEquals(1000, config.electionTimeoutMs());
+        assertEquals(
+                "[unixs:///run/s, unix://etcd.socket:1]",
+                config.listenClientUrls().toString());
+        TlsSettings shared =
+                TlsSettings.builder().versionMin(TlsVersion.TLS_1_3).build();
+        assertEquals(
+                shared.toBuilder()
+                        .certificate(Path.of("c"), Path.of("k"))
+                        .clientCertAuth(true)
+                        .allowedHostnames(List.of("h"))
+                        .build(),
+                config.clientTls());
+        assertEquals(
+                shared.toBuilder()
+                        .trustedCaFile(Path.of("ca"))
+                        .allowedCommonNames(List.of("a", "b"))
+                        .skipClientSanVerification(true)
+                        .build(),
+                config.peerTls());
+        assertEquals(
+                file + ", line 11: --peer-cert-allowed-cn is bad",
+                new FlagDefaults(Map.of(), args).locate("--peer-cert-allowed-cn is bad"));
+    }
+
+    @Test
+    void shouldNotStartEmptyBesideTheDefaultDirectoryOfEtcd(@TempDir Path directory) throws IOException {
+        Files.createDirectories(directory.resolve("m.etcd/member/snap"));
+        String name = "--name=" + directory.resolve("m");
+        assertMessage("stele snapshot restore", name);
+        assertEquals(Path.of("new"), parse(Map.of(), name, "--data-dir=new").dataDirectory());
+    }
+
+    @Test
+    void shouldLowerARequestLimitThatIsTooHighAndWarn() {
+        ServerOptions options = CommandLine.populateCommand(new ServerOptions(), "--max-request-bytes=33554432");
+        assertEquals(ServerConfig.MAX_REQUEST_BYTES_MAX, options.toConfig().maxRequestBytes());
+        assertEquals(1, options.warnings().size());
     }
 
     private static long retention(String mode, String retention) {
