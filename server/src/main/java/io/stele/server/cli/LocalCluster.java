@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -21,6 +22,7 @@ import java.util.stream.IntStream;
  * <pre>
  *   DIR/local.properties    the ports, taken free ones at the first start: members are known by them from then on
  *   DIR/m1, DIR/m2, ...     data directories
+ *   DIR/certs               the CA and the certificates of a secure cluster
  * </pre>
  */
 final class LocalCluster implements AutoCloseable {
@@ -34,15 +36,20 @@ final class LocalCluster implements AutoCloseable {
     private final int[] peerPorts;
     private final List<LocalMember> members = new ArrayList<>();
     private final Consumer<String> log;
+    private final boolean isSecure;
+    /** Null unless secure. */
+    private final LocalCertificates certificates;
+
     private volatile boolean isStopping;
 
     /** Finds the ports, the same as before where there was a cluster; starts nothing yet. */
-    LocalCluster(Path directory, int count, Consumer<String> log) {
+    LocalCluster(Path directory, int count, boolean isSecure, Consumer<String> log) {
         if (count < 1 || count > MEMBERS_MAX) {
-            throw new ConfigException("--members: " + count + " is not in 1 .. " + MEMBERS_MAX);
+            throw new ConfigException("--members must be between 1 and " + MEMBERS_MAX + ", got " + count);
         }
         this.directory = directory;
         this.log = log;
+        this.isSecure = isSecure;
         clientPorts = new int[count];
         peerPorts = new int[count];
         try {
@@ -51,12 +58,16 @@ final class LocalCluster implements AutoCloseable {
                 readPorts(file);
             } else {
                 takePorts();
-                Files.createDirectories(directory);
+                Files.createDirectories(
+                        directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
                 writePorts(file);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot use " + directory + ": " + e.getMessage(), e);
         }
+        List<String> names =
+                IntStream.range(0, count).mapToObj(LocalCluster::name).toList();
+        certificates = isSecure ? new LocalCertificates(directory.resolve("certs"), names) : null;
     }
 
     private void readPorts(Path file) throws IOException {
@@ -69,6 +80,10 @@ final class LocalCluster implements AutoCloseable {
             throw new ConfigException(
                     directory + " holds a cluster of " + count + " members, not " + clientPorts.length);
         }
+        if (Boolean.parseBoolean(ports.getProperty("secure")) != isSecure) {
+            throw new ConfigException(
+                    directory + " holds a cluster that was created " + (isSecure ? "without" : "with") + " --secure");
+        }
         for (int i = 0; i < count; i++) {
             clientPorts[i] = Integer.parseInt(ports.getProperty("client." + name(i)));
             peerPorts[i] = Integer.parseInt(ports.getProperty("peer." + name(i)));
@@ -77,6 +92,7 @@ final class LocalCluster implements AutoCloseable {
 
     private void writePorts(Path file) throws IOException {
         Properties ports = new Properties();
+        ports.setProperty("secure", Boolean.toString(isSecure));
         ports.setProperty("members", Integer.toString(clientPorts.length));
         for (int i = 0; i < clientPorts.length; i++) {
             ports.setProperty("client." + name(i), Integer.toString(clientPorts[i]));
@@ -98,7 +114,11 @@ final class LocalCluster implements AutoCloseable {
     }
 
     private String peerUrl(int member) {
-        return "http://127.0.0.1:" + peerPorts[member];
+        return url(peerPorts[member]);
+    }
+
+    private String url(int port) {
+        return (isSecure ? "https" : "http") + "://127.0.0.1:" + port;
     }
 
     /** Starts all members; true when all of them serve. */
@@ -110,7 +130,10 @@ final class LocalCluster implements AutoCloseable {
             List<String> flags = new ArrayList<>(List.of(
                     "--name=" + name(i),
                     "--data-dir=" + directory.resolve(name(i)),
-                    "--listen-client-urls=http://127.0.0.1:" + clientPorts[i]));
+                    "--listen-client-urls=" + url(clientPorts[i])));
+            if (isSecure) {
+                flags.addAll(certificates.serverFlags(name(i)));
+            }
             if (clientPorts.length > 1) {
                 flags.add("--listen-peer-urls=" + peerUrl(i));
                 flags.add("--initial-advertise-peer-urls=" + peerUrl(i));
@@ -127,7 +150,18 @@ final class LocalCluster implements AutoCloseable {
 
     /** Where clients find the members, separated by commas. */
     String endpoints() {
-        return IntStream.of(clientPorts).mapToObj(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+        return IntStream.of(clientPorts)
+                .mapToObj(port -> isSecure ? url(port) : "127.0.0.1:" + port)
+                .collect(Collectors.joining(","));
+    }
+
+    /** The flags with which stelectl or etcdctl connects, quoted for a shell. */
+    String clientFlags() {
+        List<String> flags = new ArrayList<>(List.of("--endpoints=" + endpoints()));
+        flags.addAll(isSecure ? certificates.clientFlags() : List.of());
+        return flags.stream()
+                .map(flag -> flag.matches("[\\w=:/.,-]+") ? flag : "'" + flag.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
     }
 
     /** Waits until no member runs any more, and tells of each that ends; false if they were told to. */
@@ -137,7 +171,7 @@ final class LocalCluster implements AutoCloseable {
             if (isStopping) {
                 return false;
             }
-            log.accept(member.name() + " | has ended with exit code " + exitCode);
+            log.accept(member.name() + " | exited with code " + exitCode);
         }
         return true;
     }

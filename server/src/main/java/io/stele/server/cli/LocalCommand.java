@@ -18,18 +18,29 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = "Starts a cluster on free ports of this machine and stops it on Ctrl-C.")
 final class LocalCommand implements Callable<Integer> {
-    @Option(names = "--members", description = "How many members. Default: ${DEFAULT-VALUE}", defaultValue = "3")
+    @Option(
+            names = "--members",
+            paramLabel = "N",
+            description = "Number of members (default: ${DEFAULT-VALUE}).",
+            defaultValue = "3")
     private int members;
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
             defaultValue = Option.NULL_VALUE,
-            description = "Where the members' data go, and stay. Default: a temporary directory, deleted in the end.")
+            description = "Directory for the members' data, reused by the next start (default: a temporary"
+                    + " directory, deleted on exit).")
     private Path directory;
 
-    @Option(names = "--keep", description = "Leave the temporary directory behind.", defaultValue = "false")
+    @Option(names = "--keep", description = "Do not delete the temporary directory on exit.", defaultValue = "false")
     private boolean keep;
+
+    @Option(
+            names = "--secure",
+            defaultValue = "false",
+            description = "Create a CA and certificates, and require mutual TLS from clients and peers.")
+    private boolean secure;
 
     @Spec
     private CommandSpec spec;
@@ -41,17 +52,17 @@ final class LocalCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         boolean isTemporary = directory == null;
         Path home = isTemporary ? Files.createTempDirectory("stele-local") : directory.toAbsolutePath();
-        LocalCluster cluster = new LocalCluster(home, members, this::say);
+        LocalCluster cluster = new LocalCluster(home, members, secure, this::say);
         Thread hook = new Thread(() -> stop(cluster, isTemporary && !keep ? home : null), "stele-local-stop");
         Runtime.getRuntime().addShutdownHook(hook);
         if (!cluster.start()) {
-            say("not all members have started; see above");
+            say("a member failed to start; its log is above");
             exitCode = Main.FAILED;
             return exitCode; // the hook stops the others
         }
         say("ready: " + members + " members, data in " + home);
         say("endpoints: " + cluster.endpoints());
-        say("try: bin/stelectl --endpoints=" + cluster.endpoints() + " endpoint status -w table");
+        say("try: bin/stelectl " + cluster.clientFlags() + " endpoint status -w table");
         if (cluster.awaitEnd()) {
             exitCode = Main.FAILED; // they were to run until they are told to stop
         }

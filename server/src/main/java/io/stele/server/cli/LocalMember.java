@@ -53,7 +53,7 @@ final class LocalMember {
                 }
             }
         } catch (IOException e) {
-            log.accept(name + " | its output cannot be read: " + e.getMessage());
+            log.accept(name + " | cannot read the log of this member: " + e.getMessage());
         } finally {
             ready.complete(false);
             silent.complete(null);
