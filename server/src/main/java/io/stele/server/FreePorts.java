@@ -32,7 +32,7 @@ public final class FreePorts {
                 .limit(count)
                 .toArray();
         if (ports.length < count) {
-            throw new IllegalStateException("there are no " + count + " free ports from " + LOWEST + " on");
+            throw new IllegalStateException("cannot find " + count + " free loopback ports above " + LOWEST);
         }
         return ports;
     }

@@ -128,7 +128,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         try {
             return new FileOutputStream(path, true);
         } catch (IOException e) {
-            throw new ConfigException("--log-outputs: cannot write '" + path + "'");
+            throw new ConfigException("--log-outputs: cannot write " + e.getMessage());
         }
     }
 

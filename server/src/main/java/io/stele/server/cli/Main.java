@@ -4,15 +4,18 @@ import io.stele.server.NoPlaceException;
 import io.stele.server.Server;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.EtcdFlags;
+import io.stele.server.config.FlagDefaults;
 import io.stele.server.config.GoBoolean;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
+import io.stele.server.config.Version;
 import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.member.WentBackException;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.snapshot.SnapshotException;
 import io.stele.transport.tls.TlsException;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -22,11 +25,32 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** {@code stele}: the server, and commands that work on a data directory offline. */
 @Command(
         name = "stele",
-        description = "Runs one Stele node: a durable key-value store with history.",
+        customSynopsis = {"stele [FLAGS]", "       stele COMMAND [--help]"},
+        description = {
+            "",
+            "Runs one member of Stele, an etcd-compatible distributed key-value store.",
+            "",
+            "Lists are comma-separated. Durations are written as 300ms, 5s or 1h30m. A flag",
+            "such as --data-dir can also come from STELE_DATA_DIR, then from --config-file",
+            "or, without a file, from ETCD_DATA_DIR."
+        },
+        commandListHeading = "%nCommands:%n",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:Stopped cleanly.",
+            "1:Failed; a restart may help.",
+            "2:Invalid flags, configuration file or TLS files.",
+            "3:Out of Java heap.",
+            "4:The member was removed, or another process has its member ID.",
+            "5:The data or the cluster needs a newer release.",
+            "70:Storage or internal failure; read the log before restarting.",
+            "71:Out of file descriptors, threads or memory; the data is intact."
+        },
         subcommands = {
             LocalCommand.class,
             CheckCommand.class,
@@ -48,6 +72,9 @@ public final class Main implements Callable<Integer> {
     /** The data or the cluster is newer than this release. Restarting does not help: run a newer release. */
     static final int UNSUPPORTED_VERSION = 5;
 
+    /** The host ran out of file descriptors, threads or memory. The data is intact, so a restart is safe. */
+    static final int OUT_OF_RESOURCES = 71;
+
     /** What the log says when the node serves; others wait for it. */
     static final String READY = "ready to serve client requests";
 
@@ -66,13 +93,16 @@ public final class Main implements Callable<Integer> {
     @CommandLine.Option(
             names = "--log-format",
             defaultValue = "console",
-            description = "console, or json: one object a line, as etcd writes them (default: ${DEFAULT-VALUE}).")
+            paramLabel = "FORMAT",
+            description =
+                    "console, or json for one object per line as etcd writes them (default:" + " ${DEFAULT-VALUE}).")
     private String logFormat;
 
     @CommandLine.Option(
             names = "--log-outputs",
             defaultValue = "default",
-            description = "Where the log goes: stderr, which is the default, stdout, or files; comma-separated.")
+            paramLabel = "TARGETS",
+            description = "Where to log: stderr, stdout or file paths (default: stderr).")
     private String logOutputs;
 
     @CommandLine.Option(
@@ -97,6 +127,7 @@ public final class Main implements Callable<Integer> {
     static CommandLine commandLine() {
         CommandLine commandLine = new CommandLine(new Main());
         EtcdFlags.addTo(commandLine.getCommandSpec());
+        commandLine.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, GroupedHelp::render);
 
         CommandLine.ITypeConverter<Boolean> booleans = GoBoolean::parse;
         commandLine.registerConverter(Boolean.class, booleans);
@@ -105,7 +136,10 @@ public final class Main implements Callable<Integer> {
         commandLine.setAllowSubcommandsAsOptionParameters(true); // a member may be called local
         CommandLine.tracer().setLevel(CommandLine.TraceLevel.OFF); // or it would warn about each
         commandLine.setParameterExceptionHandler((e, arguments) -> {
-            e.getCommandLine().getErr().println("stele: " + firstLine(e) + "; see 'stele --help'");
+            CommandLine failed = e.getCommandLine();
+            failed.getErr()
+                    .println("stele: " + located(failed, e) + "; see '"
+                            + failed.getCommandSpec().qualifiedName() + " --help'");
             return USAGE;
         });
         commandLine.setExecutionExceptionHandler((e, failed, result) -> exitCode(failed, e));
@@ -126,7 +160,12 @@ public final class Main implements Callable<Integer> {
 
     private static int exitCode(CommandLine commandLine, Exception e) {
         UnsupportedVersionException unsupported = unsupportedVersion(e);
-        commandLine.getErr().println("stele: " + firstLine(unsupported == null ? e : unsupported));
+        commandLine
+                .getErr()
+                .println("stele: "
+                        + (e instanceof ConfigException
+                                ? located(commandLine, e)
+                                : firstLine(unsupported == null ? e : unsupported)));
         if (unsupported != null) {
             return UNSUPPORTED_VERSION;
         }
@@ -135,6 +174,9 @@ public final class Main implements Callable<Integer> {
         }
         if (e instanceof ConfigException || e instanceof TlsException) {
             return USAGE;
+        }
+        if (isOutOfResources(e)) {
+            return OUT_OF_RESOURCES;
         }
         if (e instanceof NoPlaceException) {
             return NO_PLACE;
@@ -154,6 +196,24 @@ public final class Main implements Callable<Integer> {
         return null;
     }
 
+    /** Java reports EMFILE and ENFILE only as text, which {@code bin/stele} keeps in English. */
+    private static boolean isOutOfResources(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof OutOfMemoryError
+                    || (cause instanceof IOException
+                            && String.valueOf(cause.getMessage()).contains("Too many open files"))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static String located(CommandLine commandLine, Exception e) {
+        return commandLine.getDefaultValueProvider() instanceof FlagDefaults defaults
+                ? defaults.locate(firstLine(e))
+                : firstLine(e);
+    }
+
     private static String firstLine(Exception e) {
         String message = e.getMessage() == null ? e.toString() : e.getMessage();
         return message.lines().findFirst().orElse(message);
@@ -168,11 +228,13 @@ public final class Main implements Callable<Integer> {
         List<String> ignored = EtcdFlags.ignored(command.commandLine().getParseResult());
         LogSetup.to(logOutputs, logFormat.equals("json"));
         LogSetup.level(config.logLevel());
+        logStart(config);
+        options.warnings().forEach(LOG::warn);
         if (!ignored.isEmpty()) {
-            LOG.warn("flags of etcd's that have no meaning here: {}", String.join(" ", ignored));
+            LOG.warn("ignoring etcd flags that have no effect in Stele: {}", String.join(" ", ignored));
         }
         for (String variable : EtcdFlags.unrecognized(System.getenv(), command)) {
-            LOG.warn("unrecognized environment variable {}", variable);
+            LOG.warn("ignoring the unrecognized environment variable {}", variable);
         }
         CountDownLatch ended = new CountDownLatch(1);
         try {
@@ -183,19 +245,43 @@ public final class Main implements Callable<Integer> {
         }
     }
 
+    /** Before the member waits for its cluster, so that the log of one that never gets ready has it too. */
+    private static void logStart(ServerConfig config) {
+        Runtime runtime = Runtime.getRuntime();
+        LOG.info(
+                "starting Stele {} (etcd API {}) as member {}, data directory {}",
+                Version.NUMBER,
+                Version.ETCD_API,
+                config.name(),
+                config.dataDirectory().toAbsolutePath());
+        LOG.info(
+                "Java {}, {} CPUs, heap limit {} MiB; heartbeat interval {} ms, election timeout {} ms",
+                Runtime.version(),
+                runtime.availableProcessors(),
+                runtime.maxMemory() >> 20,
+                config.heartbeatIntervalMs(),
+                config.electionTimeoutMs());
+        LOG.info("client listeners {}, advertised as {}", config.listenClientUrls(), config.advertiseClientUrls());
+        if (config.cluster().isListening()) {
+            LOG.info("peer listeners {} (TCP and UDP)", config.cluster().listenPeerUrls());
+        }
+    }
+
     private int serve(ServerConfig config, CountDownLatch ended) throws InterruptedException {
         CountDownLatch stopRequested = new CountDownLatch(1);
+        String notifySocket = System.getenv(SystemdNotifier.VARIABLE);
         Server server = Server.launch(config, Main::halt);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopGracefully(stopRequested, ended)));
         try (server) {
             LOG.info("serving client requests on {}", server.clientUrls());
             if (!server.httpUrls().isEmpty()) {
-                LOG.info("serving HTTP/1.1 on {} alone", server.httpUrls());
+                LOG.info("serving HTTP requests on {}", server.httpUrls());
             }
             if (!server.metricsUrls().isEmpty()) {
                 LOG.info("serving health and metrics on {}", server.metricsUrls());
             }
             LOG.info(READY);
+            SystemdNotifier.send(notifySocket, "READY=1");
             while (!server.isRemoved()
                     && !server.isClone()
                     && !stopRequested.await(ENDED_POLL_MS, TimeUnit.MILLISECONDS)) {
@@ -203,6 +289,7 @@ public final class Main implements Callable<Integer> {
             }
             exitCode = server.isClone() ? NO_PLACE : 0;
             LOG.info(reason(server));
+            SystemdNotifier.send(notifySocket, "STOPPING=1");
         } catch (RuntimeException | Error e) {
             halt("shutdown", e);
         }
@@ -212,9 +299,11 @@ public final class Main implements Callable<Integer> {
 
     private static String reason(Server server) {
         if (server.isClone()) {
-            return "another process is this member: stopping";
+            return "stopping: another process is running with this member's ID";
         }
-        return server.isRemoved() ? "this member has been removed from its cluster: stopping" : "stopping";
+        return server.isRemoved()
+                ? "stopping: this member has been removed from its cluster"
+                : "stopping: received a termination signal";
     }
 
     /** On SIGTERM and SIGINT: lets {@link #call} close everything, then ends the process. */
@@ -234,16 +323,26 @@ public final class Main implements Callable<Integer> {
         if (unsupportedVersion(cause) != null) {
             return UNSUPPORTED_VERSION;
         }
+        if (isOutOfResources(cause)) {
+            return OUT_OF_RESOURCES;
+        }
         return cause instanceof WentBackException ? FAILED : FailStop.STORAGE_FAILURE;
     }
 
     /** Rule R2: after a failed force nothing may run that could acknowledge, write or tidy up. */
     private static void halt(String agent, Throwable cause) {
         UnsupportedVersionException unsupported = unsupportedVersion(cause);
-        if (unsupported == null) {
-            LOG.error("{} failed, the node stops: {}", agent, cause.toString(), cause);
-        } else {
+        if (unsupported != null) {
             LOG.error("stopping: {}", unsupported.getMessage());
+        } else if (isOutOfResources(cause)) {
+            LOG.error(
+                    "stopping: {} ran out of file descriptors, threads or memory; the data is intact: raise the limit"
+                            + " and restart: {}",
+                    agent,
+                    cause.toString(),
+                    cause);
+        } else {
+            LOG.error("stopping: {} failed: {}", agent, cause.toString(), cause);
         }
         LogSetup.close(); // meanwhile others run: what has failed fails them as well
         Runtime.getRuntime().halt(exitCode(cause));

@@ -3,6 +3,9 @@ package io.stele.server.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stele.server.node.member.WentBackException;
+import io.stele.storage.file.StorageException;
+import io.stele.storage.file.UnsupportedVersionException;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** What a supervisor makes of the end of a node: after 70 a person has to look first. */
@@ -16,5 +19,19 @@ class ExitCodeTest {
     @Test
     void shouldTakeAMemberByTheNameOfACommand() {
         assertEquals(0, Main.run(new String[] {"--name", "local", "--version"}));
+    }
+
+    @Test
+    void shouldNotReportNewerDataOrExhaustionAsDamage() {
+        assertEquals(5, Main.exitCode(new IllegalStateException(new UnsupportedVersionException("the level", 3, 2))));
+        assertEquals(71, Main.exitCode(new OutOfMemoryError("unable to create native thread")));
+        assertEquals(
+                71,
+                Main.exitCode(new StorageException(
+                        StorageException.Kind.IO, "open", new IOException("Too many open files"))));
+        assertEquals(
+                70,
+                Main.exitCode(
+                        new StorageException(StorageException.Kind.IO, "sync", new IOException("Input/output error"))));
     }
 }

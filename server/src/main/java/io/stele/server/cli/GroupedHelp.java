@@ -1,0 +1,62 @@
+package io.stele.server.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** Renders the flags of {@code stele --help} by topic, each with its description below it. */
+final class GroupedHelp {
+    private static final int WIDTH = 80;
+    private static final String INDENT = " ".repeat(6);
+
+    /** {@code flags}: a regular expression for the names without dashes. */
+    private record Topic(String title, String flags) {}
+
+    /** A flag belongs to the first topic that matches it. */
+    private static final List<Topic> TOPICS = List.of(
+            new Topic("Member", "name|data-dir|config-file"),
+            new Topic("Client listeners", "listen-client-.*|advertise-client-urls|cors|host-whitelist|enable-.*"),
+            new Topic("Cluster", "listen-peer-urls|initial-.*|discovery-.*|max-learners|strict-reconfig-check"),
+            new Topic("Elections and peer network", "heartbeat-interval|election-timeout|peer-(mtu|congestion.*)"),
+            new Topic("Client TLS", "cert-file|key-file|trusted-ca-file|auto-tls|client-.*"),
+            new Topic("Peer TLS", "peer-.*"),
+            new Topic("TLS for clients and peers", "tls-.*|cipher-suites|self-signed-.*"),
+            new Topic("Authentication", "auth-.*|bcrypt-cost|audit-.*"),
+            new Topic("Storage and compaction", "quota-.*|auto-compaction-.*|checkpoint-.*|wal-.*|scrub-.*"),
+            new Topic("Limits and tuning", "max-.*|grpc-.*|watch-.*|io-threads|threading-mode"),
+            new Topic("Logs and metrics", "log-.*|warning-.*|metrics|listen-metrics-urls"),
+            new Topic("Upgrade and recovery", "feature-level-max|force-new-cluster"),
+            new Topic("Other", ".*"));
+
+    private GroupedHelp() {}
+
+    static String render(Help help) {
+        List<OptionSpec> remaining = new ArrayList<>(help.commandSpec().options());
+        remaining.removeIf(OptionSpec::hidden);
+        StringBuilder out = new StringBuilder();
+        for (Topic topic : TOPICS) {
+            List<OptionSpec> options = remaining.stream()
+                    .filter(option -> option.longestName().substring(2).matches(topic.flags()))
+                    .toList();
+            remaining.removeAll(options);
+            out.append('\n').append(topic.title()).append(":\n");
+            options.forEach(option -> append(out, option));
+        }
+        return out.toString();
+    }
+
+    private static void append(StringBuilder out, OptionSpec option) {
+        out.append("  ").append(String.join(", ", option.names()));
+        if (option.arity().max() > 0) {
+            out.append(option.typeInfo().isBoolean() ? "[=true|false]" : " " + option.paramLabel());
+        }
+        int column = WIDTH;
+        for (String word : String.join(" ", option.description()).split(" ", -1)) {
+            boolean fits = column + 1 + word.length() <= WIDTH;
+            out.append(fits ? " " : "\n" + INDENT).append(word);
+            column = (fits ? column + 1 : INDENT.length()) + word.length();
+        }
+        out.append('\n');
+    }
+}

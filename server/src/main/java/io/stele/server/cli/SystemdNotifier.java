@@ -1,0 +1,43 @@
+package io.stele.server.cli;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.netty.channel.ChannelException;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.channel.unix.Socket;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reports the state of a {@code Type=notify} service. Uses Netty, as the JDK has no Unix datagram sockets. */
+final class SystemdNotifier {
+    static final String VARIABLE = "NOTIFY_SOCKET";
+
+    private static final Logger LOG = LoggerFactory.getLogger(SystemdNotifier.class);
+
+    private SystemdNotifier() {}
+
+    /** {@code address}: the value of {@link #VARIABLE}, where {@code @} starts an abstract name; null if unset. */
+    static void send(String address, String state) {
+        if (address == null || address.isEmpty()) {
+            return;
+        }
+        try {
+            Epoll.ensureAvailability();
+            Socket socket = Socket.newSocketDomainDgram();
+            try {
+                socket.connect(new DomainSocketAddress(address.replaceFirst("^@", "\0")));
+                ByteBuffer message = ByteBuffer.allocateDirect(state.length()).put(state.getBytes(US_ASCII));
+                if (socket.write(message, 0, state.length()) == 0) {
+                    throw new IOException("its queue is full");
+                }
+            } finally {
+                socket.close();
+            }
+        } catch (IOException | ChannelException | UnsatisfiedLinkError e) {
+            LOG.warn("cannot send {} to systemd at {}: {}", state, address, e.toString());
+        }
+    }
+}
