@@ -152,7 +152,7 @@ public final class Pem {
                 blocks.stream().filter(block -> isWanted.test(block.type())).toList();
         if (selected.isEmpty()) {
             String found = blocks.isEmpty()
-                    ? "it has no '-----BEGIN' line (convert DER and PKCS#12 files to PEM)"
+                    ? "it is empty or not in PEM format"
                     : "found " + blocks.get(0).type() + " instead";
             throw new TlsException(file + " holds no " + wanted + ": " + found);
         }
