@@ -32,9 +32,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
     @Override
     public ExecutionStatus configure(LoggerContext context) {
-if (isEmbedded()) {
-return ExecutionStatus.INVOKE_NEXT_IF_ANY;
-}
+        if (isEmbedded()) {
+            return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+        }
         var root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.INFO);
         root.addAppender(appender(context, "default", false));
@@ -47,11 +47,12 @@ return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
 
     /** An application that embeds the server keeps its own logging. */
-private static boolean isEmbedded() {
-return LogSetup.class.getResource("/io/stele/testkit/EmbeddedStele.class") != null || LogSetup.class.getResource("/logback.xml") != null;
-}
+    private static boolean isEmbedded() {
+        return LogSetup.class.getResource("/io/stele/testkit/EmbeddedStele.class") != null
+                || LogSetup.class.getResource("/logback.xml") != null;
+    }
 
-/** What is said to the JDK's own logging is said here. */
+    /** What is said to the JDK's own logging is said here. */
     private static void takeOver(java.util.logging.Logger root) {
         for (Handler handler : root.getHandlers()) {
             root.removeHandler(handler);
