@@ -32,15 +32,22 @@
         <include>stele.yaml</include>
         <include>stele.service</include>
         <include>60-stele.conf</include>
-        <include>*.sh</include>
+        <include>alerts.yaml</include>
+        <include>dashboard.json</include>
       </includes>
     </fileSet>
     <fileSet>
       <directory>${project.basedir}/..</directory>
-      <outputDirectory>.</outputDirectory>
+      <outputDirectory></outputDirectory>
       <includes>
         <include>LICENSE</include>
+        <include>*.md</include>
+        <include>docs/**</include>
       </includes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/notices</directory>
+      <outputDirectory></outputDirectory>
     </fileSet>
   </fileSets>
   <dependencySets>
