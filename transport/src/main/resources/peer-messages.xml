@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!--
-  What Stele's members say to each other, version 2. This file is its specification.
+  What Stele's members say to each other, version 4. This file is its specification.
 
   BYTES. Over Aeron, all integers little endian. How a frame is sealed (checksum, cluster, sender, receiver, life) is
   drawn in PeerFrameDescriptor; what is in it is one message of this schema, and for an append its entries behind it:
@@ -59,12 +59,16 @@
         | Introduction{appliedIndex, memberDigest}   ====> |
         | <====  Newcomer{asOfIndex, memberId, peerUrl} *n |    by members that it knows, of those it does not know
 
+  FEATURE LEVEL. Each Introduction carries the sender's levels; a member that sends none is at level 1. When all members
+  offer a higher level, the leader writes it to its superblock, and its followers do the same. When all report it as
+  their diskLevel, no older release can start on any member's directory, and the leader proposes the level.
+
   CHANGES. As in client-messages.xml: fields are appended to blocks with sinceVersion, nothing is moved or removed.
 -->
 <sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe"
                    package="io.stele.transport.peer.codec"
                    id="7380"
-                   version="3"
+                   version="4"
                    semanticVersion="0.1"
                    description="What Stele's members say to each other"
                    byteOrder="littleEndian">
@@ -83,6 +87,7 @@
             <type name="length" primitiveType="uint32" maxValue="1073741824"/>
             <type name="varData" primitiveType="uint8" length="0"/>
         </composite>
+        <type name="releaseName" primitiveType="char" length="32" characterEncoding="US-ASCII"/>
     </types>
 
     <sbe:message name="RaftMessage" id="1" description="One message of the consensus core">
@@ -118,6 +123,7 @@
         <field name="logIndex" id="3" type="int64" description="The last entry that the snapshot covers"/>
         <field name="logTerm" id="4" type="int64" description="Its term"/>
         <field name="last" id="5" type="int8" description="1: the data are the stamp, and there is no more"/>
+        <field name="featureLevel" id="7" type="uint16" sinceVersion="4" description="Of the state"/>
         <data name="data" id="6" type="varBytes" description="Entries of trees; laid out in SnapshotEntries"/>
     </sbe:message>
 
@@ -164,6 +170,10 @@
         <field name="appliedIndex" id="7" type="int64" sinceVersion="2" description="The sender's"/>
         <field name="memberDigest" id="8" type="int64" sinceVersion="2" description="Of its members as of that entry"/>
         <field name="voterCount" id="9" type="int32" sinceVersion="3" description="Of them, if it is a voter itself; else 0"/>
+        <field name="offeredLevel" id="10" type="uint16" sinceVersion="4" description="Highest feature level that the sender agrees to"/>
+        <field name="diskLevel" id="11" type="uint16" sinceVersion="4" description="Feature level in the sender's superblock"/>
+        <field name="clusterLevel" id="12" type="uint16" sinceVersion="4" description="Feature level that the sender has applied"/>
+        <field name="release" id="13" type="releaseName" sinceVersion="4" description="The sender's version"/>
     </sbe:message>
 
     <sbe:message name="Newcomer" id="25" sinceVersion="2" description="A member that the receiver may not know yet">

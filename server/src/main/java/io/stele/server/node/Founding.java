@@ -1,6 +1,7 @@
 package io.stele.server.node;
 
 import io.stele.server.config.ClusterConfig;
+import io.stele.server.machine.FeatureLevel;
 import io.stele.server.machine.StateFounding;
 import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.node.state.MemberDirectory;
@@ -41,6 +42,7 @@ public final class Founding {
 
     /** Makes a directory that holds a finished state a member's. */
     public void complete(FileStore files, String memberName) {
-        MemberDirectory.complete(files, identity(memberName), StateFounding.LOG_INDEX, StateFounding.TERM);
+        MemberDirectory.complete(
+                files, identity(memberName), StateFounding.LOG_INDEX, StateFounding.TERM, FeatureLevel.BASE);
     }
 }

@@ -15,6 +15,7 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.PeerRegistry;
 import io.stele.server.node.request.RequestPipeline;
 import io.stele.server.node.snapshot.SnapshotReceiver;
+import io.stele.server.node.state.MemberLevel;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.NodeCounters;
 import io.stele.server.node.state.NodeIdentity;
@@ -74,7 +75,10 @@ public final class Node implements AutoCloseable {
                 storage.state());
         Membership membership = state.machine().members().membership();
         raft = RaftSetup.start(config, superblock, wal, storage.appliedIndex(), membership, context.trace);
-        ReplicatedLog log = new ReplicatedLog(raft, wal, superblock, syncAgent, spaceAgent::wake, config);
+        MemberLevel level = new MemberLevel(
+                superblock, context.featureLevel, config.server().featureLevelMax());
+        level.adopt("the state", state.machine().featureLevel());
+        ReplicatedLog log = new ReplicatedLog(raft, wal, superblock, syncAgent, spaceAgent::wake, level, config);
         peers = new PeerRegistry(identity.memberId(), peerLink, state, storage.seedMembers(), time.nanoTime());
         Diagnostics diagnostics = new Diagnostics(config, log, state, peers);
         counters = diagnostics.counters();

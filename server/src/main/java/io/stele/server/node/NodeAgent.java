@@ -9,6 +9,7 @@ import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.health.AlarmKeeper;
 import io.stele.server.node.health.AutoCompactor;
 import io.stele.server.node.health.CorruptionCheck;
+import io.stele.server.node.health.FeatureLevelUpgrade;
 import io.stele.server.node.health.LeaderHealth;
 import io.stele.server.node.health.LeadershipTransfer;
 import io.stele.server.node.health.StateRecovery;
@@ -60,6 +61,7 @@ public final class NodeAgent implements Agent {
     private final LeadershipTransfer transfer;
     private final AutoCompactor compactor;
     private final AlarmKeeper alarms;
+    private final FeatureLevelUpgrade upgrade;
     private final Checkpoints checkpoints;
     private final LogListener logOutput = new LogOutput();
     private Wakeable waker = Wakeable.NEVER_ASLEEP;
@@ -81,7 +83,8 @@ public final class NodeAgent implements Agent {
 
         long nowNs = time.advance();
         SnapshotSenders snapshots = new SnapshotSenders(config, log, state, peers, nowNs);
-        sender = new RaftSender(log, peers, snapshots, diagnostics.counters().roundTrips());
+        sender = new RaftSender(
+                log, state, peers, snapshots, diagnostics.counters().roundTrips());
         applier = new Applier(log, state, pipeline.completions(), time);
         provisionalPeers = new ProvisionalPeers(raft, state, peers);
         handshake = new IncarnationHandshake(config, superblock, log, state, peers, provisionalPeers, nowNs);
@@ -94,6 +97,7 @@ public final class NodeAgent implements Agent {
         transfer = new LeadershipTransfer(log.leadership(), state, peers, health, config.electionTimeoutNs(), nowNs);
         compactor = new AutoCompactor(raft, state, pipeline, config.server().autoCompaction(), nowNs);
         alarms = new AlarmKeeper(raft, state, state.integrity(), pipeline.quota(), pipeline);
+        upgrade = new FeatureLevelUpgrade(raft, log.level(), state, peers, pipeline, nowNs);
         checkpoints = new Checkpoints(config, log, state, diagnostics.counters(), snapshots);
         state.callbacks(this::yieldDuringApply, pipeline::afterSnapshotInstall);
     }
@@ -189,7 +193,7 @@ public final class NodeAgent implements Agent {
     /** Once per tick, but never in the middle of an apply. */
     private int runTimers(long nowNs) {
         areTimersDue = false;
-        return pipeline.expire(nowNs) + compactor.doWork(nowNs) + provisionalPeers.doWork();
+        return pipeline.expire(nowNs) + compactor.doWork(nowNs) + provisionalPeers.doWork() + upgrade.onTick(nowNs);
     }
 
     private int advanceDurableIndex(long nowNs) {

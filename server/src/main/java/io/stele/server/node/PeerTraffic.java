@@ -183,6 +183,8 @@ final class PeerTraffic implements PeerHandler {
     @Override
     public void onNewLife(long memberId) {
         LOG.info("member {} connected", peers.describe(memberId));
+        peers.onPeerRestarted(memberId);
+        sender.onPeerRestarted(memberId);
         snapshots.onPeerRestarted(memberId);
         corruptionCheck.onPeerRestarted();
         log.onPeerRestarted(memberId);

@@ -2,10 +2,12 @@ package io.stele.server.node;
 
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
+import io.stele.consensus.log.Entry;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.snapshot.SnapshotSenders;
 import io.stele.server.node.state.RoundTrips;
+import io.stele.server.node.state.StateView;
 import io.stele.server.peer.MessageWriter;
 import io.stele.server.peer.PendingAppend;
 import io.stele.transport.SendResult;
@@ -33,9 +35,11 @@ final class RaftSender {
     }
 
     private final ReplicatedLog log;
+    private final StateView state;
     private final Peers peers;
     private final SnapshotSenders snapshots;
     private final RoundTrips roundTrips;
+    private final Entry entry = new Entry();
     private final MessageWriter writer = new MessageWriter();
     private final List<Outbox> outboxes = new ArrayList<>();
     private final ArrayDeque<PendingAppend> spare = new ArrayDeque<>();
@@ -43,8 +47,9 @@ final class RaftSender {
     /** Reported later, because Raft takes no input while its output is being handled. */
     private final LongArrayList unreachable = new LongArrayList();
 
-    RaftSender(ReplicatedLog log, Peers peers, SnapshotSenders snapshots, RoundTrips roundTrips) {
+    RaftSender(ReplicatedLog log, StateView state, Peers peers, SnapshotSenders snapshots, RoundTrips roundTrips) {
         this.log = log;
+        this.state = state;
         this.peers = peers;
         this.snapshots = snapshots;
         this.roundTrips = roundTrips;
@@ -80,6 +85,10 @@ final class RaftSender {
     }
 
     private void append(Message message) {
+        if (isTooNewForReceiver(message)) {
+            unreachable.addLong(message.to());
+            return;
+        }
         Outbox outbox = outbox(message.to());
         if (outbox.appends.size() >= APPENDS_WAITING_MAX) {
             return;
@@ -87,6 +96,25 @@ final class RaftSender {
         PendingAppend append = spare.isEmpty() ? new PendingAppend() : spare.poll();
         outbox.appends.add(append.set(message));
         drain(outbox);
+    }
+
+    /** The first release skips entries that it does not know, so it must never receive one. */
+    private boolean isTooNewForReceiver(Message append) {
+        int peerLevel = peers.featureLevel(append.to());
+        if (peerLevel >= log.level().onDisk()) {
+            return false;
+        }
+        boolean isTooNew = state.machine().featureLevel() > peerLevel;
+        for (int i = 1; i <= append.entryCount() && !isTooNew; i++) {
+            isTooNew = log.reader().read(append.logIndex() + i, entry)
+                    && log.level().of(entry) > peerLevel;
+        }
+        return isTooNew;
+    }
+
+    /** Queued appends were checked against the feature level of the member's previous process. */
+    void onPeerRestarted(long memberId) {
+        forget(outbox(memberId));
     }
 
     private Outbox outbox(long memberId) {

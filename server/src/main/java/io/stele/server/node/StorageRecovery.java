@@ -76,6 +76,7 @@ final class StorageRecovery implements AutoCloseable {
     }
 
     Recovered recover() {
+        DirectoryVersions.check(context.files, context.featureLevel);
         openSuperblock();
         files = new BallastedFileStore(context.files, ballastBytes());
         MachineLimits limits = context.machine.apply(new MachineLimits()
@@ -86,6 +87,7 @@ final class StorageRecovery implements AutoCloseable {
                 .clusterVersion(Version.CLUSTER));
         exchange = new StateExchange(files, context.files, context.pages, context.index, limits);
         openLogAndState();
+        superblock.saveLife(superblock.life() + 1);
         if (config.cluster().forcesNew()) {
             new ForcedCluster(superblock, wal, state).begin();
         }
@@ -115,7 +117,7 @@ final class StorageRecovery implements AutoCloseable {
                     : NodeIdentity.of(config.cluster(), config.name(), context.seed);
             superblock = Superblock.create(context.files, fresh.clusterId(), fresh.memberId());
         }
-        superblock.saveLife(superblock.life() + 1);
+
         identity = new NodeIdentity(superblock.clusterId(), superblock.memberId());
     }
 

@@ -1,5 +1,6 @@
 package io.stele.server.node;
 
+import io.stele.consensus.RaftTrace;
 import io.stele.consensus.Role;
 import io.stele.index.HeapKeyIndex;
 import io.stele.server.config.AutoCompaction;
@@ -10,6 +11,7 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.config.MemberRules;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
+import io.stele.server.machine.FeatureLevel;
 import io.stele.server.machine.model.Reply;
 import io.stele.server.machine.model.ReplyCodec;
 import io.stele.server.machine.model.Request;
@@ -64,6 +66,12 @@ public final class SimCluster implements AutoCloseable {
         /** How long its disk takes for a force. */
         public long forceNs;
 
+        /** The feature level of the release that it runs from its next start. */
+        public int featureLevel = FeatureLevel.CURRENT;
+
+        /** Likewise, its --feature-level-max. */
+        public int featureLevelMax = FeatureLevel.CURRENT;
+
         private long nextForceNs;
 
         /** Time that goes by whenever it removes a key, while the others go on. */
@@ -87,7 +95,9 @@ public final class SimCluster implements AutoCloseable {
             clients = new SimClientLink(1024, 16 * 1024 * 1024);
             client = clients.connect();
             node = Node.open(new NodeContext()
-                    .config(config(name, joining != null))
+                    .config(config(name, joining != null).with(builder -> builder.featureLevelMax(featureLevelMax)))
+                    .featureLevel(featureLevel)
+                    .trace(trace)
                     .joining(() -> Optional.ofNullable(joining)
                             .orElseThrow(() -> new IllegalStateException("nobody is there to be asked")))
                     .files(disk.mount())
@@ -308,6 +318,9 @@ public final class SimCluster implements AutoCloseable {
     /** What changes frames between members before they leave. */
     Consumer<UnsafeBuffer> garbler = frame -> {};
 
+    /** Called from inside Raft, from a member's next start. */
+    RaftTrace trace = RaftTrace.NONE;
+
     /** As of the next start of a member. */
     AutoCompaction autoCompaction = AutoCompaction.OFF;
 
@@ -343,12 +356,18 @@ public final class SimCluster implements AutoCloseable {
     }
 
     public SimCluster(int count, SimPeerWeather weather, long quotaBytes) {
+        this(count, weather, quotaBytes, member -> {});
+    }
+
+    /** {@code setUp} configures each member before its first start. */
+    public SimCluster(int count, SimPeerWeather weather, long quotaBytes, Consumer<Member> setUp) {
         this.quotaBytes = quotaBytes;
         network = new SimPeerNetwork(() -> nowNs, weather);
         for (int i = 1; i <= count; i++) {
             initial.add(new InitialMember("m" + i, List.of(new ListenUrl("m" + i, 2380))));
             members.add(new Member("m" + i));
         }
+        members.forEach(setUp);
         members.forEach(Member::start);
     }
 

@@ -42,7 +42,7 @@ public final class Diagnostics {
 
     public Reports reports(Responder responder, WatchHub watches, IntSupplier pendingCount) {
         return new Reports(
-                new StatusReplies(config, log.status(), state, responder),
+                new StatusReplies(config, log.level(), log.status(), state, responder),
                 new MetricsReplies(config, log, state, peers, counters, responder, pendingCount, watches));
     }
 }

@@ -5,6 +5,7 @@ import io.stele.server.config.Version;
 import io.stele.server.machine.cluster.AlarmTable;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.state.MemberLevel;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
@@ -17,6 +18,7 @@ import org.agrona.ExpandableDirectByteBuffer;
 /** Answers how a member is, from what it knows by itself: without a quorum, and without waiting. */
 final class StatusReplies {
     private final NodeConfig config;
+    private final MemberLevel level;
     private final RaftStatus raft;
     private final StateView state;
     private final Responder responder;
@@ -24,8 +26,9 @@ final class StatusReplies {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final StatusReplyEncoder encoder = new StatusReplyEncoder();
 
-    StatusReplies(NodeConfig config, RaftStatus raft, StateView state, Responder responder) {
+    StatusReplies(NodeConfig config, MemberLevel level, RaftStatus raft, StateView state, Responder responder) {
         this.config = config;
+        this.level = level;
         this.raft = raft;
         this.state = state;
         this.responder = responder;
@@ -45,7 +48,9 @@ final class StatusReplies {
                 .compactRevision(state.machine().compactRevision())
                 .keyCount(state.machine().keyCount())
                 .downgradeMajor((short) state.machine().downgrade().major())
-                .downgradeMinor((short) state.machine().downgrade().minor());
+                .downgradeMinor((short) state.machine().downgrade().minor())
+                .memberFeatureLevel(level.offered())
+                .clusterFeatureLevel(state.machine().featureLevel());
         encoder.flags().clear().learner(raft.membership().isLearner(raft.memberId()));
         encoder.serverVersion(Version.NUMBER).storageVersion(Version.STORAGE).errors(errors());
         responder.complete(request, buffer, 0, encoder.limit());

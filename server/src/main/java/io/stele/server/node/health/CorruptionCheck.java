@@ -6,6 +6,7 @@ import io.stele.server.node.member.Peers;
 import io.stele.server.node.state.DigestHistory;
 import io.stele.server.node.state.StateIntegrity;
 import io.stele.server.node.state.StateView;
+import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.SendResult;
 import io.stele.transport.peer.PeerLane;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class CorruptionCheck {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptionCheck.class);
 
-    /** Of what is summed up in the digest, and how. Grows with every change of that. */
+    /** The digest rules. A new version needs a new feature level, so that all members change at the same entry. */
     private static final short DIGEST_VERSION = 2;
 
     private static final long REPEAT_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -255,8 +256,14 @@ public final class CorruptionCheck {
     public void onProbe(long memberId, DirectBuffer source, int offset, int length) {
         int at = blockAt(source, offset, length, DigestProbeDecoder.BLOCK_LENGTH);
         probe.wrap(source, at, header.blockLength(), header.version());
-        if (!isFromLeader(memberId, probe.term()) || probe.digestVersion() != DIGEST_VERSION) {
+        if (!isFromLeader(memberId, probe.term())) {
             return;
+        }
+        if (probe.digestVersion() > DIGEST_VERSION) {
+            throw new UnsupportedVersionException("the leader's digest version", probe.digestVersion(), DIGEST_VERSION);
+        }
+        if (probe.digestVersion() < DIGEST_VERSION) {
+            throw new MalformedMessageException("no release uses digest version " + probe.digestVersion());
         }
         integrity.corruptCluster(probe.corrupt() == 1, probe.logIndex());
         if (state.isFenced()) {

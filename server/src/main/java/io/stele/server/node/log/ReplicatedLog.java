@@ -11,9 +11,11 @@ import io.stele.consensus.log.Entry;
 import io.stele.consensus.log.EntryList;
 import io.stele.consensus.log.LogReader;
 import io.stele.consensus.membership.Membership;
+import io.stele.server.machine.FeatureLevel;
 import io.stele.server.node.agent.Durations;
 import io.stele.server.node.agent.SyncAgent;
 import io.stele.server.node.agent.Wakeable;
+import io.stele.server.node.state.MemberLevel;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.storage.wal.EntryView;
 import io.stele.storage.wal.Superblock;
@@ -42,6 +44,7 @@ public final class ReplicatedLog {
     private final Superblock superblock;
     private final SyncAgent sync;
     private final Wakeable segmentRecycler;
+    private final MemberLevel level;
     private final WalLogReader reader;
     private final InlineFsync inlineFsync;
     private long logEpoch;
@@ -49,7 +52,14 @@ public final class ReplicatedLog {
     private long appendedBytes;
 
     public ReplicatedLog(
-            Raft raft, Wal wal, Superblock superblock, SyncAgent sync, Wakeable segmentRecycler, NodeConfig config) {
+            Raft raft,
+            Wal wal,
+            Superblock superblock,
+            SyncAgent sync,
+            Wakeable segmentRecycler,
+            MemberLevel level,
+            NodeConfig config) {
+        this.level = level;
         this.raft = raft;
         this.wal = wal;
         this.superblock = superblock;
@@ -72,6 +82,10 @@ public final class ReplicatedLog {
         return raft;
     }
 
+    public MemberLevel level() {
+        return level;
+    }
+
     public LogReader reader() {
         return reader;
     }
@@ -86,7 +100,13 @@ public final class ReplicatedLog {
         raft.tick();
     }
 
+    /** Entries are checked before Raft sees them: one that is too new changes neither the term nor the WAL. */
     public void step(Message message) {
+        int needed = FeatureLevel.BASE;
+        for (int i = 0; i < message.entryCount(); i++) {
+            needed = Math.max(needed, level.of(message.entries().get(i)));
+        }
+        level.adopt("a log entry", needed);
         raft.step(message);
     }
 

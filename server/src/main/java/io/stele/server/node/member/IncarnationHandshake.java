@@ -3,6 +3,8 @@ package io.stele.server.node.member;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
 import io.stele.consensus.membership.Membership;
+import io.stele.server.config.Version;
+import io.stele.server.machine.FeatureLevel;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.StateView;
@@ -51,6 +53,7 @@ public final class IncarnationHandshake {
 
     private static final int BLOCK_LENGTH_MIN = IntroductionDecoder.appliedIndexEncodingOffset();
     private static final int BLOCK_LENGTH_WITH_STATE = IntroductionDecoder.voterCountEncodingOffset();
+    private static final int BLOCK_LENGTH_WITH_VOTERS = IntroductionDecoder.offeredLevelEncodingOffset();
 
     private final NodeConfig config;
     private final Superblock superblock;
@@ -71,6 +74,7 @@ public final class IncarnationHandshake {
     private long nextLifeNs;
     private long takenForAnotherSinceNs = NEVER;
     private long lastDoubtedBootId;
+    private int announcedLevel;
     private boolean isComplete;
 
     public IncarnationHandshake(
@@ -114,12 +118,15 @@ public final class IncarnationHandshake {
         }
         checkComplete(nowNs);
         advanceIncarnation(nowNs);
-        boolean repeats = nowNs - nextRepeatNs >= 0;
+        boolean repeats =
+                nowNs - nextRepeatNs >= 0 || announcedLevel != log.level().onDisk();
+        announcedLevel = log.level().onDisk();
         if (repeats) {
             nextRepeatNs = nowNs + REPEAT_INTERVAL_NS;
         }
         for (long memberId : knownIds()) {
-            if (memberId != raft.memberId() && (repeats || !acknowledgedBy.contains(memberId))) {
+            if (memberId != raft.memberId()
+                    && (repeats || peers.version(memberId) == null || !acknowledgedBy.contains(memberId))) {
                 introduceTo(memberId, true);
             }
         }
@@ -192,7 +199,11 @@ public final class IncarnationHandshake {
                 .asks((byte) (asks ? 1 : 0))
                 .appliedIndex(state.machine().appliedIndex())
                 .memberDigest(state.machine().members().digestLow())
-                .voterCount(voterCount());
+                .voterCount(voterCount())
+                .offeredLevel(log.level().offered())
+                .diskLevel(log.level().onDisk())
+                .clusterLevel(state.machine().featureLevel())
+                .release(Version.NUMBER);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + IntroductionEncoder.BLOCK_LENGTH;
         peers.send(memberId, PeerLane.URGENT, buffer, 0, length);
     }
@@ -204,8 +215,9 @@ public final class IncarnationHandshake {
             throw new MalformedMessageException("an introduction is cut off");
         }
         introduction.wrap(source, offset + MessageHeaderDecoder.ENCODED_LENGTH, header.blockLength(), header.version());
+        peers.onVersion(memberId, readVersion(nowNs));
         recordPeer(memberId, introduction.life(), introduction.bootId());
-        if (header.blockLength() >= IntroductionDecoder.BLOCK_LENGTH) {
+        if (header.blockLength() >= BLOCK_LENGTH_WITH_VOTERS) {
             configurations.put(
                     memberId, introduction.appliedIndex(), introduction.memberDigest(), introduction.voterCount());
         }
@@ -216,6 +228,15 @@ public final class IncarnationHandshake {
         if (header.blockLength() >= BLOCK_LENGTH_WITH_STATE) {
             provisionalPeers.onState(memberId, introduction.appliedIndex(), introduction.memberDigest());
         }
+    }
+
+    /** Comes first: a member that is too old for its cluster stops before it writes anything. */
+    private PeerVersion readVersion(long nowNs) {
+        if (header.blockLength() < IntroductionDecoder.BLOCK_LENGTH) {
+            return new PeerVersion("", FeatureLevel.BASE, FeatureLevel.BASE, nowNs);
+        }
+        log.level().adopt("the cluster", introduction.clusterLevel());
+        return new PeerVersion(introduction.release(), introduction.offeredLevel(), introduction.diskLevel(), nowNs);
     }
 
     private void recordPeer(long memberId, long life, long bootId) {

@@ -39,6 +39,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private final LongArrayList connected = new LongArrayList();
     private final Long2ObjectHashMap<Moved> moved = new Long2ObjectHashMap<>();
     private final Long2ObjectHashMap<String> names = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<PeerVersion> versions = new Long2ObjectHashMap<>();
     private final LongHashSet acknowledgedBy = new LongHashSet();
 
     /** Removed members that stay connected for a while, so that they learn of their removal. */
@@ -67,6 +68,9 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         List<MemberRecord> known = members.membership().isEmpty() ? seedMembers : members.members();
         known.forEach(member -> names.put(member.memberId(), member.name()));
         others = known.stream().filter(member -> member.memberId() != selfId).toList();
+        known.stream()
+                .filter(member -> member.memberId() == selfId)
+                .forEach(self -> link.ownAddresses(addresses(self.peerUrls())));
         others.forEach(this::connect);
         for (int i = connected.size() - 1; i >= 0; i--) {
             long memberId = connected.getLong(i);
@@ -112,7 +116,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         }
         moved.put(memberId, new Moved(peerUrl, asOfIndex));
         if (before == null || !before.peerUrl.equals(peerUrl)) {
-            connect(memberId, peerUrl);
+            connect(memberId, List.of(peerUrl));
         }
     }
 
@@ -140,16 +144,16 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         }
         Moved later = moved.get(member.memberId());
         if (later != null && later.asOfIndex > state.machine().appliedIndex()) {
-            connect(member.memberId(), later.peerUrl);
+            connect(member.memberId(), List.of(later.peerUrl));
             return;
         }
         moved.remove(member.memberId());
-        connect(member.memberId(), member.peerUrls().get(0));
+        connect(member.memberId(), member.peerUrls());
     }
 
-    private void connect(long memberId, String peerUrl) {
+    private void connect(long memberId, List<String> peerUrls) {
         try {
-            addPeer(memberId, peerUrl);
+            addPeer(memberId, peerUrls);
         } catch (ConfigException | IllegalStateException e) {
             if (seen == null) {
                 throw e; // at the start, where the operator sees it
@@ -199,6 +203,20 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         return MemberNames.describe(memberId, names.get(memberId));
     }
 
+    @Override
+    public PeerVersion version(long memberId) {
+        return versions.get(memberId);
+    }
+
+    /** The new process may be another release. */
+    public void onPeerRestarted(long memberId) {
+        versions.remove(memberId);
+    }
+
+    void onVersion(long memberId, PeerVersion version) {
+        versions.put(memberId, version);
+    }
+
     public boolean isInRemovalGrace(long memberId) {
         return removed.containsLong(memberId);
     }
@@ -233,13 +251,20 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         return acknowledgedBy;
     }
 
-    void addPeer(long memberId, String peerUrl) {
-        ListenUrl url = ListenUrl.parse("member", peerUrl);
-        link.addPeer(memberId, new PeerAddress(url.host(), url.port()));
+    void addPeer(long memberId, List<String> peerUrls) {
+        link.addPeer(memberId, names.getOrDefault(memberId, ""), addresses(peerUrls));
+    }
+
+    private static List<PeerAddress> addresses(List<String> peerUrls) {
+        return peerUrls.stream()
+                .map(text -> ListenUrl.parse("member", text))
+                .map(url -> new PeerAddress(url.host(), url.port(), url.isTls()))
+                .toList();
     }
 
     void disconnect(long memberId) {
         link.removePeer(memberId);
         names.remove(memberId);
+        versions.remove(memberId);
     }
 }

@@ -1,5 +1,6 @@
 package io.stele.server.node.member;
 
+import io.stele.server.machine.FeatureLevel;
 import io.stele.transport.peer.PeerCounters;
 import io.stele.transport.peer.PeerLane;
 import org.agrona.DirectBuffer;
@@ -26,4 +27,13 @@ public interface Peers {
 
     /** The member's name and ID, for log lines. */
     String describe(long memberId);
+
+    /** The member's last report; null if its current process has sent none. */
+    PeerVersion version(long memberId);
+
+    /** The highest feature level of what may be sent to the member. */
+    default int featureLevel(long memberId) {
+        PeerVersion version = version(memberId);
+        return version == null ? FeatureLevel.BASE : version.offeredLevel();
+    }
 }

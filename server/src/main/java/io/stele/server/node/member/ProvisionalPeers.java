@@ -76,7 +76,11 @@ public final class ProvisionalPeers {
     }
 
     private void speakFor(MemberRecord member, long to) {
-        byte[] peerUrl = member.peerUrls().get(0).getBytes(StandardCharsets.UTF_8);
+        byte[] peerUrl = member.peerUrls().stream()
+                .filter(url -> url.startsWith("https:"))
+                .findFirst()
+                .orElse(member.peerUrls().get(0))
+                .getBytes(StandardCharsets.UTF_8);
         encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
                 .asOfIndex(state.machine().appliedIndex())
                 .memberId(member.memberId())
@@ -140,7 +144,7 @@ public final class ProvisionalPeers {
 
     private boolean listenTo(Newcomer newcomer, long from) {
         try {
-            peers.addPeer(newcomer.memberId, newcomer.peerUrl);
+            peers.addPeer(newcomer.memberId, List.of(newcomer.peerUrl));
         } catch (ConfigException | IllegalStateException e) {
             LOG.warn("member {} cannot be reached: {}", Long.toHexString(newcomer.memberId), e.getMessage());
             return false;

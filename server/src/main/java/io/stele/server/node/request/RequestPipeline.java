@@ -48,6 +48,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private final PendingProposals pending = new PendingProposals(RaftSetup.PENDING_MAX);
     private final LinearizableReads reads;
     private final HeldRequests held;
+    private final FeatureGate gate;
     private final Proposals proposals;
     private final ForwardedRequests forwarded;
     private final CompactionReplies compactions;
@@ -85,6 +86,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         admission = new Admission(raft, state);
         reads = new LinearizableReads(config.bootId());
         held = new HeldRequests(raft, peers, pending, responder, this::submit);
+        gate = new FeatureGate(raft, log.level(), state, peers, held, responder);
         proposals = new Proposals(state, pending, held, responder, config, log);
         compactions = new CompactionReplies(state, responder);
         forwarded = new ForwardedRequests(config, raft, peers, responder, this::submit, connections, compactions);
@@ -109,10 +111,12 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private void submit(Envelope request) {
         try {
             ApiError refusal = admission.refusal(request);
-            if (refusal == null) {
+            if (refusal != null) {
+                responder.fail(request, refusal);
+            } else if (gate.allows(request)) {
                 route(request, time.nanoTime());
             } else {
-                responder.fail(request, refusal);
+                gate.holdOrFail(request, time.nanoTime());
             }
         } catch (StorageException e) {
             throw failOnDamage(request, e);
@@ -127,7 +131,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     @Override
     public boolean tryPropose(DirectBuffer buffer, int length) {
         Envelope request = responder.openInternal(buffer, length, time.nanoTime());
-        boolean isProposed = admission.unavailability(request) == null && proposals.tryPropose(request);
+        boolean isProposed =
+                admission.unavailability(request) == null && gate.allows(request) && proposals.tryPropose(request);
         responder.release(request, isProposed ? ErrorCode.OK : ErrorCode.UNAVAILABLE);
         return isProposed;
     }

@@ -119,12 +119,15 @@ public final class SnapshotReceiver {
         int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         int dataAt = blockAt + header.blockLength() + LENGTH_LENGTH;
         int limit = offset + length;
-        if (header.blockLength() < SnapshotChunkDecoder.BLOCK_LENGTH
+        if (header.blockLength() < SnapshotChunkDecoder.featureLevelEncodingOffset()
                 || dataAt > limit
                 || source.getInt(dataAt - LENGTH_LENGTH, ByteOrder.LITTLE_ENDIAN) != limit - dataAt) {
             throw new MalformedMessageException("a snapshot's chunk is cut off");
         }
         chunk.wrap(source, blockAt, header.blockLength(), header.version());
+        if (header.blockLength() >= SnapshotChunkDecoder.BLOCK_LENGTH) {
+            log.level().require("a snapshot from the leader", chunk.featureLevel());
+        }
         boolean isLost = state.isFenced();
         if (chunk.logIndex() < raft.appliedIndex() || (chunk.logIndex() <= raft.commitIndex() && !isLost)) {
             acknowledge(from, chunk.transferId(), chunk.sequence(), DONE); // it has got as far by itself
@@ -319,6 +322,7 @@ public final class SnapshotReceiver {
     /** False if the snapshot is obsolete. A fenced member whose log is intact replaces only its state. */
     private boolean offer() {
         Membership membership = MemberTable.in(incoming).membership();
+        log.level().adopt("a snapshot from the leader", StateMachine.featureLevel(incoming));
         exchange.stageIncoming(incoming);
         if (log.offerSnapshot(logIndex, logTerm, membership)) {
             return true;

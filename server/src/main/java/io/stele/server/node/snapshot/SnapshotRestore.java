@@ -3,6 +3,7 @@ package io.stele.server.node.snapshot;
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.machine.MachineRestore;
 import io.stele.server.machine.ReceivedState;
+import io.stele.server.machine.StateMachine;
 import io.stele.server.node.state.MemberDirectory;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.storage.file.DiskFileStore;
@@ -75,13 +76,15 @@ public final class SnapshotRestore {
     private NodeIdentity fill(DiskFileStore files) {
         NodeIdentity identity =
                 NodeIdentity.of(cluster, name, new SecureRandom().nextLong()).restoredFrom(snapshot.fingerprint());
+        int featureLevel;
         try (PageStore store = PageStore.open(files, new PageStoreContext())) {
             load(store);
             MachineRestore.begin(store, identity.founders(cluster), revisionBump, marksCompacted);
             store.checkpoint();
+            featureLevel = StateMachine.featureLevel(store);
         }
         SnapshotHeader header = snapshot.header();
-        MemberDirectory.complete(files, identity, header.appliedIndex(), header.appliedTerm());
+        MemberDirectory.complete(files, identity, header.appliedIndex(), header.appliedTerm(), featureLevel);
         return identity;
     }
 

@@ -73,6 +73,7 @@ final class SnapshotSender {
     private final ReadView view;
     private final long logIndex;
     private final long logTerm;
+    private final int featureLevel;
     private final SnapshotPace pace;
 
     /** Chunks that were made and not acknowledged, by sequence modulo length; used again and again. */
@@ -110,6 +111,7 @@ final class SnapshotSender {
         raftTerm = raft.term();
         logIndex = state.machine().appliedIndex();
         logTerm = state.machine().appliedTerm();
+        featureLevel = state.machine().featureLevel();
         view = state.pin();
         pace.onBegin(nowNs);
         heardNs = nowNs;
@@ -204,6 +206,7 @@ final class SnapshotSender {
                 .sequence(nextSequence++)
                 .logIndex(logIndex)
                 .logTerm(logTerm)
+                .featureLevel(featureLevel)
                 .last((byte) (madeLast ? 1 : 0));
         chunk.buffer.putInt(DATA_OFFSET - Integer.BYTES, at - DATA_OFFSET, ByteOrder.LITTLE_ENDIAN);
         chunk.length = at;

@@ -71,6 +71,10 @@ public final class SnapshotSenders {
         if (earlier != null) {
             remove(earlier);
         }
+        if (peers.featureLevel(memberId) < state.machine().featureLevel()) {
+            rest(memberId, nowNs);
+            return;
+        }
         SnapshotSender sender =
                 new SnapshotSender(raft, state, peers, pace, memberId, config.bootId() + ++startedCount, nowNs);
         senders.add(sender);

@@ -75,7 +75,8 @@ final class SnapshotStream {
                 revision,
                 state.machine().compactRevision(),
                 state.machine().keyCount(),
-                entryCount);
+                entryCount,
+                state.machine().featureLevel());
     }
 
     /** Sends the next piece; false after the last one. */

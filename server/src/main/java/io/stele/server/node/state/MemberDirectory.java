@@ -14,12 +14,12 @@ public final class MemberDirectory {
      * Makes a directory that holds a finished state a member's: with an empty log that goes on after the state's last
      * entry. The superblock comes last: without it nobody takes the directory for a member's.
      */
-    public static void complete(FileStore files, NodeIdentity identity, long logIndex, long logTerm) {
+    public static void complete(FileStore files, NodeIdentity identity, long logIndex, long logTerm, int featureLevel) {
         try (Wal wal = Wal.open(files, new WalContext().salt(new SecureRandom().nextLong()))) {
             wal.reset(logIndex, logTerm);
             wal.sync();
         }
-        Superblock.create(files, identity.clusterId(), identity.memberId(), logTerm)
+        Superblock.create(files, identity.clusterId(), identity.memberId(), logTerm, featureLevel)
                 .close();
     }
 }

@@ -1,0 +1,55 @@
+package io.stele.server.node.state;
+
+import io.stele.consensus.log.Entry;
+import io.stele.server.machine.EntryLevel;
+import io.stele.storage.file.UnsupportedVersionException;
+import io.stele.storage.wal.Superblock;
+
+/**
+ * This member's feature level. The superblock records a level before anything of that level is written, so that a
+ * release that cannot read it refuses the directory.
+ */
+public final class MemberLevel {
+    private final Superblock superblock;
+    private final int supported;
+    private final int configuredMax;
+
+    /**
+     * @param supported the highest level that this build understands
+     * @param configuredMax {@code --feature-level-max}: it keeps the cluster's level from rising, and never lowers it
+     */
+    public MemberLevel(Superblock superblock, int supported, int configuredMax) {
+        this.superblock = superblock;
+        this.supported = supported;
+        this.configuredMax = configuredMax;
+    }
+
+    /** The highest level that this member agrees to. */
+    public int offered() {
+        return Math.max(onDisk(), Math.min(supported, configuredMax));
+    }
+
+    public int onDisk() {
+        return superblock.featureLevel();
+    }
+
+    /** Stops the member, with its disk unchanged, if it does not understand {@code level}. */
+    public void require(String subject, int level) {
+        if (level > supported) {
+            throw new UnsupportedVersionException("the feature level of " + subject, level, supported);
+        }
+    }
+
+    /** Like {@link #require}, and then records the level durably. */
+    public void adopt(String subject, int level) {
+        require(subject, level);
+        if (level > onDisk()) {
+            superblock.raiseFeatureLevel(level);
+        }
+    }
+
+    /** The level that an entry needs; stops the member if it does not understand the entry. */
+    public int of(Entry entry) {
+        return EntryLevel.require(entry.type(), entry.buffer(), entry.offset(), entry.length(), supported);
+    }
+}

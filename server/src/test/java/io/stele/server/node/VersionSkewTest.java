@@ -1,0 +1,202 @@
+package io.stele.server.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.server.machine.FeatureLevel;
+import io.stele.server.node.SimCluster.Member;
+import io.stele.server.node.request.MemberRequests;
+import io.stele.storage.file.UnsupportedVersionException;
+import io.stele.transport.codec.AuthChange;
+import io.stele.transport.codec.AuthChangeRequestEncoder;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.peer.codec.DigestProbeDecoder;
+import io.stele.transport.peer.codec.IntroductionDecoder;
+import io.stele.transport.peer.codec.MessageHeaderDecoder;
+import io.stele.transport.peer.codec.RaftMessageDecoder;
+import io.stele.transport.peer.codec.SnapshotChunkDecoder;
+import io.stele.transport.peer.sim.SimPeerWeather;
+import java.util.Arrays;
+import java.util.List;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Members of different releases in one cluster. */
+final class VersionSkewTest {
+    private static final int BODY = MessageHeaderDecoder.ENCODED_LENGTH;
+    private static final int NEW = FeatureLevel.CURRENT;
+    private static final int OLD = FeatureLevel.BASE;
+
+    @Test
+    void shouldRaiseTheLevelWithTheLastMemberAndAllowRollbackUntilThen() {
+        try (SimCluster cluster = oldCluster()) {
+            Member first = cluster.members.get(0);
+            restart(cluster, first, NEW);
+            restart(cluster, cluster.members.get(1), NEW);
+            assertLevel(cluster, OLD);
+            String refusal = enableAuth(first);
+            assertTrue(
+                    refusal.matches(".*level 2 is needed; member m3 \\(\\w+\\) is at level 1: upgrade it.*"), refusal);
+
+            restart(cluster, first, OLD);
+            restart(cluster, cluster.members.get(2), NEW);
+            assertLevel(cluster, OLD);
+            restart(cluster, first, NEW);
+            assertLevel(cluster, NEW);
+
+            first.stop();
+            first.featureLevel = OLD;
+            List<String> before = files(first);
+            assertThrows(UnsupportedVersionException.class, first::start);
+            assertEquals(before, files(first));
+        }
+    }
+
+    @Test
+    void shouldWaitForALearnerThatHasNotStarted() {
+        try (SimCluster cluster = oldCluster()) {
+            assertEquals("ok", cluster.leader().change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
+            cluster.members.forEach(member -> restart(cluster, member, NEW));
+            assertLevel(cluster, OLD);
+            assertTrue(enableAuth(cluster.follower()).endsWith("is unreachable: start or remove it"));
+            cluster.join("m4", cluster.leader().idOf("m4"));
+            assertLevel(cluster, NEW);
+        }
+    }
+
+    @Test
+    void shouldBeHeldBackButNotLoweredByTheFlag() {
+        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR, 0, member -> member.featureLevelMax = OLD)) {
+            Member member = cluster.leader();
+            assertLevel(cluster, OLD);
+            member.featureLevelMax = NEW;
+            restart(cluster, member, NEW);
+            member.featureLevelMax = OLD;
+            restart(cluster, member, NEW);
+            assertLevel(cluster, NEW);
+        }
+    }
+
+    @Test
+    void shouldNotProposeTheLevelUntilEveryMemberHasItOnDisk() {
+        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+            cluster.garbler = frame ->
+                    put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.diskLevelEncodingOffset(), OLD);
+            cluster.rounds(500);
+            assertEquals(NEW, cluster.leader().node.superblock().featureLevel());
+            assertEquals(OLD, cluster.leader().node.machine().featureLevel());
+            Member rolledBack = cluster.follower();
+            restart(cluster, rolledBack, OLD);
+            assertEquals("ok", rolledBack.putNow("key", "value"));
+            assertEquals("value", rolledBack.getNow("key", false));
+        }
+    }
+
+    /** The first release does not read the cluster's level, and would skip the entries that it does not know. */
+    @Test
+    void shouldSendNothingToAnOldMemberThatJoinsLater() {
+        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+            assertLevel(cluster, NEW);
+            cluster.garbler = frame ->
+                    put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.clusterLevelEncodingOffset(), OLD);
+            assertEquals("ok", cluster.leader().change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
+            Member old = cluster.join("m4", cluster.leader().idOf("m4"));
+            restart(cluster, old, OLD);
+            assertEquals("ok", cluster.leader().putNow("key", "value"));
+            cluster.rounds(500);
+            assertEquals(0, old.node.log().lastIndex());
+
+            cluster.garbler = frame -> {};
+            assertStops(cluster, "the feature level of the cluster is 2, but this release supports at most 1");
+        }
+    }
+
+    @Test
+    void shouldStopBeforeAnUnknownEntryReachesTheWal() {
+        try (SimCluster cluster = new SimCluster(2, SimPeerWeather.FAIR)) {
+            assertLevel(cluster, NEW);
+            Member follower = cluster.follower();
+            List<String> before = files(follower);
+            int entryType = RaftMessageDecoder.BLOCK_LENGTH + Integer.BYTES + BODY + Long.BYTES;
+            cluster.garbler = frame -> put(frame, RaftMessageDecoder.TEMPLATE_ID, entryType, 77);
+            cluster.leader().put(1, "key", "value");
+            assertStops(cluster, "unknown type 77");
+            assertEquals(before, files(follower));
+        }
+    }
+
+    @Test
+    void shouldStopBeforeANewerSnapshotReachesTheDisk() {
+        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+            assertEquals("ok", cluster.leader().change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
+            cluster.garbler = frame ->
+                    put(frame, SnapshotChunkDecoder.TEMPLATE_ID, SnapshotChunkDecoder.featureLevelEncodingOffset(), 9);
+            Member learner = cluster.join("m4", cluster.leader().idOf("m4"));
+            assertStops(cluster, "a snapshot from the leader is 9");
+            assertTrue(learner.disk.names().stream().noneMatch(name -> name.startsWith("incoming")));
+        }
+    }
+
+    @Test
+    void shouldStopAtANewerDigestVersion() {
+        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+            cluster.garbler = frame ->
+                    put(frame, DigestProbeDecoder.TEMPLATE_ID, DigestProbeDecoder.digestVersionEncodingOffset(), 9);
+            assertStops(cluster, "digest version is 9, but this release supports at most 2");
+        }
+    }
+
+    private static SimCluster oldCluster() {
+        SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR, 0, member -> member.featureLevel = OLD);
+        cluster.leader();
+        return cluster;
+    }
+
+    private static void restart(SimCluster cluster, Member member, int level) {
+        member.stop();
+        member.featureLevel = level;
+        member.start();
+        cluster.rounds(300);
+    }
+
+    private static void assertLevel(SimCluster cluster, int level) {
+        cluster.rounds(2500);
+        for (Member member : cluster.members) {
+            assertEquals(level, member.node.machine().featureLevel(), member.name);
+            assertEquals(level, member.node.superblock().featureLevel(), member.name);
+        }
+    }
+
+    private static void assertStops(SimCluster cluster, String text) {
+        String message = assertThrows(UnsupportedVersionException.class, () -> cluster.rounds(3000))
+                .getMessage();
+        assertTrue(message.contains(text), message);
+    }
+
+    private static void put(UnsafeBuffer frame, int templateId, int field, int value) {
+        if (new MessageHeaderDecoder().wrap(frame, 0).templateId() == templateId && BODY + field < frame.capacity()) {
+            frame.putByte(BODY + field, (byte) value);
+        }
+    }
+
+    private static List<String> files(Member member) {
+        return member.disk.names().stream()
+                .map(name -> name + " " + Arrays.hashCode(member.disk.bytes(name)))
+                .toList();
+    }
+
+    private static String enableAuth(Member member) {
+        byte[] none = {};
+        AuthChangeRequestEncoder request = new AuthChangeRequestEncoder()
+                .wrapAndApplyHeader(new ExpandableArrayBuffer(), 0, new MessageHeaderEncoder())
+                .change(AuthChange.ENABLE);
+        request.putName(none, 0, 0)
+                .putRole(none, 0, 0)
+                .putPasswordHash(none, 0, 0)
+                .putKey(none, 0, 0)
+                .putRangeEnd(none, 0, 0);
+        return member.sendNow(request.buffer(), request.limit());
+    }
+}
