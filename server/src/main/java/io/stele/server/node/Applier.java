@@ -2,6 +2,7 @@ package io.stele.server.node;
 
 import io.stele.server.machine.kv.ReplyEncoder;
 import io.stele.server.node.agent.CycleTime;
+import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.request.Completions;
 import io.stele.server.node.state.StateStore;
@@ -16,20 +17,20 @@ final class Applier {
     /** Heartbeats wait while a slice is applied. */
     private static final long CYCLE_NS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private static final int ENTRIES_PER_CLOCK_READ = 8;
-
     private final ReplicatedLog log;
     private final StateStore state;
     private final Completions completions;
     private final CycleTime time;
+    private final Diagnostics diagnostics;
     private final EntryView entry = new EntryView();
     private long committedTo;
 
-    Applier(ReplicatedLog log, StateStore state, Completions completions, CycleTime time) {
+    Applier(ReplicatedLog log, StateStore state, Completions completions, CycleTime time, Diagnostics diagnostics) {
         this.log = log;
         this.state = state;
         this.completions = completions;
         this.time = time;
+        this.diagnostics = diagnostics;
         committedTo = state.machine().appliedIndex();
     }
 
@@ -50,19 +51,25 @@ final class Applier {
         NanoClock clock = time.source();
         long beganNs = clock.nanoTime();
         long next = from;
-        do {
-            apply(next++);
-        } while (next <= to && (next % ENTRIES_PER_CLOCK_READ != 0 || clock.nanoTime() - beganNs < CYCLE_NS_MAX));
+        long nowNs = beganNs;
+        for (; next <= to && nowNs - beganNs < CYCLE_NS_MAX; next++) {
+            long entryBeganNs = nowNs;
+            boolean isAwaited = apply(next);
+            nowNs = clock.nanoTime();
+            diagnostics.onApplied(next, entry, isAwaited, nowNs - entryBeganNs, nowNs);
+        }
         log.onApplied(next - 1);
         return (int) (next - from);
     }
 
-    private void apply(long logIndex) {
+    /** Returns whether a client of this member waited for the entry. */
+    private boolean apply(long logIndex) {
         log.read(logIndex, entry);
         ReplyEncoder reply = completions.beforeApply(logIndex, entry.term());
         state.apply(logIndex, entry, reply);
         if (reply != null) {
             completions.afterApply(entry, time.nanoTime());
         }
+        return reply != null;
     }
 }

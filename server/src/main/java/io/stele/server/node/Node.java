@@ -61,7 +61,7 @@ public final class Node implements AutoCloseable {
         superblock = storage.superblock();
         wal = storage.wal();
         syncAgent = new SyncAgent(wal, context.clock);
-        checkpointAgent = new CheckpointAgent(wal);
+        checkpointAgent = new CheckpointAgent(wal, context.clock);
         spaceAgent = new SpaceAgent(superblock, wal, storage.state().store(), storage.space());
 
         CycleTime time = new CycleTime(context.clock);
@@ -80,7 +80,7 @@ public final class Node implements AutoCloseable {
         level.adopt("the state", state.machine().featureLevel());
         ReplicatedLog log = new ReplicatedLog(raft, wal, superblock, syncAgent, spaceAgent::wake, level, config);
         peers = new PeerRegistry(identity.memberId(), peerLink, state, storage.seedMembers(), time.nanoTime());
-        Diagnostics diagnostics = new Diagnostics(config, log, state, peers);
+        Diagnostics diagnostics = new Diagnostics(config, log, state, peers, time.nanoTime());
         counters = diagnostics.counters();
         RequestPipeline pipeline = new RequestPipeline(clientLink, state, time, config, log, peers, diagnostics);
         nodeAgent = new NodeAgent(

@@ -85,7 +85,7 @@ public final class NodeAgent implements Agent {
         SnapshotSenders snapshots = new SnapshotSenders(config, log, state, peers, nowNs);
         sender = new RaftSender(
                 log, state, peers, snapshots, diagnostics.counters().roundTrips());
-        applier = new Applier(log, state, pipeline.completions(), time);
+        applier = new Applier(log, state, pipeline.completions(), time, diagnostics);
         provisionalPeers = new ProvisionalPeers(raft, state, peers);
         handshake = new IncarnationHandshake(config, superblock, log, state, peers, provisionalPeers, nowNs);
         corruptionCheck = new CorruptionCheck(
@@ -94,7 +94,8 @@ public final class NodeAgent implements Agent {
         traffic = new PeerTraffic(
                 sender, snapshots, receiver, corruptionCheck, recovery, handshake, provisionalPeers, owners);
         health = new LeaderHealth(log, state, handshake, config.electionTimeoutNs(), nowNs);
-        transfer = new LeadershipTransfer(log.leadership(), state, peers, health, config.electionTimeoutNs(), nowNs);
+        transfer = new LeadershipTransfer(
+                log.leadership(), state, peers, health, diagnostics.leadership(), config.electionTimeoutNs(), nowNs);
         compactor = new AutoCompactor(raft, state, pipeline, config.server().autoCompaction(), nowNs);
         alarms = new AlarmKeeper(raft, state, state.integrity(), pipeline.quota(), pipeline);
         upgrade = new FeatureLevelUpgrade(raft, log.level(), state, peers, pipeline, nowNs);
@@ -127,7 +128,7 @@ public final class NodeAgent implements Agent {
     }
 
     private int receive(long nowNs) {
-        diagnostics.counters().onCycle(nowNs - lastCycleNs);
+        diagnostics.onCycle(nowNs - lastCycleNs, nowNs);
         lastCycleNs = nowNs;
         state.updateSpacePolicy();
         int workCount = traffic.doWork(nowNs) + pipeline.poll(nowNs);
@@ -179,7 +180,7 @@ public final class NodeAgent implements Agent {
             return 0;
         }
         publishStatus(nowNs);
-        diagnostics.counters().onLeader(raft.leaderId());
+
         nextTickNs += tickNs;
         if (nowNs - nextTickNs >= tickNs) {
             nextTickNs = nowNs + tickNs; // ticks missed in a pause are not made up
@@ -193,6 +194,7 @@ public final class NodeAgent implements Agent {
     /** Once per tick, but never in the middle of an apply. */
     private int runTimers(long nowNs) {
         areTimersDue = false;
+        diagnostics.onTick(nowNs);
         return pipeline.expire(nowNs) + compactor.doWork(nowNs) + provisionalPeers.doWork() + upgrade.onTick(nowNs);
     }
 
@@ -205,8 +207,10 @@ public final class NodeAgent implements Agent {
     }
 
     private int fsyncInline() {
+        long beganNs = time.nanoTime();
         log.inlineFsync().fsync();
         long nowNs = time.advance();
+        diagnostics.onInlineFsync(nowNs - beganNs);
         int others = pipeline.poll(nowNs); // the writer waits for its reply, so these come from other clients
         log.inlineFsync().onRequestsMeanwhile(others);
         return others + advanceDurableIndex(nowNs) + log.drain(logOutput);
@@ -299,7 +303,7 @@ public final class NodeAgent implements Agent {
     private final class LogOutput implements LogListener {
         @Override
         public void onRoleChanged() {
-            diagnostics.leadership().onChange();
+            diagnostics.leadership().onChange(time.nanoTime());
         }
 
         @Override

@@ -3,6 +3,8 @@ package io.stele.server.node;
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
+import io.stele.server.node.diagnostics.LeadershipLog;
+import io.stele.server.node.diagnostics.PeerMonitor;
 import io.stele.server.node.health.CorruptionCheck;
 import io.stele.server.node.health.StateRecovery;
 import io.stele.server.node.log.ReplicatedLog;
@@ -58,6 +60,8 @@ final class PeerTraffic implements PeerHandler {
     private final RequestPipeline pipeline;
     private final NanoClock time;
     private final RoundTrips roundTrips;
+    private final PeerMonitor monitor;
+    private final LeadershipLog leadership;
     private final MessageReader reader = new MessageReader();
     private final Message refusal = new Message();
     private final PeerHandler raftOnly = new RaftFrames(this);
@@ -88,6 +92,8 @@ final class PeerTraffic implements PeerHandler {
         pipeline = owners.pipeline();
         time = owners.time();
         roundTrips = owners.diagnostics().counters().roundTrips();
+        monitor = owners.diagnostics().peerMonitor();
+        leadership = owners.diagnostics().leadership();
         nextStrangerNs = time.nanoTime();
     }
 
@@ -104,6 +110,7 @@ final class PeerTraffic implements PeerHandler {
     /** Only decoding reports a malformed frame. Any other exception is a fault of this member, and stops it. */
     @Override
     public void onFrame(long memberId, DirectBuffer buffer, int offset, int length) {
+        monitor.onFrame(memberId, time.nanoTime());
         try {
             dispatch(memberId, buffer, offset, length, time.nanoTime());
         } catch (MalformedMessageException e) {
@@ -123,7 +130,10 @@ final class PeerTraffic implements PeerHandler {
                 recovery.onChunk(nowNs);
                 receiver.onChunk(from, buffer, offset, length, nowNs);
             }
-            case SnapshotAckDecoder.TEMPLATE_ID -> snapshots.onAck(from, buffer, offset, length, nowNs);
+            case SnapshotAckDecoder.TEMPLATE_ID -> {
+                monitor.onProgress(from, nowNs);
+                snapshots.onAck(from, buffer, offset, length, nowNs);
+            }
             case DigestProbeDecoder.TEMPLATE_ID -> corruptionCheck.onProbe(from, buffer, offset, length);
             case DigestReplyDecoder.TEMPLATE_ID -> corruptionCheck.onReply(from, buffer, offset, length);
             case DigestVerdictDecoder.TEMPLATE_ID -> corruptionCheck.onVerdict(from, buffer, offset, length);
@@ -153,6 +163,7 @@ final class PeerTraffic implements PeerHandler {
         }
         // A removed leader keeps leading until its successor has caught up.
         if (!peers.isInRemovalGrace(message.from()) || message.from() == raft.leaderId()) {
+            leadership.onMessage(message, nowNs);
             log.step(message);
         } else if (message.type() == MessageType.PRE_VOTE || message.type() == MessageType.VOTE) {
             tellRemoved(message, nowNs);
@@ -187,11 +198,13 @@ final class PeerTraffic implements PeerHandler {
         sender.onPeerRestarted(memberId);
         snapshots.onPeerRestarted(memberId);
         corruptionCheck.onPeerRestarted();
+        monitor.onProgress(memberId, time.nanoTime());
         log.onPeerRestarted(memberId);
     }
 
     @Override
     public void onGone(long memberId) {
+        monitor.onStopped(memberId, time.nanoTime());
         log.onPeerStopped(memberId);
     }
 

@@ -5,6 +5,7 @@ import io.stele.storage.page.Checkpoint;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.wal.Wal;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 
 /**
@@ -16,6 +17,8 @@ import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
  */
 public final class CheckpointAgent implements Agent {
     private final Wal wal;
+    private final NanoClock clock;
+    private final Durations steps = Durations.ofDisk();
     private final OneToOneConcurrentArrayQueue<Runnable> retired = new OneToOneConcurrentArrayQueue<>(64);
     private Wakeable node = Wakeable.NEVER_ASLEEP;
     private Wakeable self = Wakeable.NEVER_ASLEEP;
@@ -29,7 +32,8 @@ public final class CheckpointAgent implements Agent {
 
     private StorageException incomingFailure;
 
-    public CheckpointAgent(Wal wal) {
+    public CheckpointAgent(Wal wal, NanoClock clock) {
+        this.clock = clock;
         this.wal = wal;
     }
 
@@ -107,6 +111,11 @@ public final class CheckpointAgent implements Agent {
         return checkpoint;
     }
 
+    /** The time of each write and sync of the page file, without the pauses between them. */
+    public Durations stepDurations() {
+        return steps;
+    }
+
     @Override
     public int doWork() {
         int workCount = workOnIncoming() + retired.drain(Runnable::run);
@@ -115,7 +124,10 @@ public final class CheckpointAgent implements Agent {
             return workCount;
         }
         try {
-            if (checkpoint.step()) {
+            long beganNs = clock.nanoTime();
+            boolean hasMore = checkpoint.step();
+            steps.record(clock.nanoTime() - beganNs);
+            if (hasMore) {
                 return workCount + 1;
             }
             wal.syncHeaders();

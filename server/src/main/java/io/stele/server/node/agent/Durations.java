@@ -1,5 +1,6 @@
 package io.stele.server.node.agent;
 
+import io.stele.transport.metrics.DurationBuckets;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * How long something took, in buckets that double, as etcd's histograms have them. Written by one thread, which does
  * not wait for those who read.
  */
-public final class Durations {
+public final class Durations implements DurationBuckets {
     private final List<String> bounds;
     private final long firstBoundNs;
     private final AtomicLongArray cells;
@@ -24,6 +25,11 @@ public final class Durations {
     /** From 1 ms to 8 s. */
     public static Durations ofDisk() {
         return new Durations(TimeUnit.MILLISECONDS.toNanos(1), 14);
+    }
+
+    /** From 100 us to 13 s, which is beyond the request timeout. */
+    public static Durations ofRequests() {
+        return new Durations(TimeUnit.MICROSECONDS.toNanos(100), 18);
     }
 
     /** From 100 us to 3 s. */
@@ -51,15 +57,18 @@ public final class Durations {
     }
 
     /** Upper bounds in seconds, as they are written; the last one, which has all, is not among them. */
+    @Override
     public List<String> bounds() {
         return bounds;
     }
 
     /** How many were at most as long as this bound, but longer than the one before. */
+    @Override
     public long count(int bucket) {
         return cells.get(bucket);
     }
 
+    @Override
     public long sumNs() {
         return cells.get(sum());
     }

@@ -17,6 +17,7 @@ public final class SpaceGuard {
     private final boolean hasBallast;
     private final SpaceListener listener;
     private volatile boolean exhausted;
+    private volatile long freeBytes;
     private boolean reported;
 
     /** {@code reserveBytes} must stay free: room for the log and the next checkpoint of what is not refused. */
@@ -25,6 +26,11 @@ public final class SpaceGuard {
         this.reserveBytes = reserveBytes;
         this.hasBallast = hasBallast;
         this.listener = listener;
+    }
+
+    /** As last measured; any thread. */
+    public long freeBytes() {
+        return freeBytes;
     }
 
     public boolean isExhausted() {
@@ -41,7 +47,7 @@ public final class SpaceGuard {
         if (hasBallast) {
             files.takeUp();
         }
-        long freeBytes = files.freeBytes();
+        freeBytes = files.freeBytes();
         // Once refused, writes wait for a little more: a log segment comes and goes with each checkpoint.
         exhausted = freeBytes < (exhausted ? reserveBytes + reserveBytes / 2 : reserveBytes);
         boolean now = isExhausted();

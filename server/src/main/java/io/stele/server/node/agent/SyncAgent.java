@@ -1,6 +1,7 @@
 package io.stele.server.node.agent;
 
 import io.stele.storage.wal.Wal;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
@@ -44,6 +45,7 @@ public final class SyncAgent implements Agent {
     private long syncedPosition;
     private long syncs;
     private final Durations durations = Durations.ofDisk();
+    private final AtomicLong slowestNs = new AtomicLong();
     private volatile long syncCount;
 
     public SyncAgent(Wal wal, NanoClock clock) {
@@ -95,7 +97,12 @@ public final class SyncAgent implements Agent {
         return durations;
     }
 
-    /** Forces done so far; any thread. */
+    /** The longest fsync since the last call; any thread. */
+    public long takeSlowestNs() {
+        return slowestNs.getAndSet(0);
+    }
+
+    /** Fsyncs done so far; any thread. */
     public long syncCount() {
         return syncCount;
     }
@@ -133,6 +140,7 @@ public final class SyncAgent implements Agent {
         long index = wal.sync();
         long takenNs = clock.nanoTime() - beginNs;
         durations.record(takenNs);
+        slowestNs.accumulateAndGet(takenNs, Math::max);
         durable = epochAtBegin << EPOCH_SHIFT | index;
         syncedPosition = position;
         syncs++;

@@ -1,5 +1,9 @@
 package io.stele.server.node.diagnostics;
 
+import io.stele.consensus.log.Entry;
+import io.stele.server.machine.request.RequestType;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.PeerConnections;
 import io.stele.server.node.envelope.RequestObserver;
 import io.stele.server.node.envelope.Responder;
@@ -9,23 +13,41 @@ import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.NodeCounters;
 import io.stele.server.node.state.StateView;
 import io.stele.server.watch.WatchHub;
+import io.stele.storage.wal.EntryView;
+import io.stele.transport.codec.ErrorCode;
+import io.stele.transport.metrics.GrpcCodes;
+import io.stele.transport.metrics.MetricsWriter;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
 /** Observes the node for logs, metrics and the status page. It never changes what the node does. */
 public final class Diagnostics {
+    private static final long PEER_CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private final NodeConfig config;
     private final ReplicatedLog log;
     private final StateView state;
     private final Peers peers;
     private final NodeCounters counters = new NodeCounters();
+    private final RequestStats stats = new RequestStats();
     private final LeadershipLog leadership;
+    private final SlowRequestLog slowRequests;
+    private final StallLog stalls;
+    private final PeerMonitor peerMonitor;
+    private final QuorumMonitor quorum;
+    private long nextPeerCheckNs;
 
-    public Diagnostics(NodeConfig config, ReplicatedLog log, StateView state, Peers peers) {
+    public Diagnostics(NodeConfig config, ReplicatedLog log, StateView state, Peers peers, long nowNs) {
         this.config = config;
         this.log = log;
         this.state = state;
         this.peers = peers;
-        leadership = new LeadershipLog(log.status());
+        leadership = new LeadershipLog(log.status(), peers, counters, config.electionTimeoutNs(), nowNs);
+        slowRequests = new SlowRequestLog(peers, config, nowNs);
+        stalls = new StallLog(log, config.tickNs(), nowNs);
+        peerMonitor = new PeerMonitor(log.status(), peers, leadership);
+        quorum = new QuorumMonitor(log.status(), peers, peerMonitor, config, nowNs);
+        nextPeerCheckNs = nowNs;
     }
 
     public NodeCounters counters() {
@@ -36,13 +58,79 @@ public final class Diagnostics {
         return leadership;
     }
 
+    public PeerMonitor peerMonitor() {
+        return peerMonitor;
+    }
+
     public RequestObserver requestObserver(PeerConnections connections) {
-        return (request, outcome, nowNs) -> {};
+        return (request, outcome, nowNs) -> onCompleted(request, outcome, connections, nowNs);
     }
 
     public Reports reports(Responder responder, WatchHub watches, IntSupplier pendingCount) {
-        return new Reports(
-                new StatusReplies(config, log.level(), log.status(), state, responder),
-                new MetricsReplies(config, log, state, peers, counters, responder, pendingCount, watches));
+        MetricsPage metrics =
+                new MetricsPage(config, log, state, peers, counters, this::writeMetrics, pendingCount, watches);
+        return new Reports(config, log, state, responder, quorum, metrics, this::statusPageJson);
+    }
+
+    /** A duty cycle begins, {@code gapNs} after the previous one. */
+    public void onCycle(long gapNs, long nowNs) {
+        counters.onCycle(gapNs);
+        if (stalls.onCycle(gapNs, nowNs)) {
+            peerMonitor.onPause(gapNs);
+            quorum.onPause(gapNs);
+        }
+    }
+
+    public void onTick(long nowNs) {
+        stalls.onTick(nowNs);
+        quorum.onTick(nowNs);
+        stats.window().onTick(nowNs);
+        if (nowNs - nextPeerCheckNs >= 0) {
+            nextPeerCheckNs = nowNs + PEER_CHECK_INTERVAL_NS;
+            peerMonitor.check(nowNs);
+        }
+    }
+
+    public void onInlineFsync(long tookNs) {
+        stalls.onBusy(tookNs);
+    }
+
+    public void onApplied(long logIndex, EntryView entry, boolean isAwaited, long tookNs, long nowNs) {
+        stalls.onBusy(tookNs);
+        if (entry.type() != Entry.NOOP && entry.type() != Entry.MEMBERSHIP) {
+            RequestType type = RequestType.of(entry.buffer(), entry.offset());
+            stats.onApplied(type, tookNs);
+            slowRequests.onApplied(logIndex, type, entry, isAwaited, tookNs, nowNs);
+        }
+    }
+
+    /** A forwarded request is logged on both members, and counted on the one that its client is connected to. */
+    private void onCompleted(Envelope request, ErrorCode outcome, PeerConnections connections, long nowNs) {
+        if (request.type() == null || request.origin() == Origin.INTERNAL) {
+            return;
+        }
+        ErrorCode code = outcome.value() < GrpcCodes.COUNT && outcome.value() >= 0 ? outcome : ErrorCode.UNKNOWN;
+        slowRequests.onCompleted(request, code, connections, nowNs);
+        if (request.origin() != Origin.CLIENT || request.caller().isProbe()) {
+            return;
+        }
+        stats.onCompleted(request, code, !connections.isLocal(request.connectionId()));
+        if (code == ErrorCode.UNAVAILABLE && RequestStats.isWrite(request.type())) {
+            counters.onProposalFailed();
+            if (request.isExpired(nowNs)) {
+                quorum.onWriteTimedOut(nowNs);
+            }
+        }
+    }
+
+    private void writeMetrics(MetricsWriter page) {
+        stats.write(page);
+        slowRequests.write(page);
+        stalls.write(page);
+        page.gauge("stele_commit_stalled", "1 while writes cannot be committed.", quorum.problem() == null ? 0 : 1);
+    }
+
+    private String statusPageJson(long nowNs) {
+        return new StatusPageData(log, state, peers, peerMonitor, stats, leadership, slowRequests).json(nowNs);
     }
 }

@@ -1,35 +1,139 @@
 package io.stele.server.node.diagnostics;
 
+import io.stele.consensus.Message;
+import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
+import io.stele.server.node.member.Peers;
+import io.stele.server.node.state.NodeCounters;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says who leads, and since when nobody does: what an operator looks for first when writes have stood still. */
+/** Logs each leader change with its cause, as far as this member has seen it. */
 public final class LeadershipLog {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipLog.class);
+    private static final int RECENT_MAX = 20;
+
+    /** A leader that this member has seen elected. */
+    record Change(long atNs, long term, long leaderId, String cause) {}
 
     private final RaftStatus raft;
+    private final Peers peers;
+    private final NodeCounters counters;
+    private final long electionTimeoutNs;
+    private final ArrayDeque<Change> recent = new ArrayDeque<>();
     private long leaderId;
     private long term;
+    private long lostNs;
+    private String cause = "first leader since this member started";
 
-    public LeadershipLog(RaftStatus raft) {
+    /** An event that explains the loss of the leader, if that follows within two election timeouts. */
+    private String evidence;
+
+    private long evidenceNs;
+
+    LeadershipLog(RaftStatus raft, Peers peers, NodeCounters counters, long electionTimeoutNs, long nowNs) {
         this.raft = raft;
+        this.peers = peers;
+        this.counters = counters;
+        this.electionTimeoutNs = electionTimeoutNs;
+        lostNs = nowNs;
     }
 
-    /** Role, term or leader are different. */
-    public void onChange() {
-        long newLeaderId = raft.leaderId();
-        if (newLeaderId == leaderId && (newLeaderId == 0 || raft.term() == term)) {
+    /** This leader is about to give up its role. */
+    public void onTransfer(String reason, long nowNs) {
+        note("leadership transfer, because " + reason, nowNs);
+    }
+
+    /** Call before Raft steps the message. */
+    public void onMessage(Message message, long nowNs) {
+        if (message.type() == MessageType.CAMPAIGN_NOW || (message.type() == MessageType.VOTE && message.flag())) {
+            note(
+                    raft.isLeader() ? "leadership transfer requested by a client" : "leadership transfer by the leader",
+                    nowNs);
+        }
+    }
+
+    void onPeerStopped(long memberId, long nowNs) {
+        if (memberId == leaderId) {
+            note("the process of leader " + peers.describe(leaderId) + " stopped", nowNs);
+        }
+    }
+
+    /** The role, the term or the leader has changed. */
+    public void onChange(long nowNs) {
+        long next = raft.leaderId();
+        if (next == leaderId && (next == 0 || raft.term() == term)) {
             return;
         }
-        if (newLeaderId == 0) {
-            LOG.info("member {}, which led in term {}, is heard no longer", Long.toHexString(leaderId), term);
-        } else if (newLeaderId == raft.memberId()) {
-            LOG.info("this member leads in term {}", raft.term());
-        } else {
-            LOG.info("member {} leads in term {}", Long.toHexString(newLeaderId), raft.term());
+        if (leaderId != 0) {
+            cause = causeOfLoss(nowNs);
+            lostNs = nowNs;
         }
-        leaderId = newLeaderId;
+        if (next == 0) {
+            LOG.info("lost leader {} of term {}: {}", peers.describe(leaderId), term, cause);
+        } else {
+            onLeader(next, nowNs);
+        }
+        evidence = null;
+        leaderId = next;
         term = raft.term();
+    }
+
+    /** Newest first. */
+    Iterable<Change> recent() {
+        return recent;
+    }
+
+    private void onLeader(long next, long nowNs) {
+        Change previous = recent.peekFirst();
+        long gapMs = TimeUnit.NANOSECONDS.toMillis(nowNs - lostNs);
+        if (previous != null && previous.term == raft.term()) {
+            LOG.info("leader {} of term {} is reachable again after {} ms", peers.describe(next), raft.term(), gapMs);
+            return;
+        }
+        if (previous == null || previous.leaderId != next) {
+            counters.onLeaderChange();
+        }
+        recent.addFirst(new Change(nowNs, raft.term(), next, cause));
+        if (recent.size() > RECENT_MAX) {
+            recent.removeLast();
+        }
+        LOG.info(
+                "{} {} is the leader in term {}, after {} ms without one; cause: {}",
+                raft.isLeader() ? "this member" : "member",
+                peers.describe(next),
+                raft.term(),
+                gapMs,
+                cause);
+    }
+
+    private String causeOfLoss(long nowNs) {
+        String leader = "leader " + peers.describe(leaderId);
+        if (!raft.membership().isEmpty() && !raft.membership().isVoter(leaderId)) {
+            return leader + " was removed from the cluster";
+        }
+        if (hasEvidence(nowNs)) {
+            return evidence;
+        }
+        if (leaderId == raft.memberId() && raft.term() == term) {
+            return leader + " stepped down: no quorum responded within the election timeout";
+        }
+        return raft.term() == term
+                ? "no heartbeat from " + leader + " within the election timeout"
+                : "another member lost contact with " + leader + " and started an election";
+    }
+
+    /** The first event is the most specific. */
+    private void note(String event, long nowNs) {
+        if (!hasEvidence(nowNs)) {
+            evidence = event;
+            evidenceNs = nowNs;
+        }
+    }
+
+    private boolean hasEvidence(long nowNs) {
+        return evidence != null && nowNs - evidenceNs <= 2 * electionTimeoutNs;
     }
 }

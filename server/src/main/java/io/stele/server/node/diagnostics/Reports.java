@@ -1,26 +1,128 @@
 package io.stele.server.node.diagnostics;
 
+import io.stele.consensus.RaftStatus;
+import io.stele.server.config.Version;
+import io.stele.server.machine.cluster.AlarmTable;
 import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.state.MemberLevel;
+import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.state.StateView;
+import io.stele.transport.ApiError;
+import io.stele.transport.codec.DefragmentReplyEncoder;
+import io.stele.transport.codec.DiagnosticsReplyEncoder;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.MetricsReplyEncoder;
+import io.stele.transport.codec.StatusReplyEncoder;
+import java.util.StringJoiner;
+import java.util.function.LongFunction;
+import org.agrona.ExpandableDirectByteBuffer;
 
 /** Answers the requests in which a member reports on itself. None of them needs a quorum. */
 public final class Reports {
-    private final StatusReplies status;
-    private final MetricsReplies metrics;
+    private final NodeConfig config;
+    private final MemberLevel level;
+    private final RaftStatus raft;
+    private final StateView state;
+    private final Responder responder;
+    private final QuorumMonitor quorum;
+    private final MetricsPage metrics;
+    private final LongFunction<String> statusPage;
+    private final ExpandableDirectByteBuffer buffer = new ExpandableDirectByteBuffer(512);
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final StatusReplyEncoder encoder = new StatusReplyEncoder();
 
-    Reports(StatusReplies status, MetricsReplies metrics) {
-        this.status = status;
+    Reports(
+            NodeConfig config,
+            ReplicatedLog log,
+            StateView state,
+            Responder responder,
+            QuorumMonitor quorum,
+            MetricsPage metrics,
+            LongFunction<String> statusPage) {
+        this.config = config;
+        this.state = state;
+        this.responder = responder;
+        this.quorum = quorum;
         this.metrics = metrics;
+        this.statusPage = statusPage;
+        level = log.level();
+        raft = log.status();
     }
 
-    public void status(Envelope request, long nowNs) {
-        status.send(request);
+    public void status(Envelope request) {
+        encoder.wrapAndApplyHeader(buffer, 0, header)
+                .correlationId(request.correlationId())
+                .revision(state.machine().revision())
+                .raftTerm(raft.term())
+                .leaderId(raft.leaderId())
+                .raftIndex(raft.commitIndex())
+                .raftAppliedIndex(state.machine().appliedIndex())
+                .dbLength(state.fileLength())
+                .dbLengthInUse(state.spaceUsed())
+                .dbQuota(Math.max(0, config.server().quotaBackendBytes()))
+                .compactRevision(state.machine().compactRevision())
+                .keyCount(state.machine().keyCount())
+                .downgradeMajor((short) state.machine().downgrade().major())
+                .downgradeMinor((short) state.machine().downgrade().minor())
+                .memberFeatureLevel(level.offered())
+                .clusterFeatureLevel(state.machine().featureLevel());
+        encoder.flags().clear().learner(raft.membership().isLearner(raft.memberId()));
+        encoder.serverVersion(Version.NUMBER).storageVersion(Version.STORAGE).errors(errors());
+        responder.complete(request, buffer, 0, encoder.limit());
+    }
+
+    /** Space is given back all the time: there is nothing to wait for. */
+    public void defragmented(Envelope request) {
+        DefragmentReplyEncoder reply = new DefragmentReplyEncoder().wrapAndApplyHeader(buffer, 0, header);
+        reply.correlationId(request.correlationId())
+                .revision(state.machine().revision())
+                .raftTerm(raft.term());
+        reply.flags().clear();
+        responder.complete(request, buffer, 0, reply.limit());
     }
 
     public void metrics(Envelope request) {
-        metrics.send(request);
+        MetricsReplyEncoder reply = new MetricsReplyEncoder().wrapAndApplyHeader(buffer, 0, header);
+        reply.correlationId(request.correlationId())
+                .revision(state.machine().revision())
+                .raftTerm(raft.term());
+        reply.flags().clear();
+        responder.complete(request, buffer, 0, reply.page(metrics.text()).limit());
     }
 
-    public void defragmented(Envelope request) {
-        status.defragmented(request);
+    public void diagnostics(Envelope request, long nowNs) {
+        DiagnosticsReplyEncoder reply = new DiagnosticsReplyEncoder().wrapAndApplyHeader(buffer, 0, header);
+        reply.correlationId(request.correlationId())
+                .revision(state.machine().revision())
+                .raftTerm(raft.term());
+        reply.flags().clear();
+        responder.complete(
+                request, buffer, 0, reply.json(statusPage.apply(nowNs)).limit());
+    }
+
+    /** One line each: etcd's errors and alarms, then Stele's own. */
+    private String errors() {
+        StringJoiner errors = new StringJoiner("\n");
+        if (raft.leaderId() == 0) {
+            errors.add(ApiError.NO_LEADER.text());
+        }
+        for (AlarmTable.Alarm alarm : state.machine().alarms().alarms()) {
+            errors.add("memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:"
+                    + (alarm.alarm() == AlarmTable.NO_SPACE ? "NOSPACE " : "CORRUPT "));
+        }
+        if (state.isFenced()) {
+            errors.add("CORRUPT: this member is fenced and waits for a snapshot from the leader");
+        } else if (state.isClusterCorrupt()) {
+            errors.add("CORRUPT: the members differ, and no majority agrees");
+        }
+        if (state.isDiskFull()) {
+            errors.add("NOSPACE: the disk of this member is nearly full: writes are refused until it has room");
+        }
+        if (quorum.problem() != null) {
+            errors.add("stele: " + quorum.problem());
+        }
+        return errors.toString();
     }
 }

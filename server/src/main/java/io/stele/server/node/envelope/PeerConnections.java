@@ -55,6 +55,16 @@ public final class PeerConnections implements ClientLink {
     }
 
     @Override
+    public boolean isLocal(long connectionId) {
+        return !isPeer(connectionId) && clients.isLocal(connectionId);
+    }
+
+    /** The member that forwarded the request of this connection. */
+    public long forwardedBy(long connectionId) {
+        return members.getLong((int) (connectionId >>> PEER_SHIFT) & PEER_MASK);
+    }
+
+    @Override
     public long receivedNs() {
         return clients.receivedNs();
     }

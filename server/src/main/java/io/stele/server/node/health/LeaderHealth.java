@@ -131,10 +131,10 @@ public final class LeaderHealth {
     /** Why it should not lead; null if it is fit. */
     String reason() {
         if (slowSinceNs != NEVER && lastSlowNs - slowSinceNs >= SLOW_FOR_NS) {
-            return "forces of its log have taken more than 500 ms for 3 s";
+            return "the leader's WAL fsyncs have taken over 500 ms for 3 s";
         }
         if (stallCount >= STALLS_MAX && lastNs - stalls[stallCount % STALLS_MAX] <= STALLS_WITHIN_NS) {
-            return "it stood still several times";
+            return "the leader's process paused 3 times in 30 s";
         }
         return null;
     }

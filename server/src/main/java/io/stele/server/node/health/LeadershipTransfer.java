@@ -2,6 +2,7 @@ package io.stele.server.node.health;
 
 import io.stele.consensus.Leadership;
 import io.stele.consensus.membership.Membership;
+import io.stele.server.node.diagnostics.LeadershipLog;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.state.StateView;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,7 @@ public final class LeadershipTransfer {
     private final StateView state;
     private final Peers peers;
     private final LeaderHealth health;
+    private final LeadershipLog changes;
     private final long patienceNs;
     private volatile boolean requested;
     private long backOffNs = BACK_OFF_MIN_NS;
@@ -34,11 +36,18 @@ public final class LeadershipTransfer {
     private boolean hasHandedOver;
 
     public LeadershipTransfer(
-            Leadership raft, StateView state, Peers peers, LeaderHealth health, long electionTimeoutNs, long nowNs) {
+            Leadership raft,
+            StateView state,
+            Peers peers,
+            LeaderHealth health,
+            LeadershipLog changes,
+            long electionTimeoutNs,
+            long nowNs) {
         this.raft = raft;
         this.state = state;
         this.peers = peers;
         this.health = health;
+        this.changes = changes;
         patienceNs = electionTimeoutNs;
         nextNs = nowNs;
     }
@@ -64,6 +73,7 @@ public final class LeadershipTransfer {
             return 0;
         }
         if (state.isFenced()) {
+            changes.onTransfer("the leader is fenced", nowNs);
             return giveUp(nowNs);
         }
         if (raft.transferTarget() != 0) {
@@ -71,6 +81,7 @@ public final class LeadershipTransfer {
         }
         if (requested) {
             hasHandedOver = true;
+            changes.onTransfer("the leader is shutting down", nowNs);
             return transferTo(successor(false));
         }
         return handOverIfUnfit(nowNs);
@@ -84,7 +95,7 @@ public final class LeadershipTransfer {
         return 1;
     }
 
-    /** It must not lead: to whomever, and if there is nobody, just no longer. */
+    /** A fenced leader transfers to any voter, and steps down if there is none. */
     private int giveUp(long nowNs) {
         if (lostSinceNs == 0) {
             lostSinceNs = nowNs;
@@ -111,7 +122,8 @@ public final class LeadershipTransfer {
         handedOverNs = nowNs;
         nextNs = nowNs + backOffNs;
         handOverCount++;
-        LOG.warn("this member leads no longer, for {}: member {} takes over", reason, Long.toHexString(successor));
+        LOG.warn("transferring leadership to member {}, because {}", peers.describe(successor), reason);
+        changes.onTransfer(reason, nowNs);
         return transferTo(successor);
     }
 

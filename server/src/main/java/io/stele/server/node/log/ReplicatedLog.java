@@ -209,6 +209,11 @@ public final class ReplicatedLog {
         return SyncAgent.index(fsyncMark) < wal.lastIndex();
     }
 
+    /** The longest fsync since the last call. */
+    public long takeSlowestFsyncNs() {
+        return sync.takeSlowestNs();
+    }
+
     public Durations fsyncDurations() {
         return sync.durations();
     }

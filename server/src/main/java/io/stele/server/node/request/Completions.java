@@ -44,7 +44,7 @@ public final class Completions {
     /** Returns the encoder for the entry's reply, or null if no client of this member waits for it. */
     public ReplyEncoder beforeApply(long logIndex, long term) {
         while (pending.isOvertaken(logIndex, term)) {
-            fail(pending.removeOldest(), ApiError.LEADER_CHANGED);
+            responder.fail(pending.removeOldest(), ApiError.LEADER_CHANGED);
         }
         return pending.isNext(logIndex, term) ? responder.beginReply() : null;
     }
@@ -64,28 +64,23 @@ public final class Completions {
     /** Another leader overwrote these entries. A third may still commit them, so the outcome is unknown. */
     public void onOverwritten(long logIndex) {
         while (pending.ends(logIndex)) {
-            fail(pending.removeNewest(), ApiError.TIMEOUT_LEADER_LOST);
+            responder.fail(pending.removeNewest(), ApiError.TIMEOUT_LEADER_LOST);
         }
     }
 
     /** A snapshot does not show which proposals it includes. */
     void onSnapshotInstalled(long logIndex) {
         while (pending.begins(logIndex)) {
-            fail(pending.removeOldest(), ApiError.TIMEOUT_LEADER_LOST);
+            responder.fail(pending.removeOldest(), ApiError.TIMEOUT_LEADER_LOST);
         }
     }
 
     int expire(long nowNs) {
         int workCount = 0;
         while (pending.oldestAgeNs(nowNs) >= Envelope.TIMEOUT_NS) {
-            fail(pending.removeOldest(), raft.isLeader() ? ApiError.TIMEOUT : ApiError.TIMEOUT_LEADER_LOST);
+            responder.fail(pending.removeOldest(), raft.isLeader() ? ApiError.TIMEOUT : ApiError.TIMEOUT_LEADER_LOST);
             workCount++;
         }
         return workCount;
-    }
-
-    private void fail(Envelope request, ApiError error) {
-        counters.onProposalFailed();
-        responder.fail(request, error);
     }
 }

@@ -63,9 +63,9 @@ final class Handlers {
             }
             case MEMBER_LIST -> shared.members.list(request);
             case MOVE_LEADER -> shared.members.moveLeader(request, nowNs);
-            case STATUS -> reports.status(request, nowNs);
+            case STATUS -> reports.status(request);
             case AUTHENTICATE -> responder.fail(request, ApiError.AUTH_NOT_ENABLED);
-            case DIAGNOSTICS -> responder.fail(request, ApiError.UNIMPLEMENTED);
+            case DIAGNOSTICS -> reports.diagnostics(request, nowNs);
             case METRICS -> reports.metrics(request);
             case DEFRAGMENT -> reports.defragmented(request);
             case WATCH_CREATE -> stream(request, () -> shared.watches.create(connectionId, buffer, offset, nowNs));

@@ -22,7 +22,7 @@ public final class NodeCounters {
     private long failedProposalCount;
     private long failedReadIndexCount;
     private long leaseRenewalCount;
-    private long lastLeaderId;
+
     private long appliedCount;
 
     public NodeCounters() {}
@@ -48,12 +48,8 @@ public final class NodeCounters {
         rangeCount++;
     }
 
-    /** Who leads now, or 0. */
-    public void onLeader(long leaderId) {
-        if (leaderId != 0 && leaderId != lastLeaderId) {
-            lastLeaderId = leaderId;
-            leaderChangeCount++;
-        }
+    public void onLeaderChange() {
+        leaderChangeCount++;
     }
 
     public void onProposalFailed() {

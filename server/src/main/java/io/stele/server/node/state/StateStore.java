@@ -6,6 +6,7 @@ import io.stele.server.machine.kv.Pulse;
 import io.stele.server.machine.kv.ReplyEncoder;
 import io.stele.server.node.agent.BackgroundPace;
 import io.stele.server.node.agent.CheckpointAgent;
+import io.stele.server.node.agent.Durations;
 import io.stele.server.node.agent.SpaceAgent;
 import io.stele.server.node.agent.SpaceGuard;
 import io.stele.storage.file.StorageException;
@@ -124,6 +125,16 @@ public final class StateStore implements StateView, AutoCloseable {
     @Override
     public HistoryHash historyHash(long revision) {
         return new HistoryHash(store, revision);
+    }
+
+    @Override
+    public long diskFreeBytes() {
+        return space.freeBytes();
+    }
+
+    @Override
+    public Durations commitDurations() {
+        return checkpointAgent.stepDurations();
     }
 
     public StateIntegrity integrity() {

@@ -2,6 +2,7 @@ package io.stele.server.node.state;
 
 import io.stele.server.machine.StateMachine;
 import io.stele.server.machine.kv.HistoryHash;
+import io.stele.server.node.agent.Durations;
 import io.stele.storage.page.ReadView;
 
 /** The read side of the {@link StateStore}. */
@@ -43,4 +44,10 @@ public interface StateView {
     default boolean serves() {
         return !isFenced() && !isClusterCorrupt();
     }
+
+    /** Free bytes on the data disk. */
+    long diskFreeBytes();
+
+    /** The time of each write and sync of the page file. */
+    Durations commitDurations();
 }

@@ -4,8 +4,7 @@ import io.stele.consensus.RaftStatus;
 import io.stele.consensus.membership.Membership;
 import io.stele.server.machine.cluster.AlarmTable;
 import io.stele.server.machine.kv.OperationCounts;
-import io.stele.server.node.envelope.Envelope;
-import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.agent.Durations;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.state.NodeConfig;
@@ -13,35 +12,36 @@ import io.stele.server.node.state.NodeCounters;
 import io.stele.server.node.state.RoundTrips;
 import io.stele.server.node.state.StateView;
 import io.stele.server.watch.WatchHub;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.MetricsReplyEncoder;
+import io.stele.transport.metrics.MetricType;
+import io.stele.transport.metrics.MetricsWriter;
 import io.stele.transport.peer.PeerCounters;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
-import org.agrona.ExpandableDirectByteBuffer;
+import java.util.function.LongUnaryOperator;
+import org.HdrHistogram.Histogram;
 
-/** Answers what the node counts and measures, under etcd's names where the thing exists: {@code docs/metrics.md}. */
-final class MetricsReplies {
+/** The node's metrics, under etcd's names where etcd has the same measure. See {@code docs/metrics.md}. */
+final class MetricsPage {
+    private static final double[] QUANTILES = {0.5, 0.9, 0.99, 0.999};
+
     private final NodeConfig config;
     private final ReplicatedLog log;
     private final StateView state;
     private final Peers peers;
     private final NodeCounters counters;
-    private final Responder responder;
+    private final Consumer<MetricsWriter> monitors;
     private final IntSupplier pendingCount;
     private final RaftStatus raft;
     private final WatchHub watches;
-    private final MetricsText page = new MetricsText();
-    private final ExpandableDirectByteBuffer buffer = new ExpandableDirectByteBuffer(20 * 1024);
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final MetricsReplyEncoder encoder = new MetricsReplyEncoder();
+    private final MetricsWriter page = new MetricsWriter();
 
-    MetricsReplies(
+    MetricsPage(
             NodeConfig config,
             ReplicatedLog log,
             StateView state,
             Peers peers,
             NodeCounters counters,
-            Responder responder,
+            Consumer<MetricsWriter> monitors,
             IntSupplier pendingCount,
             WatchHub watches) {
         this.config = config;
@@ -49,13 +49,13 @@ final class MetricsReplies {
         this.state = state;
         this.peers = peers;
         this.counters = counters;
-        this.responder = responder;
+        this.monitors = monitors;
         this.pendingCount = pendingCount;
         raft = log.status();
         this.watches = watches;
     }
 
-    void send(Envelope request) {
+    String text() {
         page.clear();
         server();
         store();
@@ -63,13 +63,8 @@ final class MetricsReplies {
         leases();
         network();
         latencies();
-        encoder.wrapAndApplyHeader(buffer, 0, header)
-                .correlationId(request.correlationId())
-                .revision(state.machine().revision())
-                .raftTerm(raft.term());
-        encoder.flags().clear();
-        encoder.putPage(page.buffer(), 0, page.length());
-        responder.complete(request, buffer, 0, encoder.limit());
+        monitors.accept(page);
+        return page.text();
     }
 
     private void server() {
@@ -78,10 +73,19 @@ final class MetricsReplies {
         page.gauge("etcd_server_is_leader", "Whether this member leads.", raft.isLeader() ? 1 : 0);
         boolean isLearner = raft.membership().isLearner(memberId);
         page.gauge("etcd_server_is_learner", "Whether this member is a learner.", isLearner ? 1 : 0);
-        page.head("etcd_server_id", "Which member this is.", "gauge");
-        page.labelled("etcd_server_id", "server_id", memberId, "", 1);
+        page.family("etcd_server_id", "Which member this is.", MetricType.GAUGE);
+        page.hexLabel("server_id", memberId).value(1);
+        page.gauge("stele_fenced", "1 while this member waits for a snapshot to repair it.", state.isFenced() ? 1 : 0);
+        page.gauge(
+                "stele_member_feature_level",
+                "Highest feature level that this member offers.",
+                log.level().offered());
+        page.gauge(
+                "stele_cluster_feature_level",
+                "Feature level of the cluster.",
+                state.machine().featureLevel());
 
-        page.counter("etcd_server_leader_changes_seen_total", "Leaders that were seen.", counters.leaderChangeCount());
+        page.counter("etcd_server_leader_changes_seen_total", "Leader changes seen.", counters.leaderChangeCount());
         page.gauge("etcd_server_proposals_committed_total", "Log index committed.", raft.commitIndex());
         page.gauge(
                 "etcd_server_proposals_applied_total",
@@ -90,7 +94,7 @@ final class MetricsReplies {
         page.gauge("etcd_server_proposals_pending", "Proposals not applied yet.", pendingCount.getAsInt());
         page.counter(
                 "etcd_server_proposals_failed_total",
-                "Proposals whose fate was not learned.",
+                "Writes that timed out or found no leader.",
                 counters.failedProposalCount());
         page.counter(
                 "etcd_server_read_indexes_failed_total",
@@ -98,18 +102,20 @@ final class MetricsReplies {
                 counters.failedReadIndexCount());
         page.gauge(
                 "etcd_server_quota_backend_bytes",
-                "Bytes that data and history may take.",
-                Math.max(0, config.server().quotaBackendBytes()));
-        page.head("etcd_debugging_server_alarms", "Alarms that are raised: 1 for each.", "gauge");
+                "The quota, or without one the page file plus the free disk space.",
+                quotaBytes());
+        page.family("etcd_debugging_server_alarms", "Alarms that are raised: 1 for each.", MetricType.GAUGE);
         for (AlarmTable.Alarm alarm : state.machine().alarms().alarms()) {
-            String type = alarm.alarm() == AlarmTable.NO_SPACE ? ",alarm_type=\"NOSPACE\"" : ",alarm_type=\"CORRUPT\"";
-            page.labelled("etcd_debugging_server_alarms", "server_id", alarm.memberId(), type, 1);
+            String type = alarm.alarm() == AlarmTable.NO_SPACE ? "NOSPACE" : "CORRUPT";
+            page.hexLabel("server_id", alarm.memberId())
+                    .label("alarm_type", type)
+                    .value(1);
         }
     }
 
     private void store() {
         page.gauge("etcd_mvcc_db_total_size_in_bytes", "Bytes of the page file.", state.fileLength());
-        page.gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes of it that hold data.", state.spaceUsed());
+        page.gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes of the page file in use.", state.spaceUsed());
         page.gauge("etcd_debugging_mvcc_keys_total", "Keys.", state.machine().keyCount());
         page.gauge(
                 "etcd_debugging_mvcc_current_revision",
@@ -121,11 +127,13 @@ final class MetricsReplies {
                 state.machine().compactRevision());
         page.gauge(
                 "etcd_disk_wal_write_bytes_total", "Bytes appended to the log since the start.", log.appendedBytes());
-        page.durations("etcd_disk_wal_fsync_duration_seconds", "Forces of the log.", log.fsyncDurations());
-        page.durations(
+        histogram("etcd_disk_wal_fsync_duration_seconds", "WAL fsyncs.", log.fsyncDurations());
+        histogram(
                 "etcd_disk_backend_commit_duration_seconds",
-                "Checkpoints of the page file, from begin to end; nothing waits for them.",
-                counters.checkpoints());
+                "Single writes and syncs of the page file.",
+                state.commitDurations());
+        histogram("stele_checkpoint_duration_seconds", "Whole checkpoints, with their pauses.", counters.checkpoints());
+        page.gauge("stele_disk_free_bytes", "Free bytes on the data disk.", state.diskFreeBytes());
     }
 
     private void requests() {
@@ -137,7 +145,10 @@ final class MetricsReplies {
         page.gauge("etcd_debugging_mvcc_total_put_size_in_bytes", "Bytes of all puts applied.", counts.putBytes());
         page.gauge("etcd_debugging_mvcc_watcher_total", "Watches.", watches.watchCount());
         page.gauge("etcd_debugging_mvcc_watch_stream_total", "Connections with watches.", watches.sessionCount());
-        page.gauge("etcd_debugging_mvcc_slow_watcher_total", "Those that are behind.", watches.sessionsBehind());
+        page.gauge(
+                "etcd_debugging_mvcc_slow_watcher_total",
+                "Watch connections that are catching up.",
+                watches.sessionsBehind());
     }
 
     private void leases() {
@@ -145,7 +156,7 @@ final class MetricsReplies {
         page.counter("etcd_debugging_lease_granted_total", "Leases granted.", counts.leasesGranted());
         page.counter("etcd_debugging_lease_revoked_total", "Leases that ended.", counts.leasesRevoked());
         page.counter("etcd_debugging_lease_renewed_total", "Renewals here.", counters.leaseRenewalCount());
-        page.counter("etcd_debugging_server_lease_expired_total", "Leases whose time was up.", counts.leasesExpired());
+        page.counter("etcd_debugging_server_lease_expired_total", "Leases that expired.", counts.leasesExpired());
         page.gauge("stele_leases", "Leases.", state.machine().leaseCount());
     }
 
@@ -160,7 +171,7 @@ final class MetricsReplies {
             }
         }
         page.gauge("etcd_network_known_peers", "Other members.", known);
-        page.gauge("etcd_network_active_peers", "Those that are connected.", active);
+        page.gauge("etcd_network_active_peers", "Connected peers.", active);
         PeerCounters traffic = peers.counters();
         page.counter("etcd_network_peer_sent_bytes_total", "Bytes sent to other members.", traffic.bytesSent());
         page.counter(
@@ -170,25 +181,69 @@ final class MetricsReplies {
         page.counter("stele_peer_sent_frames_total", "Frames sent to other members.", traffic.framesSent());
         page.counter(
                 "stele_peer_received_frames_total", "Frames received from other members.", traffic.framesReceived());
-        page.counter("stele_peer_back_pressured_total", "Frames that had to wait.", traffic.backPressured());
+        page.counter("stele_peer_back_pressured_total", "Frames delayed by back pressure.", traffic.backPressured());
+        perPeer(
+                "etcd_network_peer_sent_failures_total",
+                "Frames dropped for a disconnected peer.",
+                MetricType.COUNTER,
+                "To",
+                traffic::sendFailures);
+        perPeer(
+                "etcd_network_peer_received_failures_total",
+                "Frames rejected.",
+                MetricType.COUNTER,
+                "From",
+                traffic::rejectedFrames);
+        perPeer(
+                "stele_follower_lag_entries",
+                "Entries not acknowledged; 0 unless this member leads.",
+                MetricType.GAUGE,
+                "To",
+                id -> raft.isLeader() ? raft.lastIndex() - Math.max(0, raft.matchIndex(id)) : 0);
         roundTrips();
         page.gauge("stele_client_connections", "Connections to the node.", counters.connectionCount());
     }
 
     private void roundTrips() {
         String name = "etcd_network_peer_round_trip_time_seconds";
-        page.head(name, "Heartbeats of this member while it leads, to others and back.", "histogram");
+        page.family(name, "Heartbeat round trips, measured by the leader.", MetricType.HISTOGRAM);
         for (RoundTrips.Member member : counters.roundTrips().members()) {
-            page.durations(name, "To", member.memberId(), member.durations());
+            page.hexLabel("To", member.memberId()).histogram(member.durations());
         }
     }
 
     private void latencies() {
-        page.latencies(
+        summary(
                 "stele_proposal_duration_seconds",
-                "Writes of this member's clients, from taken up to applied.",
+                "Writes of this member's clients, from proposal to apply.",
                 counters.proposals());
-        page.latencies(
-                "stele_cycle_duration_seconds", "From one duty cycle of the node to the next.", counters.cycles());
+        summary("stele_cycle_duration_seconds", "From one duty cycle of the node to the next.", counters.cycles());
+    }
+
+    /** etcd's alerts divide the database size by this, so it must be the real limit and never 0. */
+    private long quotaBytes() {
+        long quota = config.server().quotaBackendBytes();
+        return quota > 0 ? quota : state.fileLength() + Math.min(state.diskFreeBytes(), Long.MAX_VALUE / 2);
+    }
+
+    private void perPeer(String name, String help, MetricType type, String label, LongUnaryOperator value) {
+        page.family(name, help, type);
+        for (long memberId : raft.membership().memberIds()) {
+            if (memberId != raft.memberId()) {
+                page.hexLabel(label, memberId).value(value.applyAsLong(memberId));
+            }
+        }
+    }
+
+    private void histogram(String name, String help, Durations durations) {
+        page.family(name, help, MetricType.HISTOGRAM).histogram(durations);
+    }
+
+    private void summary(String name, String help, Histogram histogram) {
+        page.family(name, help, MetricType.SUMMARY);
+        for (double quantile : QUANTILES) {
+            page.label("quantile", Double.toString(quantile)).seconds(histogram.getValueAtPercentile(100 * quantile));
+        }
+        page.sumAndCount((long) (histogram.getMean() * histogram.getTotalCount()), histogram.getTotalCount());
     }
 }

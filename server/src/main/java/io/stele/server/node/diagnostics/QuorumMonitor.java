@@ -1,0 +1,114 @@
+package io.stele.server.node.diagnostics;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.member.Peers;
+import io.stele.server.node.state.NodeConfig;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Notices that writes cannot be committed, and says why, in the log and in the member's status. */
+final class QuorumMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumMonitor.class);
+    private static final long PATIENCE_NS_MIN = TimeUnit.SECONDS.toNanos(3);
+
+    /** Members of a cluster do not start at the same moment. */
+    private static final long START_UP_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(30);
+
+    private final RaftStatus raft;
+    private final Peers peers;
+    private final PeerMonitor monitor;
+    private final long patienceNs;
+    private long commitIndex;
+    private long committedNs;
+    private long healthyNs;
+    private long reportedNs;
+    private long timedOutNs;
+    private boolean hasTimedOut;
+    private String problem;
+
+    QuorumMonitor(RaftStatus raft, Peers peers, PeerMonitor monitor, NodeConfig config, long nowNs) {
+        this.raft = raft;
+        this.peers = peers;
+        this.monitor = monitor;
+        patienceNs = Math.max(PATIENCE_NS_MIN, config.leaderlessNs());
+        commitIndex = raft.commitIndex();
+        committedNs = nowNs;
+        healthyNs = nowNs + START_UP_NS;
+    }
+
+    /** Why writes cannot be committed; null if there is no sign of that. */
+    String problem() {
+        return problem;
+    }
+
+    /** A follower that receives no entries has no other sign of a leader that cannot replicate. */
+    void onWriteTimedOut(long nowNs) {
+        if (nowNs - committedNs >= patienceNs) {
+            hasTimedOut = true;
+            timedOutNs = nowNs;
+        }
+    }
+
+    void onPause(long pauseNs) {
+        healthyNs += problem == null ? pauseNs : 0;
+    }
+
+    void onTick(long nowNs) {
+        boolean hasCommitted = raft.commitIndex() != commitIndex;
+        if (hasCommitted) {
+            commitIndex = raft.commitIndex();
+            committedNs = nowNs;
+        }
+        hasTimedOut &= !hasCommitted && nowNs - timedOutNs < Envelope.TIMEOUT_NS;
+        if (hasCommitted || (raft.isLed() && commitIndex >= raft.lastIndex() && !hasTimedOut)) {
+            if (problem != null) {
+                LOG.info("no write is waiting for a quorum any more; the commit index is {}", commitIndex);
+            }
+            problem = null;
+            healthyNs = nowNs;
+        } else if (hasTimedOut || nowNs - healthyNs >= patienceNs) {
+            boolean isNew = problem == null;
+            problem = "cannot commit: " + reason(nowNs);
+            if (isNew || nowNs - reportedNs >= REPEAT_NS) {
+                reportedNs = nowNs;
+                LOG.warn("{}", problem);
+            }
+        }
+    }
+
+    private String reason(long nowNs) {
+        if (raft.membership().isEmpty()) {
+            return "this member has no state yet and hears no leader; check UDP traffic between the peer ports";
+        }
+        long[] voters = raft.membership().voters();
+        List<String> unreachable = describe(voters, id -> !monitor.isActive(id, nowNs));
+        int reachable = voters.length - unreachable.size();
+        int quorum = voters.length / 2 + 1;
+        if (raft.isLeader()) {
+            return "entry " + (commitIndex + 1) + " is not durable on a quorum; waiting for "
+                    + String.join(", ", describe(voters, id -> raft.matchIndex(id) <= commitIndex))
+                    + "; check their disks and the network path to them";
+        }
+        if (raft.isLed()) {
+            return "leader " + peers.describe(raft.leaderId()) + " sends heartbeats but no commits; see its log";
+        }
+        if (reachable >= quorum) {
+            return "no leader, although " + reachable + " of " + voters.length
+                    + " voters are reachable; see their logs";
+        }
+        return "quorum lost: " + reachable + " of " + voters.length + " voters reachable, " + quorum
+                + " needed; unreachable: " + String.join(", ", unreachable)
+                + "; check their processes and UDP traffic between the peer ports";
+    }
+
+    private List<String> describe(long[] memberIds, LongPredicate filter) {
+        return Arrays.stream(memberIds).filter(filter).mapToObj(peers::describe).toList();
+    }
+}

@@ -1,0 +1,86 @@
+package io.stele.server.node.diagnostics;
+
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.transport.metrics.MetricsWriter;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs what delays this member itself: slow fsyncs and pauses of the process. */
+final class StallLog {
+    private static final Logger LOG = LoggerFactory.getLogger(StallLog.class);
+    private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long HUNG_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private final ReplicatedLog log;
+    private final long tickNs;
+    private final RateLimit fsyncLines;
+    private final RateLimit hungLines;
+    private final RateLimit pauseLines;
+    private long fsyncMark;
+    private long fsyncProgressNs;
+    private long explainedNs;
+    private long pauseCount;
+    private long slowFsyncCount;
+
+    StallLog(ReplicatedLog log, long tickNs, long nowNs) {
+        this.log = log;
+        this.tickNs = tickNs;
+        fsyncLines = new RateLimit(5, nowNs);
+        hungLines = new RateLimit(10, nowNs);
+        pauseLines = new RateLimit(5, nowNs);
+        fsyncProgressNs = nowNs;
+    }
+
+    /** Time that the node's thread spent on an apply or an inline fsync, which have log lines of their own. */
+    void onBusy(long ns) {
+        explainedNs += ns;
+    }
+
+    /** Returns whether the cycle is so late that the silence of peers says nothing about them. */
+    boolean onCycle(long gapNs, long nowNs) {
+        long pauseNs = gapNs - explainedNs;
+        explainedNs = 0;
+        if (gapNs < tickNs + SLOW_NS) {
+            return false;
+        }
+        fsyncProgressNs = nowNs;
+        if (pauseNs >= tickNs + SLOW_NS) {
+            pauseCount++;
+            if (pauseLines.allows(nowNs)) {
+                LOG.warn(
+                        "process pause: the node thread was stalled for {} ms; check CPU limits, swap, disk latency and"
+                                + " garbage collection{}",
+                        TimeUnit.NANOSECONDS.toMillis(pauseNs),
+                        pauseLines.suppressed());
+            }
+        }
+        return true;
+    }
+
+    void onTick(long nowNs) {
+        long slowestNs = log.takeSlowestFsyncNs();
+        if (slowestNs >= SLOW_NS) {
+            slowFsyncCount++;
+            if (fsyncLines.allows(nowNs)) {
+                LOG.warn(
+                        "slow fdatasync: a WAL fsync took {} ms; check the disk of the data directory{}",
+                        TimeUnit.NANOSECONDS.toMillis(slowestNs),
+                        fsyncLines.suppressed());
+            }
+        }
+        if (log.fsyncMark() != fsyncMark || !log.isFsyncPending()) {
+            fsyncMark = log.fsyncMark();
+            fsyncProgressNs = nowNs;
+        } else if (nowNs - fsyncProgressNs >= HUNG_NS + tickNs && hungLines.allows(nowNs)) {
+            LOG.warn(
+                    "slow fdatasync: a WAL fsync has not returned for {} ms; check the disk of the data directory",
+                    TimeUnit.NANOSECONDS.toMillis(nowNs - fsyncProgressNs));
+        }
+    }
+
+    void write(MetricsWriter page) {
+        page.counter("stele_process_pauses_total", "Stalls of the node thread of 500 ms or more.", pauseCount);
+        page.counter("stele_slow_fsyncs_total", "WAL fsyncs of 500 ms or more.", slowFsyncCount);
+    }
+}
