@@ -43,8 +43,8 @@ final class ForcedCluster {
         if (superblock.isStateLost()) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
-                    "--force-new-cluster has nothing to begin with: the state of this member is damaged or differed"
-                            + " from the others'. Take another member, or a snapshot");
+                    "--force-new-cluster: the state of this member is damaged or has diverged; use"
+                            + " another member or restore a snapshot");
         }
         if (machine.members().membership().isEmpty()) {
             return;
@@ -54,19 +54,19 @@ final class ForcedCluster {
         if (!membership.contains(memberId)) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
-                    "--force-new-cluster: this member was removed from its cluster, and what came after is not here."
-                            + " Take another member, or a snapshot");
+                    "--force-new-cluster: this member was removed from its cluster and lacks later"
+                            + " writes; use another member or restore a snapshot");
         }
         if (membership.memberIds().length > 1) {
             machine.members().keepOnly(memberId);
             LOG.warn(
-                    "this member goes on alone. Those that are members no more must never be started again with their"
-                            + " data: {}",
+                    "--force-new-cluster removed members {}; delete their data directories and never"
+                            + " start them again",
                     others(membership));
         }
         store.checkpoint(); // else the log would be given up, which is applied, and what it led to is nowhere
         forgetPledge();
-        LOG.warn("from now on start this member without --force-new-cluster: it removes whoever was added since");
+        LOG.warn("remove --force-new-cluster before the next start: it would remove every member" + " added since");
     }
 
     private void applyLog() {
@@ -86,9 +86,7 @@ final class ForcedCluster {
     /** What this member had acknowledged and lost, the others would have had. */
     private void forgetPledge() {
         if (superblock.pledgeTerm() > 0) {
-            LOG.error(
-                    "the log of this member had been damaged: entries after {} that it had acknowledged are lost",
-                    wal.lastIndex());
+            LOG.error("the WAL was damaged earlier: acknowledged entries after index {} are lost", wal.lastIndex());
             superblock.savePledge(0, 0);
         }
     }

@@ -29,7 +29,7 @@ public final class NodeContext {
     Function<NodeIdentity, ClientLink> clients;
     Function<PeerIdentity, PeerLink> peers = identity -> PeerLink.NONE;
     Supplier<Joining> joining = () -> {
-        throw new IllegalStateException("nobody says which cluster to join");
+        throw new IllegalStateException("no cluster to join is configured");
     };
     NanoClock clock;
     long seed;

@@ -167,7 +167,7 @@ final class StorageRecovery implements AutoCloseable {
             throw damage;
         }
         if (stateDamage != null) {
-            LOG.error("the pages of this member are damaged: {}", stateDamage.getMessage());
+            LOG.error("the page file is damaged: {}; recovering from the other members", stateDamage.getMessage());
             superblock.saveStateLost(true);
             seedMembers = discoverMembers();
             state = exchange.openPlaceholder();
@@ -215,7 +215,7 @@ final class StorageRecovery implements AutoCloseable {
                         StorageException.Kind.CORRUPT,
                         "the log holds entries " + wal.firstIndex() + " to " + wal.lastIndex()
                                 + " but the pages hold the state after entry " + applied
-                                + ": one of them is from another time");
+                                + ": one of them is an older copy");
     }
 
     private boolean continuesState() {
@@ -250,7 +250,7 @@ final class StorageRecovery implements AutoCloseable {
             if (cluster.existing()) {
                 throw e;
             }
-            LOG.info("taking the members that --initial-cluster names: {}", e.getMessage());
+            LOG.info("no peer returned the member list ({}); using --initial-cluster", e.getMessage());
             return identity.founders(cluster);
         }
     }
@@ -270,8 +270,8 @@ final class StorageRecovery implements AutoCloseable {
             startOver();
         }
         LOG.error(
-                "the log of this member was damaged: {}. It goes on after entry {}; others have the rest, up to entry"
-                        + " {} at least",
+                "the WAL is damaged: {}; truncated it after index {}. This member does not campaign"
+                        + " until the leader has repaired it (up to index {})",
                 damage.getMessage(),
                 wal.lastIndex(),
                 isEndKnown ? Long.toString(salvage.lastIndex()) : "?");

@@ -52,7 +52,7 @@ public final class MessageReader {
 
         at = readEntries(at + payloadLength, decoder.entryCount());
         if (at != limit) {
-            throw new MalformedMessageException("bytes are left over behind a message");
+            throw new MalformedMessageException("trailing bytes after a Raft message");
         }
         return message;
     }
@@ -75,7 +75,7 @@ public final class MessageReader {
 
     private int wrapHeader(int offset, int templateId, int blockLengthMin) {
         if (limit - offset < MessageHeaderDecoder.ENCODED_LENGTH) {
-            throw new MalformedMessageException("a message is cut off");
+            throw new MalformedMessageException("a Raft message is truncated");
         }
         header.wrap(frame, offset);
         int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;
@@ -90,11 +90,11 @@ public final class MessageReader {
 
     private int varLength(int at) {
         if (limit - at < LENGTH_LENGTH) {
-            throw new MalformedMessageException("a length is cut off");
+            throw new MalformedMessageException("a length field is truncated");
         }
         int length = frame.getInt(at, ByteOrder.LITTLE_ENDIAN);
         if (length < 0 || length > limit - at - LENGTH_LENGTH) {
-            throw new MalformedMessageException("a length points outside");
+            throw new MalformedMessageException("a length exceeds the frame");
         }
         return length;
     }

@@ -148,7 +148,7 @@ final class ForcedClusterTest {
             survivor.disk.replace("pages", new byte[0]);
             cluster.forcesNew = true;
             StorageException refused = assertThrows(StorageException.class, survivor::start);
-            assertTrue(refused.getMessage().startsWith("--force-new-cluster has nothing to begin with"));
+            assertTrue(refused.getMessage().startsWith("--force-new-cluster: the state of this member is damaged"));
             survivor.node = null;
         }
     }

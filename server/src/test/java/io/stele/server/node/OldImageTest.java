@@ -125,7 +125,7 @@ final class OldImageTest {
             cluster.rounds(200);
             leaders.savePeer(reverted.id(), reverted.node.superblock().life() + 5, leaders.peerBoot(reverted.id()));
             IllegalStateException end = assertThrows(IllegalStateException.class, () -> cluster.rounds(5_000));
-            assertTrue(end.getMessage().contains("went back in time"), end.getMessage());
+            assertTrue(end.getMessage().contains("rollback of the running process"), end.getMessage());
         }
     }
 

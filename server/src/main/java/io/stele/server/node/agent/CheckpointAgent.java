@@ -82,7 +82,7 @@ public final class CheckpointAgent implements Agent {
     /** Node thread: does something here that may not be done while this agent is at work on the same. */
     public void retire(Runnable task) {
         if (!retired.offer(task)) {
-            throw new IllegalStateException("too much to give back");
+            throw new IllegalStateException("the queue of discarded snapshots is full");
         }
     }
 

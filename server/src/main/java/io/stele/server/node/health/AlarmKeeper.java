@@ -81,7 +81,8 @@ public final class AlarmKeeper {
             return false;
         }
         LOG.warn(
-                "ALARM NOSPACE: the data takes {} bytes of a quota of {}; compact, then disarm the alarm",
+                "raising the NOSPACE alarm: {} bytes are in use and the quota is {}; compact, then"
+                        + " disarm the alarm",
                 state.spaceUsed(),
                 quota.quotaBytes());
         return ask(RAISE, AlarmTable.NO_SPACE, memberId, AlarmTable.CAUSE_QUOTA, nowNs);

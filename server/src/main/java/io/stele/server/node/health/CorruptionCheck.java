@@ -215,8 +215,9 @@ public final class CorruptionCheck {
                 continue;
             }
             LOG.error(
-                    "the state of member {} as of entry {} differs from that of a majority",
-                    Long.toHexString(round.member(i)),
+                    "corruption check: the digest of member {} at index {} differs from the majority's;"
+                            + " fencing it",
+                    peers.describe(round.member(i)),
                     round.logIndex());
             if (round.member(i) == raft.memberId()) {
                 integrity.fence(differing(round.logIndex()));
@@ -233,7 +234,7 @@ public final class CorruptionCheck {
     }
 
     private static String differing(long logIndex) {
-        return "it differs from that of a majority as of entry " + logIndex;
+        return "its digest differs from the majority's at index " + logIndex;
     }
 
     public void onReply(long memberId, DirectBuffer source, int offset, int length) {
@@ -328,7 +329,7 @@ public final class CorruptionCheck {
     private int blockAt(DirectBuffer source, int offset, int length, int blockLength) {
         header.wrap(source, offset);
         if (length < MessageHeaderDecoder.ENCODED_LENGTH + blockLength || header.blockLength() < blockLength) {
-            throw new MalformedMessageException("a message about digests is cut off");
+            throw new MalformedMessageException("a digest message is truncated");
         }
         return offset + MessageHeaderDecoder.ENCODED_LENGTH;
     }

@@ -54,7 +54,9 @@ public final class StateRecovery {
 
     public int doWork(long nowNs) {
         if (log.clearReachedVoteFloor()) {
-            LOG.warn("the log of this member is whole again, up to entry {}", raft.durableIndex());
+            LOG.info(
+                    "the WAL is repaired up to index {}; this member takes part in elections again",
+                    raft.durableIndex());
         }
         if (!state.isFenced()) {
             hasLetGo = false;
@@ -91,7 +93,7 @@ public final class StateRecovery {
         header.wrap(source, offset);
         if (length < MessageHeaderDecoder.ENCODED_LENGTH + StateRequestDecoder.BLOCK_LENGTH
                 || header.blockLength() < StateRequestDecoder.BLOCK_LENGTH) {
-            throw new MalformedMessageException("a request for a state is cut off");
+            throw new MalformedMessageException("a snapshot request is truncated");
         }
         request.wrap(source, offset + MessageHeaderDecoder.ENCODED_LENGTH, header.blockLength(), header.version());
         long applied = state.machine().appliedIndex(); // before the first entry there is no state to send

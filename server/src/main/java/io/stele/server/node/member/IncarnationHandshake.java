@@ -212,7 +212,7 @@ public final class IncarnationHandshake {
         header.wrap(source, offset);
         if (header.blockLength() < BLOCK_LENGTH_MIN
                 || header.blockLength() > length - MessageHeaderDecoder.ENCODED_LENGTH) {
-            throw new MalformedMessageException("an introduction is cut off");
+            throw new MalformedMessageException("a handshake message is truncated");
         }
         introduction.wrap(source, offset + MessageHeaderDecoder.ENCODED_LENGTH, header.blockLength(), header.version());
         peers.onVersion(memberId, readVersion(nowNs));
@@ -248,9 +248,9 @@ public final class IncarnationHandshake {
         } else if (bootId != superblock.peerBoot(memberId) && bootId != lastDoubtedBootId) {
             lastDoubtedBootId = bootId;
             LOG.warn(
-                    "member {} comes with life {}, but has had life {} already: it was started from an old copy of its"
-                            + " data directory, or two processes claim to be it",
-                    Long.toHexString(memberId),
+                    "member {} reported stale incarnation {} (highest seen: {}); check for a restored or"
+                            + " emptied data directory, or a second process with the same member ID",
+                    peers.describe(memberId),
                     life,
                     known);
         }
@@ -259,8 +259,8 @@ public final class IncarnationHandshake {
     private void hearOfSelf(long memberId, long knownLife, long knownBootId, long term, long nowNs) {
         if (knownBootId == config.bootId()) {
             if (knownLife > superblock.life()) {
-                throw new WentBackException("this process went back in time, with its machine perhaps: member "
-                        + Long.toHexString(memberId) + " has met its life " + knownLife + ", and this is life "
+                throw new WentBackException("rollback of the running process detected (a restored VM?): member "
+                        + peers.describe(memberId) + " has seen incarnation " + knownLife + ", and this process has "
                         + superblock.life());
             }
             takenForAnotherSinceNs = NEVER;
@@ -281,19 +281,19 @@ public final class IncarnationHandshake {
         if (isDoubted && nowNs - takenForAnotherSinceNs >= TAKEN_FOR_ANOTHER_NS) {
             takenForAnotherSinceNs = nowNs;
             LOG.error(
-                    "member {} is heard but does not listen to this member ({}): another process claims to be it, from"
-                            + " a copy of its data directory, or the network drops what it sends",
-                    Long.toHexString(memberId),
-                    Long.toHexString(raft.memberId()));
+                    "member {} does not acknowledge this member, {}; check for a second process with the"
+                            + " same member ID, or for UDP that is blocked in one direction",
+                    peers.describe(memberId),
+                    peers.describe(raft.memberId()));
         }
     }
 
     private void onRollback(long memberId, long knownLife, long peerTerm) {
         LOG.error(
-                "this member was started from an old copy of its data directory or an empty one, or another process"
-                        + " claims to be it: member {} has met its life {}, and this is life {}. It helps nobody to be"
-                        + " elected with less than it may have had, until the others have brought it up to date",
-                Long.toHexString(memberId),
+                "rollback detected: member {} has seen incarnation {} of this member, and the data"
+                        + " directory has {}. It was restored or emptied, or a second process has this member"
+                        + " ID. This member stays out of elections until it has caught up",
+                peers.describe(memberId),
                 knownLife,
                 superblock.life());
         isComplete = false;

@@ -75,7 +75,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         for (int i = connected.size() - 1; i >= 0; i--) {
             long memberId = connected.getLong(i);
             if (!members.membership().isEmpty() && members.member(memberId) == null) {
-                LOG.info("member {} has been removed", Long.toHexString(memberId));
+                LOG.info("member {} was removed from the cluster", describe(memberId));
                 connected.fastUnorderedRemove(i);
                 removed.addLong(memberId);
                 graceEndNs = nowNs + REMOVAL_GRACE_NS;
@@ -158,7 +158,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
             if (seen == null) {
                 throw e; // at the start, where the operator sees it
             }
-            LOG.error("member {} cannot be reached: {}", Long.toHexString(memberId), e.getMessage());
+            LOG.error("cannot connect to member {}: {}", describe(memberId), e.getMessage());
             if (e instanceof ConfigException) {
                 return;
             } // else the link knows it now, and tries again by itself

@@ -121,11 +121,11 @@ public final class ProvisionalPeers {
         int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         int left = length - MessageHeaderDecoder.ENCODED_LENGTH - header.blockLength();
         if (header.blockLength() < NewcomerDecoder.BLOCK_LENGTH || left < NewcomerDecoder.peerUrlHeaderLength()) {
-            throw new MalformedMessageException("a newcomer is cut off");
+            throw new MalformedMessageException("a member announcement is truncated");
         }
         int urlLength = source.getInt(blockAt + header.blockLength(), ByteOrder.LITTLE_ENDIAN);
         if (urlLength < 0 || urlLength > Math.min(URL_LENGTH_MAX, left - NewcomerDecoder.peerUrlHeaderLength())) {
-            throw new MalformedMessageException("a newcomer's address points outside");
+            throw new MalformedMessageException("a member announcement has an invalid URL length");
         }
         decoder.wrap(source, blockAt, header.blockLength(), header.version());
         byte[] peerUrl = new byte[urlLength];
@@ -146,13 +146,13 @@ public final class ProvisionalPeers {
         try {
             peers.addPeer(newcomer.memberId, List.of(newcomer.peerUrl));
         } catch (ConfigException | IllegalStateException e) {
-            LOG.warn("member {} cannot be reached: {}", Long.toHexString(newcomer.memberId), e.getMessage());
+            LOG.warn("cannot connect to member {}: {}", peers.describe(newcomer.memberId), e.getMessage());
             return false;
         }
         LOG.info(
-                "member {} is listened to: member {} knows it as of entry {}",
-                Long.toHexString(newcomer.memberId),
-                Long.toHexString(from),
+                "connecting to new member {}, reported by member {} at index {}",
+                peers.describe(newcomer.memberId),
+                peers.describe(from),
                 newcomer.asOfIndex);
         return true;
     }

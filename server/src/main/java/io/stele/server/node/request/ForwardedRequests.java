@@ -176,7 +176,7 @@ final class ForwardedRequests {
             return;
         }
         if (RequestFrame.check(source, frameAt, frameLength) != GoodbyeReason.CLOSING) {
-            throw new MalformedMessageException("a forwarded request is none");
+            throw new MalformedMessageException("a forwarded request is invalid");
         }
         long connectionId = connections.open(memberId, request.bootId(), request.requestId());
         submit.accept(responder.open(Origin.FORWARDED, connectionId, source, frameAt, frameLength, nowNs));
@@ -215,11 +215,11 @@ final class ForwardedRequests {
 
     private static int frameLength(DirectBuffer source, int frameAt, int limit) {
         if (frameAt > limit) {
-            throw new MalformedMessageException("a forwarded message is cut off");
+            throw new MalformedMessageException("a forwarded message is truncated");
         }
         int frameLength = source.getInt(frameAt - LENGTH_LENGTH, ByteOrder.LITTLE_ENDIAN);
         if (frameLength != limit - frameAt) {
-            throw new MalformedMessageException("a forwarded message does not add up");
+            throw new MalformedMessageException("a forwarded message has an invalid length");
         }
         return frameLength;
     }

@@ -122,7 +122,7 @@ public final class SnapshotReceiver {
         if (header.blockLength() < SnapshotChunkDecoder.featureLevelEncodingOffset()
                 || dataAt > limit
                 || source.getInt(dataAt - LENGTH_LENGTH, ByteOrder.LITTLE_ENDIAN) != limit - dataAt) {
-            throw new MalformedMessageException("a snapshot's chunk is cut off");
+            throw new MalformedMessageException("a snapshot chunk is truncated");
         }
         chunk.wrap(source, blockAt, header.blockLength(), header.version());
         if (header.blockLength() >= SnapshotChunkDecoder.BLOCK_LENGTH) {
@@ -174,7 +174,7 @@ public final class SnapshotReceiver {
         }
         checkpointAgent.incoming(incoming);
         if (!room.isShort()) {
-            LOG.info("a snapshot as of entry {} begins to come from member {}", logIndex, Long.toHexString(from));
+            LOG.info("receiving a snapshot at index {} from member {}", logIndex, peers.describe(from));
         }
     }
 
@@ -205,9 +205,9 @@ public final class SnapshotReceiver {
         String problem = received.problem(logIndex, logTerm);
         if (problem != null) {
             LOG.error(
-                    "the snapshot as of entry {} from member {} is not what it says it is, and is not installed: {}",
+                    "rejected the snapshot at index {} from member {}: verification failed: {}",
                     logIndex,
-                    Long.toHexString(sender),
+                    peers.describe(sender),
                     problem);
             giveUp(NOT_BELIEVED);
             return;
@@ -235,10 +235,10 @@ public final class SnapshotReceiver {
             }
             case RECEIVING -> {
                 if (nowNs - heardNs >= GIVE_UP_NS) {
-                    LOG.info("the snapshot as of entry {} does not go on; what came of it is thrown away", logIndex);
+                    LOG.info("discarding the snapshot at index {}: no data for 30 s", logIndex);
                     discard();
                 } else if (state.isDiskFull()) {
-                    refuse("it would take what is kept for the log", nowNs);
+                    refuse("the remaining space is reserved for the WAL", nowNs);
                 }
                 return phase == Phase.RECEIVING && hasSaved(nowNs) ? 1 : 0;
             }
@@ -308,7 +308,7 @@ public final class SnapshotReceiver {
         room.onComplete();
         if (installs) {
             LOG.info(
-                    "the snapshot as of entry {} is complete after {} ms",
+                    "received the snapshot at index {} in {} ms; installing it",
                     logIndex,
                     TimeUnit.NANOSECONDS.toMillis(nowNs - beganNs));
         } else {
@@ -363,8 +363,8 @@ public final class SnapshotReceiver {
     private void refuse(String why, long nowNs) {
         if (!room.isShort()) {
             LOG.warn(
-                    "the snapshot as of entry {} does not fit on the disk, {} MB of it had come: {}. This member keeps"
-                            + " what it has, and stays behind until there is more space",
+                    "no disk space for the snapshot at index {} after {} MB: {}. This member stays"
+                            + " behind until space is freed",
                     logIndex,
                     incoming == null ? 0 : incoming.spaceUsed() / BYTES_PER_MB,
                     why);

@@ -83,10 +83,7 @@ public final class SnapshotSenders {
             refusal.rests = false;
             return;
         }
-        LOG.info(
-                "member {} needs a snapshot: sending the state as of entry {}",
-                Long.toHexString(memberId),
-                sender.logIndex());
+        LOG.info("sending member {} a snapshot at index {}", peers.describe(memberId), sender.logIndex());
     }
 
     /** Likewise while it is left alone after it has refused one. */
@@ -123,7 +120,7 @@ public final class SnapshotSenders {
         switch (sender.outcome()) {
             case UNDER_WAY -> throw new IllegalStateException("it goes on");
             case INSTALLED -> {
-                LOG.info("the snapshot for member {} is installed", Long.toHexString(memberId));
+                LOG.info("member {} installed the snapshot at index {}", peers.describe(memberId), sender.logIndex());
                 refusals.remove(refusal(memberId));
                 retention.add(memberId, sender.logIndex(), nowNs);
                 log.onSnapshotDone(memberId, true);
@@ -131,29 +128,31 @@ public final class SnapshotSenders {
             case REFUSED -> {
                 if (refusal(memberId) == null) {
                     LOG.warn(
-                            "member {} has no room for a snapshot: it is offered one again from time to time",
-                            Long.toHexString(memberId));
+                            "member {} has no disk space for a snapshot; retrying with backoff",
+                            peers.describe(memberId));
                 }
                 rest(memberId, nowNs);
             }
             case NOT_BELIEVED -> {
                 LOG.error(
-                        "what member {} got as of entry {} is not the state that its digest is of: it is sent again",
-                        Long.toHexString(memberId),
+                        "member {} rejected the snapshot at index {}: verification failed; retrying with" + " backoff",
+                        peers.describe(memberId),
                         sender.logIndex());
                 rest(memberId, nowNs);
             }
             case IN_THE_WAY -> {
                 if (refusal(memberId) == null) {
                     LOG.warn(
-                            "the snapshot for member {} keeps this disk full, and is given up: it is sent again from"
-                                    + " time to time",
-                            Long.toHexString(memberId));
+                            "aborted the snapshot for member {}: it pins pages on a full disk; retrying with"
+                                    + " backoff",
+                            peers.describe(memberId));
                 }
                 rest(memberId, nowNs);
             }
             case FAILED -> {
-                LOG.info("the snapshot for member {} was given up", Long.toHexString(memberId));
+                LOG.info(
+                        "aborted the snapshot for member {}: it timed out, or leadership or membership" + " changed",
+                        peers.describe(memberId));
                 log.onSnapshotDone(memberId, false);
             }
         }
@@ -203,7 +202,7 @@ public final class SnapshotSenders {
     public void onAck(long memberId, DirectBuffer source, int offset, int length, long nowNs) {
         header.wrap(source, offset);
         if (length < MessageHeaderDecoder.ENCODED_LENGTH + SnapshotAckDecoder.BLOCK_LENGTH) {
-            throw new MalformedMessageException("a snapshot's acknowledgement is cut off");
+            throw new MalformedMessageException("a snapshot acknowledgement is truncated");
         }
         ack.wrap(source, offset + MessageHeaderDecoder.ENCODED_LENGTH, header.blockLength(), header.version());
         SnapshotSender sender = sender(memberId);

@@ -27,8 +27,7 @@ public final class StateIntegrity {
         this.superblock = superblock;
         fenced = superblock.isStateLost();
         if (fenced) {
-            LOG.warn("the state of this member was found wrong in an earlier life: it serves nobody until it has"
-                    + " another one");
+            LOG.warn("this member is fenced: it refuses requests until it has installed a snapshot");
         }
     }
 
@@ -57,8 +56,8 @@ public final class StateIntegrity {
             return;
         }
         LOG.error(
-                "FENCED: the state of this member cannot be believed: {}. It serves nobody until it has the state of"
-                        + " another member",
+                "FENCED: the state of this member is corrupt: {}. It refuses requests until it has"
+                        + " installed a snapshot from the leader",
                 why);
         fenced = true;
         long countBefore = fencedCount; // one thread writes
@@ -71,18 +70,18 @@ public final class StateIntegrity {
         if (fenced) {
             superblock.saveStateLost(false);
             fenced = false;
-            LOG.warn("this member has got another state, as of entry {}: it serves again", logIndex);
+            LOG.warn("repaired from a snapshot at index {}; this member serves requests again", logIndex);
         }
     }
 
     public void corruptCluster(boolean found, long logIndex) {
         if (found && !corrupt) {
             LOG.error(
-                    "CORRUPT: the members differ in their states as of entry {}, and no majority agrees: nobody serves."
-                            + " Find out who is right, and remove the others",
+                    "CORRUPT: the members' digests differ at index {} and no majority agrees, so all"
+                            + " members refuse requests. Find the member with the correct data and remove the others",
                     logIndex);
         } else if (!found && corrupt) {
-            LOG.warn("a majority of the members has one state again, as of entry {}", logIndex);
+            LOG.warn("a majority of the members agrees again at index {}; serving requests", logIndex);
         }
         corrupt = found;
         agreementCount += found ? 0 : 1;
