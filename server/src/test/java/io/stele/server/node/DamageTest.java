@@ -184,7 +184,7 @@ final class DamageTest {
             for (int copy = 0; copy < Superblock.copyCount(); copy++) {
                 flip(victim, Superblock.NAME, copy * BLOCK + 44);
             }
-            assertRefused(victim, "must not start under its old identity");
+            assertRefused(victim, "none of its 4 copies is valid");
             victim.disk.lose(Superblock.NAME);
             assertRefused(victim, "no superblock");
         }

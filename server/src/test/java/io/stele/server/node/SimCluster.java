@@ -75,7 +75,7 @@ public final class SimCluster implements AutoCloseable {
         private long nextForceNs;
 
         /** Time that goes by whenever it removes a key, while the others go on. */
-        long removalNs;
+        public long removalNs;
 
         /** Where it believes that others live. */
         public final Map<Long, PeerAddress> addresses = new HashMap<>();

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.stele.server.machine.model.Request;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.client.sim.SimClient;
@@ -104,18 +105,20 @@ final class DiagnosticsTest {
 
     @Test
     void shouldNameTheApplyAtItsOwnThreshold() {
-        leader.lookupNs = TimeUnit.MILLISECONDS.toNanos(120);
-        assertEquals("ok", leader.putNow("key", "value"));
-        assertSlow("Put", "apply");
+        leader.putNow("key", "value");
+        leader.removalNs = TimeUnit.MILLISECONDS.toNanos(120);
+        leader.ask(Request.delete("key"));
+        assertSlow("DeleteRange", "apply");
         assertMetric(leader, "etcd_server_slow_apply_total 1");
     }
 
     @Test
     void shouldLogASlowApplyOnAFollower() {
-        follower.lookupNs = DELAY_NS;
         leader.putNow("key", "value");
+        follower.removalNs = DELAY_NS;
+        leader.ask(Request.delete("key"));
         cluster.rounds(20);
-        find(Level.WARN, "apply request took too long: Put .* range=\"key\".*");
+        find(Level.WARN, "apply request took too long: DeleteRange .* range=\"key\".*");
     }
 
     @Test
