@@ -114,6 +114,7 @@
         <field name="requestId" id="1" type="int64" description="Of the sender's choice; never used twice in a life"/>
         <field name="term" id="2" type="int64" description="In which the sender takes the receiver to lead"/>
         <field name="bootId" id="4" type="int64" description="The sender's life"/>
+        <field name="hasPrincipal" id="5" type="uint8" sinceVersion="4" description="1: the frame ends with a principal, see PrincipalEntry; feature level 2"/>
         <data name="frame" id="3" type="varBytes" description="The request, as the client has sent it"/>
     </sbe:message>
 

@@ -30,14 +30,17 @@ public final class AuditDetails {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final DirectBuffer buffer;
     private final int offset;
+    private final int limit;
 
-    private AuditDetails(DirectBuffer buffer, int offset) {
+    private AuditDetails(DirectBuffer buffer, int offset, int length) {
+        limit = offset + length;
         this.buffer = buffer;
         this.offset = offset;
     }
 
-    public static Map<String, String> of(RequestType type, DirectBuffer request, int offset) {
-        AuditDetails details = new AuditDetails(request, offset);
+    /** The request may be cut off behind its fixed fields. */
+    public static Map<String, String> of(RequestType type, DirectBuffer request, int offset, int length) {
+        AuditDetails details = new AuditDetails(request, offset, length);
         details.describe(type);
         return details.fields;
     }
@@ -45,6 +48,7 @@ public final class AuditDetails {
     private void describe(RequestType type) {
         fields.put("request", lowerCase(type));
         switch (type) {
+            case AUTHENTICATE -> parts("user");
             case PUT -> parts("key");
             case RANGE, DELETE_RANGE, WATCH_CREATE, ACCESS_CHECK -> parts("key", "range_end");
             case AUTH_CHANGE -> {
@@ -90,7 +94,10 @@ public final class AuditDetails {
                 + MessageHeaderDecoder.ENCODED_LENGTH
                 + header.wrap(buffer, offset).blockLength();
         for (String name : names) {
-            int length = buffer.getInt(at, LITTLE_ENDIAN);
+            if (limit - at < Integer.BYTES) {
+                return;
+            }
+            int length = Math.min(buffer.getInt(at, LITTLE_ENDIAN), limit - at - Integer.BYTES);
             at += Integer.BYTES;
             if (name != null) {
                 fields.put(name, buffer.getStringWithoutLengthUtf8(at, Math.min(length, PART_LENGTH_MAX)));

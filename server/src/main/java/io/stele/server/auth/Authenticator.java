@@ -35,7 +35,7 @@ public final class Authenticator {
         passwords = new PasswordChecks(workers, nowNs);
         tokens = config.jwt() == null
                 ? new SimpleTokens(host, workers, config.tokenTtlNs(), nowNs)
-                : new JwtTokens(config.jwt(), host, workers, clock, nowNs);
+                : new JwtTokens(config.jwt(), workers, clock, nowNs);
         decoyHash = (bcryptCost < 10 ? "$2a$0" : "$2a$") + bcryptCost + "$" + ".".repeat(SALT_AND_HASH_LENGTH);
     }
 
@@ -51,6 +51,10 @@ public final class Authenticator {
             return tokens.principal(caller.token(), nowNs);
         }
         return caller.certificateName().isEmpty() ? Principal.ANONYMOUS : certificateUser(caller.certificateName());
+    }
+
+    public boolean needsVerification(String token) {
+        return tokens.needsVerification(token);
     }
 
     /** Checks the signature of a token that is new to this member; calls back on the node thread, possibly at once. */

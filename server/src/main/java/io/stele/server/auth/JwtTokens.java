@@ -25,7 +25,6 @@ final class JwtTokens implements TokenProvider {
     private static final int CACHED_MAX = 16 * 1024;
     private static final long RELOAD_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final AuthHost host;
     private final AuthWorkers workers;
     private final EpochClock clock;
     private final long ttlMs;
@@ -38,8 +37,8 @@ final class JwtTokens implements TokenProvider {
     private long reloadedNs;
     private boolean isReloading;
 
-    JwtTokens(AuthConfig.Jwt config, AuthHost host, AuthWorkers workers, EpochClock clock, long nowNs) {
-        this.host = host;
+    JwtTokens(AuthConfig.Jwt config, AuthWorkers workers, EpochClock clock, long nowNs) {
+
         this.workers = workers;
         this.clock = clock;
         ttlMs = TimeUnit.NANOSECONDS.toMillis(config.ttlNs());
@@ -79,12 +78,13 @@ final class JwtTokens implements TokenProvider {
     }
 
     @Override
-    public void verify(String token, Runnable onVerified) {
+    public boolean needsVerification(String token) {
         Verified cached = verified.get(token);
-        if (token.length() > TOKEN_LENGTH_MAX || (cached != null && clock.time() < cached.key.untilMs)) {
-            onVerified.run();
-            return;
-        }
+        return token.length() <= TOKEN_LENGTH_MAX && (cached == null || clock.time() >= cached.key.untilMs);
+    }
+
+    @Override
+    public void verify(String token, Runnable onVerified) {
         List<TrustedKey> candidates = List.copyOf(keys);
         workers.runSignatureWork(() -> verifyWithAny(candidates, token), result -> {
             if (result != null) {
@@ -94,12 +94,10 @@ final class JwtTokens implements TokenProvider {
         });
     }
 
+    /** A JWT is valid by its signature alone. */
     @Override
     public boolean isAhead(String token) {
-        Verified found = verified.get(token);
-        return found != null
-                && found.claims.principal().authRevision()
-                        > host.machine().auth().revision();
+        return false;
     }
 
     @Override

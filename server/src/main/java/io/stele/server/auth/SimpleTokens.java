@@ -85,6 +85,11 @@ final class SimpleTokens implements TokenProvider {
     }
 
     @Override
+    public boolean needsVerification(String token) {
+        return false;
+    }
+
+    @Override
     public void verify(String token, Runnable onVerified) {
         onVerified.run();
     }

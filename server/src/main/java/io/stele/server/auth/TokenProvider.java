@@ -10,7 +10,10 @@ sealed interface TokenProvider permits SimpleTokens, JwtTokens {
     /** The token's principal; null if the token is invalid, or not known to be valid before {@link #verify}. */
     Principal principal(String token, long nowNs);
 
-    /** Does the slow part of checking a token, if there is one, and then calls back on the node thread. */
+    /** Whether {@link #verify} may change the answer of {@link #principal}. */
+    boolean needsVerification(String token);
+
+    /** Does the slow part of checking a token, and then calls back on the node thread. */
     void verify(String token, Runnable onVerified);
 
     /** Whether the token shows that this member has not yet applied the state in which it was issued. */

@@ -44,6 +44,7 @@ public final class Node implements AutoCloseable {
     private final StateStore state;
     private final PeerRegistry peers;
     private final NodeCounters counters;
+    private final RequestPipeline pipeline;
     private final NodeAgent nodeAgent;
     private final SyncAgent syncAgent;
     private final CheckpointAgent checkpointAgent;
@@ -82,7 +83,7 @@ public final class Node implements AutoCloseable {
         peers = new PeerRegistry(identity.memberId(), peerLink, state, storage.seedMembers(), time.nanoTime());
         Diagnostics diagnostics = new Diagnostics(config, log, state, peers, time.nanoTime());
         counters = diagnostics.counters();
-        RequestPipeline pipeline = new RequestPipeline(clientLink, state, time, config, log, peers, diagnostics);
+        pipeline = new RequestPipeline(clientLink, state, time, config, log, peers, diagnostics);
         nodeAgent = new NodeAgent(
                 new Owners(config, time, log, state, peers, pipeline, diagnostics),
                 superblock,
@@ -200,6 +201,7 @@ public final class Node implements AutoCloseable {
     /** Tells the agents how to wake each other; before threads start. */
     void wakers(Wakeable node, Wakeable sync, Wakeable checkpoint, Wakeable space) {
         nodeAgent.waker(node);
+        pipeline.startThreads(node);
         syncAgent.wakers(node, sync);
         checkpointAgent.wakers(node, checkpoint);
         spaceAgent.wakers(node, space);

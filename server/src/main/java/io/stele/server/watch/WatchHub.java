@@ -1,6 +1,7 @@
 package io.stele.server.watch;
 
 import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.auth.Principal;
 import io.stele.server.machine.kv.HistoryReader;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.WatchFlagsDecoder;
@@ -55,6 +56,10 @@ public final class WatchHub {
     private HistoryReader history;
     private int watchCount;
     private long heapBytes;
+    private Principal creator = Principal.ANONYMOUS;
+
+    /** The auth table's change count at which all watches were last authorized. */
+    private long authorizedAt;
 
     /** When new events were handed out for the last time, and for how long others are gathered since. */
     private long handedOutNs;
@@ -78,6 +83,7 @@ public final class WatchHub {
     /** Another state has taken the place of the one before: what lies between them is read from its history. */
     public void machine(StateMachine value) {
         machine = value;
+        authorizedAt = -1;
         machine.listener(log);
         // Those who are up to date hear of everything, as if it were told at once; it is soon.
         machine.historyHold(() -> live.count() == 0 || live.main > value.revision() ? Long.MAX_VALUE : live.main);
@@ -110,6 +116,12 @@ public final class WatchHub {
     }
 
     // ---- requests
+
+    /** Sets the owner of the watches that are created from now on. */
+    public WatchHub onBehalfOf(Principal principal) {
+        creator = principal;
+        return this;
+    }
 
     /** Answers a request to watch; the end is empty for the one key, one zero byte for no end. */
     public void create(
@@ -146,6 +158,7 @@ public final class WatchHub {
         Watcher watcher = new Watcher(session, watchId, key, end, WatchOptions.of(flags));
         watcher.startMain = startRevision == 0 ? revision + 1 : Math.max(startRevision, FIRST_CHANGE);
         watcher.sentNs = nowNs;
+        watcher.owner = creator;
         replies.created(connectionId, correlationId, revision, watchId);
         if (startRevision != 0 && startRevision < machine.compactRevision()) {
             replies.canceled(
@@ -281,6 +294,30 @@ public final class WatchHub {
         for (Watcher watcher : session.all()) {
             drop(watcher);
         }
+    }
+
+    /** Ends the watches whose owners have lost read permission. Call it between an apply and the next delivery. */
+    public void endUnauthorized() {
+        if (!machine.auth().isEnabled() || authorizedAt == machine.auth().changeCount()) {
+            return;
+        }
+        for (WatchSession session : sessions.values().toArray(new WatchSession[0])) {
+            for (Watcher watcher : session.all()) {
+                ApiError denial = machine.authorizer().checkOpenWatch(watcher.owner, watcher.key, rangeEnd(watcher));
+                if (denial != null) {
+                    end(watcher, 0, denial.text());
+                }
+            }
+        }
+        authorizedAt = machine.auth().changeCount();
+    }
+
+    /** The watch's range end as a request states it. */
+    private static byte[] rangeEnd(Watcher watcher) {
+        if (watcher.end == null) {
+            return new byte[0];
+        }
+        return watcher.end.length == 0 ? FIRST_KEY : watcher.end;
     }
 
     /** Ends the watches that want a leader, for there is none. */

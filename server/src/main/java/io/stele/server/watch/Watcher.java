@@ -1,5 +1,7 @@
 package io.stele.server.watch;
 
+import io.stele.server.machine.auth.Principal;
+
 /** One watch: what it is for, and where it stands. It has no queue: what it has not got is in the log or in history. */
 final class Watcher {
     /** Range end of one that has no end. */
@@ -12,6 +14,9 @@ final class Watcher {
     final byte[] end;
 
     final WatchOptions options;
+
+    /** The watch lasts while this principal may read its range. */
+    Principal owner = Principal.ANONYMOUS;
 
     /** Every event at or after this place that matches is still to be delivered, unless its pass has gone beyond. */
     long startMain;

@@ -51,7 +51,9 @@ final class AuthFixture implements AuthHost, AutoCloseable {
 
     /** Null if the token is invalid. */
     String userOf(String presented) {
-        authenticator.verify(presented, () -> {});
+        if (authenticator.needsVerification(presented)) {
+            authenticator.verify(presented, () -> {});
+        }
         settle();
         Principal principal = authenticator.identify(new Caller(presented, "cn", "host:1", false), nowNs);
         return principal == null ? null : principal.user();

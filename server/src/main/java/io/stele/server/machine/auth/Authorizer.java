@@ -108,7 +108,10 @@ public final class Authorizer {
         if (grants == null) {
             return isOldJwt ? ApiError.AUTH_OLD_REVISION : checkUnknownUser(permission);
         }
-        boolean namesKeys = permission == Permission.KEYS || permission == Permission.WATCH;
+        boolean namesKeys = permission == Permission.KEYS
+                || permission == Permission.WATCH
+                || (permission == Permission.ACCESS_CHECK
+                        && byteField(AccessCheckRequestDecoder.accessEncodingOffset()) != Access.ROOT.value());
         if (principal.authRevision() < grants.validSince() || (isOldJwt && namesKeys)) {
             return ApiError.AUTH_OLD_REVISION;
         }

@@ -5,6 +5,7 @@ import io.stele.server.machine.request.RequestType;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.TimingsFlag;
 import io.stele.transport.client.Caller;
+import io.stele.transport.codec.ErrorCode;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -35,6 +36,7 @@ public final class Envelope {
     private Origin origin;
     private Caller caller;
     private Principal principal;
+    private ReplyListener listener;
     private long connectionId;
     private long correlationId;
     private int offset;
@@ -85,6 +87,11 @@ public final class Envelope {
     /** Sets the result of authentication. */
     public void authenticated(Principal value) {
         principal = value;
+    }
+
+    public Envelope listener(ReplyListener value) {
+        listener = value;
+        return this;
     }
 
     public boolean isOpen() {
@@ -186,6 +193,15 @@ public final class Envelope {
 
     boolean wantsTimings() {
         return wantsTimings;
+    }
+
+    /** Calls the listener, if there is one; only the first call counts. */
+    void notifyListener(ErrorCode outcome, DirectBuffer reply, int replyOffset) {
+        ReplyListener notified = listener;
+        if (notified != null) {
+            listener = null;
+            notified.onReply(this, outcome, reply, replyOffset);
+        }
     }
 
     void close() {

@@ -91,13 +91,17 @@ public final class Responder {
                     request.stageNs(Stage.SEND));
         }
         sendReply(request.connectionId());
-        end(request, outcome(reply.buffer(), 0, reply.length()), nowNs);
+        ErrorCode outcome = outcome(reply.buffer(), 0, reply.length());
+        request.notifyListener(outcome, reply.buffer(), 0);
+        end(request, outcome, nowNs);
     }
 
     /** Sends an encoded frame as the final reply. */
     public void complete(Envelope request, DirectBuffer frame, int offset, int length) {
         replies.send(request.connectionId(), frame, offset, length);
-        release(request, outcome(frame, offset, length));
+        ErrorCode outcome = outcome(frame, offset, length);
+        request.notifyListener(outcome, frame, offset);
+        release(request, outcome);
     }
 
     /** Sends the shared encoder's content as a part of a longer reply. */
@@ -113,6 +117,7 @@ public final class Responder {
 
     /** Completes a request without a reply: a stream has taken it over, or its client is gone. */
     public void release(Envelope request, ErrorCode outcome) {
+        request.notifyListener(outcome, null, 0);
         long nowNs = clock.nanoTime();
         request.enter(Stage.SEND, nowNs);
         end(request, outcome, nowNs);

@@ -1,6 +1,7 @@
 package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
+import io.stele.server.machine.auth.Principal;
 import io.stele.server.machine.request.Route;
 import io.stele.server.machine.request.RouteRule;
 import io.stele.server.machine.request.Router;
@@ -58,7 +59,7 @@ final class Admission {
 
     private static boolean isAllowedFrom(Envelope request) {
         return switch (request.type().availability().source()) {
-            case INTERNAL -> request.origin() == Origin.INTERNAL;
+            case INTERNAL -> request.principal().kind() == Principal.Kind.INTERNAL;
             case CLIENT_PORT -> request.origin() != Origin.PEER_PORT;
             case ANY_PORT -> true;
         };

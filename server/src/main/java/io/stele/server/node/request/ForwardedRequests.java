@@ -1,6 +1,10 @@
 package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
+import io.stele.server.machine.FeatureLevel;
+import io.stele.server.machine.auth.Principal;
+import io.stele.server.machine.auth.PrincipalEntry;
+import io.stele.server.machine.request.RequestType;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.PeerConnections;
@@ -10,6 +14,7 @@ import io.stele.server.node.member.Peers;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.transport.ApiError;
 import io.stele.transport.MalformedMessageException;
+import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
 import io.stele.transport.codec.GoodbyeReason;
@@ -78,6 +83,7 @@ final class ForwardedRequests {
     private final ForwardedReplyEncoder replyEncoder = new ForwardedReplyEncoder();
     private final ForwardedReplyDecoder reply = new ForwardedReplyDecoder();
 
+    private final PrincipalEntry principals = new PrincipalEntry();
     private long lastRequestId;
 
     ForwardedRequests(
@@ -98,7 +104,7 @@ final class ForwardedRequests {
     }
 
     /** Sends a request to the leader; null if it is on its way, else why not. */
-    ApiError forward(Envelope envelope, long nowNs) {
+    ApiError forward(Envelope envelope, int featureLevel, long nowNs) {
         long leaderId = raft.leaderId();
         if (!peers.hasAcknowledged(leaderId) || !peers.isHeard(leaderId)) {
             return ApiError.NO_LEADER; // or it takes this life for a clone as yet, or has no way for the answer
@@ -113,6 +119,14 @@ final class ForwardedRequests {
                 .term(raft.term())
                 .bootId(config.bootId());
         requestEncoder.putFrame(envelope.buffer(), envelope.offset(), envelope.length());
+        boolean hasPrincipal =
+                featureLevel >= FeatureLevel.AUTH && envelope.principal().kind() != Principal.Kind.ANONYMOUS;
+        requestEncoder.hasPrincipal((short) (hasPrincipal ? 1 : 0));
+        if (hasPrincipal) {
+            int frameAt = requestEncoder.limit() - envelope.length();
+            requestEncoder.limit(principals.append(envelope.principal(), buffer, requestEncoder.limit()));
+            buffer.putInt(frameAt - LENGTH_LENGTH, requestEncoder.limit() - frameAt, ByteOrder.LITTLE_ENDIAN);
+        }
         int result = peers.send(leaderId, PeerLane.BULK, buffer, 0, requestEncoder.limit());
         if (result != SendResult.QUEUED) {
             return result == SendResult.BACK_PRESSURED ? ApiError.TOO_MANY_REQUESTS : ApiError.NO_LEADER;
@@ -175,11 +189,25 @@ final class ForwardedRequests {
             peers.send(memberId, PeerLane.BULK, buffer, 0, replyEncoder.limit());
             return;
         }
-        if (RequestFrame.check(source, frameAt, frameLength) != GoodbyeReason.CLOSING) {
-            throw new MalformedMessageException("a forwarded request is invalid");
+        boolean hasPrincipal = header.blockLength() > REQUEST_BLOCK_LENGTH_MIN && request.hasPrincipal() == 1;
+        Principal principal = hasPrincipal ? principals.principal(source, frameAt, frameLength) : Principal.ANONYMOUS;
+        int requestLength = hasPrincipal
+                ? PrincipalEntry.requestLength(PrincipalEntry.TYPE, source, frameAt, frameLength)
+                : frameLength;
+        if (!isForwardable(source, frameAt, requestLength)) {
+            throw new MalformedMessageException("a forwarded frame is not a valid request");
         }
         long connectionId = connections.open(memberId, request.bootId(), request.requestId());
-        submit.accept(responder.open(Origin.FORWARDED, connectionId, source, frameAt, frameLength, nowNs));
+        Envelope envelope = responder.open(Origin.FORWARDED, connectionId, source, frameAt, requestLength, nowNs);
+        envelope.authenticated(principal);
+        submit.accept(envelope);
+    }
+
+    /** A client's request, or the one internal type that followers propose. */
+    private static boolean isForwardable(DirectBuffer source, int offset, int length) {
+        return RequestFrame.check(source, offset, length) == GoodbyeReason.CLOSING
+                || (MessageSequence.measure(source, offset, offset + length) == length
+                        && RequestType.of(source, offset) == RequestType.TOKEN);
     }
 
     /** The leader has answered. */

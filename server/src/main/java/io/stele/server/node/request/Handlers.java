@@ -28,7 +28,8 @@ final class Handlers {
             LeaseRequests leases,
             MemberRequests members,
             LinearizableReads reads,
-            HeldRequests held) {}
+            HeldRequests held,
+            AccessControl access) {}
 
     Handlers(
             Shared shared,
@@ -64,11 +65,11 @@ final class Handlers {
             case MEMBER_LIST -> shared.members.list(request);
             case MOVE_LEADER -> shared.members.moveLeader(request, nowNs);
             case STATUS -> reports.status(request);
-            case AUTHENTICATE -> responder.fail(request, ApiError.AUTH_NOT_ENABLED);
+            case AUTHENTICATE -> shared.access.login(request, nowNs);
             case DIAGNOSTICS -> reports.diagnostics(request, nowNs);
             case METRICS -> reports.metrics(request);
             case DEFRAGMENT -> reports.defragmented(request);
-            case WATCH_CREATE -> stream(request, () -> shared.watches.create(connectionId, buffer, offset, nowNs));
+            case WATCH_CREATE -> stream(request, () -> shared.watches.create(request, nowNs));
             case WATCH_CANCEL -> stream(request, () -> shared.watches.cancel(connectionId, buffer, offset));
             case WATCH_PROGRESS -> stream(request, () -> shared.watches.progress(connectionId, buffer, offset, nowNs));
             case SNAPSHOT -> stream(request, () -> snapshots.start(connectionId, request.correlationId(), nowNs));

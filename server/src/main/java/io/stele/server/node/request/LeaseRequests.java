@@ -1,5 +1,6 @@
 package io.stele.server.node.request;
 
+import io.stele.server.machine.request.RequestType;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.Responder;
@@ -61,8 +62,13 @@ final class LeaseRequests {
         this.resubmit = resubmit;
     }
 
+    /** Whether it is the read by which the lease clock confirms the leadership. */
+    static boolean isConfirmation(Envelope request) {
+        return request.origin() == Origin.INTERNAL && request.type() == RequestType.LEASE_KEEP_ALIVE;
+    }
+
     void keepAlive(Envelope request) {
-        if (request.origin() == Origin.INTERNAL) {
+        if (isConfirmation(request)) {
             if (keeper.isActive()) {
                 keeper.clock().confirm(request.correlationId());
             }

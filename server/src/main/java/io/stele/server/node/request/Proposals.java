@@ -3,8 +3,11 @@ package io.stele.server.node.request;
 import io.stele.consensus.ProposeResult;
 import io.stele.consensus.Proposer;
 import io.stele.consensus.log.Entry;
+import io.stele.server.machine.FeatureLevel;
 import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.auth.PrincipalEntry;
 import io.stele.server.machine.record.MachineLimits;
+import io.stele.server.machine.request.Permission;
 import io.stele.server.machine.request.RequestType;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
@@ -37,6 +40,7 @@ final class Proposals {
     private final QuotaGuard quota;
     private final DiskFullAdmission diskFull;
     private final long ttlMin;
+    private final PrincipalEntry principals = new PrincipalEntry();
     private final ExpandableArrayBuffer rewritten = new ExpandableArrayBuffer(128);
 
     Proposals(
@@ -116,12 +120,29 @@ final class Proposals {
     }
 
     private long append(Envelope request) {
-        if (!isTtlTooShort(request)) {
+        boolean hasPrincipal = needsPrincipal(request);
+        boolean raisesTtl = isTtlTooShort(request);
+        if (!hasPrincipal && !raisesTtl) {
             return raft.propose(Entry.COMMAND, request.buffer(), request.offset(), request.length());
         }
         rewritten.putBytes(0, request.buffer(), request.offset(), request.length());
-        rewritten.putLong(TTL_OFFSET, ttlMin, LeaseGrantRequestDecoder.BYTE_ORDER);
-        return raft.propose(Entry.COMMAND, rewritten, 0, request.length());
+        if (raisesTtl) {
+            rewritten.putLong(TTL_OFFSET, ttlMin, LeaseGrantRequestDecoder.BYTE_ORDER);
+        }
+        int length =
+                hasPrincipal ? principals.append(request.principal(), rewritten, request.length()) : request.length();
+        return raft.propose(hasPrincipal ? PrincipalEntry.TYPE : Entry.COMMAND, rewritten, 0, length);
+    }
+
+    /**
+     * A user is recorded even while authentication is disabled, because an entry before this one may enable it. An
+     * internal request type implies its principal.
+     */
+    private boolean needsPrincipal(Envelope request) {
+        StateMachine machine = state.machine();
+        return request.principal().isUser()
+                ? machine.featureLevel() >= FeatureLevel.AUTH
+                : machine.auth().isEnabled() && request.type().permission() != Permission.INTERNAL;
     }
 
     /** As in etcd, a lease outlasts this leader's election timeout. The state machine enforces the fixed minimum. */

@@ -102,7 +102,13 @@ final class RangeScans {
             return;
         }
         SlicedRead scan = state.machine()
-                .read(request.buffer(), request.offset(), request.length(), SLICE_BYTES, responder.beginReply());
+                .read(
+                        request.principal(),
+                        request.buffer(),
+                        request.offset(),
+                        request.length(),
+                        SLICE_BYTES,
+                        responder.beginReply());
         if (scan == null) {
             responder.complete(request);
         } else if (openCount >= SCANS_MAX) {
@@ -188,7 +194,13 @@ final class RangeScans {
         waitingBytes -= request.footprint();
         request.enter(Stage.APPLY, nowNs);
         try {
-            begin(request, nowNs);
+            // The client decides how long a read is deferred, and may have lost its permission meanwhile.
+            ApiError denial = AccessControl.denial(state, request);
+            if (denial == null) {
+                begin(request, nowNs);
+            } else {
+                responder.fail(request, denial);
+            }
         } catch (StorageException e) { // a damaged page: no queue holds the request any more
             responder.fail(request, ApiError.UNHEALTHY);
             throw e;

@@ -2,6 +2,7 @@ package io.stele.server.node.request;
 
 import io.stele.consensus.Proposer;
 import io.stele.server.node.agent.CycleTime;
+import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.InternalRequests;
@@ -22,15 +23,16 @@ import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.codec.ErrorCode;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
 /**
  * Owns the client link and every request until its reply. All entry paths end in {@link #submit(Envelope)}:
  *
  * <pre>
- *   envelope → admit → route
+ *   envelope → validate → authenticate and authorize → route
  *       read:   execute, locally or after a read index
- *       write:  forward to the leader, or check the quota → propose → WAL → commit → apply → reply
+ *       write:  forward to the leader, or check the quota → propose → WAL → commit → authorize → apply → reply
  * </pre>
  */
 public final class RequestPipeline implements InternalRequests, AutoCloseable {
@@ -45,6 +47,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     private final Responder responder;
     private final Admission admission;
+    private final AccessControl access;
     private final PendingProposals pending = new PendingProposals(RaftSetup.PENDING_MAX);
     private final LinearizableReads reads;
     private final HeldRequests held;
@@ -84,6 +87,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 time.source(),
                 diagnostics.requestObserver(connections));
         admission = new Admission(raft, state);
+        access = new AccessControl(config, raft, state, responder, time, this::submit);
         reads = new LinearizableReads(config.bootId());
         held = new HeldRequests(raft, peers, pending, responder, this::submit);
         gate = new FeatureGate(raft, log.level(), state, peers, held, responder);
@@ -96,13 +100,18 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         leases = new LeaseRequests(state, leaseKeeper, reads, responder, counters, this::submit);
         watches = new WatchRequests(config, raft, state, responder);
         handlers = new Handlers(
-                new Handlers.Shared(watches, leases, members, reads, held),
+                new Handlers.Shared(watches, leases, members, reads, held, access),
                 diagnostics.reports(responder, watches.hub(), pending::count),
                 responder,
                 counters,
                 config,
                 state,
                 time.source());
+    }
+
+    /** Moves password and signature checks to threads. A node that runs without threads never calls it. */
+    public void startThreads(Wakeable node) {
+        access.startThreads(node);
     }
 
     // The path of a request
@@ -113,10 +122,10 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             ApiError refusal = admission.refusal(request);
             if (refusal != null) {
                 responder.fail(request, refusal);
-            } else if (gate.allows(request)) {
-                route(request, time.nanoTime());
-            } else {
+            } else if (!gate.allows(request)) {
                 gate.holdOrFail(request, time.nanoTime());
+            } else if (access.admit(request, time.nanoTime())) {
+                route(request, time.nanoTime());
             }
         } catch (StorageException e) {
             throw failOnDamage(request, e);
@@ -178,7 +187,9 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     }
 
     private void forward(Envelope request, long nowNs) {
-        ApiError error = held.isBackPressured() ? ApiError.TOO_MANY_REQUESTS : forwarded.forward(request, nowNs);
+        ApiError error = held.isBackPressured()
+                ? ApiError.TOO_MANY_REQUESTS
+                : forwarded.forward(request, state.machine().featureLevel(), nowNs);
         if (error == ApiError.TOO_MANY_REQUESTS) {
             held.holdBackPressured(request, nowNs);
         } else if (error != null) {
@@ -209,7 +220,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Resubmits waiting requests, and requests one read index for this cycle's linearizable reads. */
     public int dispatch(long nowNs) {
-        int workCount = held.doWork(nowNs) + leases.doWork(nowNs);
+        int workCount = held.doWork(nowNs) + access.doWork(nowNs) + leases.doWork(nowNs);
         if (reads.wantsClosing()) {
             raft.requestRead(reads.closeBatch(nowNs));
             workCount++;
@@ -232,6 +243,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Times requests out. Call after {@link #serve}: after a pause, results and deadlines arrive together. */
     public int expire(long nowNs) {
+        access.onTick(nowNs);
         return completions.expire(nowNs) + reads.expire(nowNs - Envelope.TIMEOUT_NS, readServer) + leases.expire(nowNs);
     }
 
@@ -296,7 +308,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     @Override
     public void close() {
-        clients.close();
+        CloseHelper.closeAll(access, clients);
     }
 
     private final class Ingress implements ClientHandler {
@@ -310,7 +322,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             Caller caller = clients.caller();
             Origin origin = caller.isPeerPort() ? Origin.PEER_PORT : Origin.CLIENT;
             Envelope request = responder.open(origin, connectionId, buffer, offset, length, time.nanoTime());
-            submit(request.from(caller, clients.receivedNs()));
+            access.onArrival(request.from(caller, clients.receivedNs()));
+            submit(request);
         }
 
         @Override
@@ -325,7 +338,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         @Override
         public int serve(Envelope request) {
             try {
-                return handlers.execute(request, time.nanoTime());
+                return access.confirm(request) ? handlers.execute(request, time.nanoTime()) : 1;
             } catch (StorageException e) {
                 throw failOnDamage(request, e);
             }
@@ -334,7 +347,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         @Override
         public void drop(Envelope request) {
             counters.onReadIndexFailed();
-            if (request.origin() == Origin.INTERNAL) {
+            if (LeaseRequests.isConfirmation(request)) {
                 leases.onConfirmationFailed(request);
             } else {
                 held.hold(request, ApiError.LEADER_CHANGED, time.nanoTime());
@@ -344,7 +357,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         @Override
         public void expire(Envelope request) {
             counters.onReadIndexFailed();
-            if (request.origin() == Origin.INTERNAL) {
+            if (LeaseRequests.isConfirmation(request)) {
                 leases.onConfirmationFailed(request);
             } else {
                 responder.fail(request, ApiError.TIMEOUT);

@@ -1,6 +1,7 @@
 package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
+import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.StateView;
@@ -52,21 +53,22 @@ final class WatchRequests implements WatchOutput {
         hub.cancel(connectionId, cancel.correlationId(), cancel.watchId());
     }
 
-    void create(long connectionId, DirectBuffer buffer, int offset, long nowNs) {
-        create.wrapAndApplyHeader(buffer, offset, header);
+    void create(Envelope request, long nowNs) {
+        create.wrapAndApplyHeader(request.buffer(), request.offset(), header);
         byte[] key = new byte[create.keyLength()];
         create.getKey(key, 0, key.length);
         byte[] rangeEnd = new byte[create.rangeEndLength()];
         create.getRangeEnd(rangeEnd, 0, rangeEnd.length);
-        hub.create(
-                connectionId,
-                create.correlationId(),
-                create.watchId(),
-                create.startRevision(),
-                create.flags(),
-                key,
-                rangeEnd,
-                nowNs);
+        hub.onBehalfOf(request.principal())
+                .create(
+                        request.connectionId(),
+                        create.correlationId(),
+                        create.watchId(),
+                        create.startRevision(),
+                        create.flags(),
+                        key,
+                        rangeEnd,
+                        nowNs);
     }
 
     void progress(long connectionId, DirectBuffer buffer, int offset, long nowNs) {
@@ -111,6 +113,7 @@ final class WatchRequests implements WatchOutput {
             ledNs = nowNs;
             hub.endLeaderless();
         }
+        hub.endUnauthorized();
         int workCount = hub.deliver(nowNs);
         restingNs = hub.restingNs(nowNs);
 

@@ -1,0 +1,198 @@
+package io.stele.server.node.request;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.server.auth.AuditLog;
+import io.stele.server.auth.AuthWorkers;
+import io.stele.server.auth.Authenticator;
+import io.stele.server.config.AuthConfig;
+import io.stele.server.machine.auth.Principal;
+import io.stele.server.machine.request.Permission;
+import io.stele.server.machine.request.Route;
+import io.stele.server.machine.request.Router;
+import io.stele.server.node.agent.CycleTime;
+import io.stele.server.node.agent.Wakeable;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.request.ParkedRequests.Wait;
+import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.state.StateView;
+import io.stele.storage.file.StorageException;
+import io.stele.transport.ApiError;
+import io.stele.transport.client.Caller;
+import io.stele.transport.codec.AuthenticateRequestDecoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import java.util.function.Consumer;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.SystemEpochClock;
+
+/**
+ * The pipeline's authentication and authorization step, and the handler of logins.
+ *
+ * <p>The member that a client talks to establishes the principal. What its own state allows passes at once, and is
+ * authorized again where it takes effect. What its state denies is judged once more after a read index, so that a
+ * lagging member does not reject a new token or a new permission.
+ */
+final class AccessControl implements AutoCloseable {
+    private final RaftStatus raft;
+    private final StateView state;
+    private final Responder responder;
+    private final AuthWorkers workers;
+    private final AuthCalls calls;
+    private final Authenticator authenticator;
+    private final ParkedRequests parked;
+    private final Router router = new Router();
+
+    /** Null without an audit log. */
+    private final RequestAudit audit;
+
+    AccessControl(
+            NodeConfig config,
+            RaftStatus raft,
+            StateView state,
+            Responder responder,
+            CycleTime time,
+            Consumer<Envelope> submit) {
+        this.raft = raft;
+        this.state = state;
+        this.responder = responder;
+        AuthConfig auth = config.server().auth();
+        int bcryptCost = config.server().faces().settings().bcryptCost();
+        workers = new AuthWorkers(config.bootId());
+        calls = new AuthCalls(raft, state, responder, time, submit);
+        authenticator = new Authenticator(auth, bcryptCost, calls, workers, SystemEpochClock.INSTANCE, time.nanoTime());
+        parked = new ParkedRequests(authenticator, calls, responder, submit);
+        audit = auth.auditLog() == null
+                ? null
+                : new RequestAudit(new AuditLog(auth, config.name(), SystemEpochClock.INSTANCE));
+    }
+
+    /** Why the state denies an authenticated request now; null if it allows it. */
+    static ApiError denial(StateView state, Envelope request) {
+        return state.machine()
+                .authorizer()
+                .check(request.principal(), request.type(), request.buffer(), request.offset(), request.length());
+    }
+
+    void startThreads(Wakeable node) {
+        workers.start(node::wake);
+    }
+
+    void onArrival(Envelope request) {
+        if (audit != null) {
+            audit.onArrival(request);
+        }
+    }
+
+    /** True if the request may go on; otherwise it has been failed or parked. */
+    boolean admit(Envelope request, long nowNs) {
+        try {
+            return switch (request.origin()) {
+                case INTERNAL -> true;
+                case FORWARDED -> isAuthorizedLater(request) || confirm(request);
+                case CLIENT, PEER_PORT -> admitCaller(request, nowNs);
+            };
+        } catch (StorageException e) {
+            if (!state.isFenced()) {
+                throw e;
+            }
+            return passOrFail(request, ApiError.UNHEALTHY); // the damage is known, and a snapshot is awaited
+        }
+    }
+
+    /** Authorizes a request that has its principal. True if it may go on; otherwise it has been failed. */
+    boolean confirm(Envelope request) {
+        return passOrFail(request, denial(state, request));
+    }
+
+    void login(Envelope request, long nowNs) {
+        AuthenticateRequestDecoder login = new AuthenticateRequestDecoder()
+                .wrapAndApplyHeader(request.buffer(), request.offset(), new MessageHeaderDecoder());
+        String name = login.name();
+        String password = login.password();
+        request.keepHead();
+        authenticator.login(request.caller(), name, password, nowNs, (token, error) -> {
+            if (passOrFail(request, error)) {
+                responder
+                        .beginReply()
+                        .authenticate(request.correlationId(), state.machine().revision(), token);
+                responder.complete(request);
+            }
+        });
+    }
+
+    int doWork(long nowNs) {
+        return authenticator.doWork(nowNs) + calls.doWork() + parked.doWork();
+    }
+
+    void onTick(long nowNs) {
+        if (!state.isFenced()) {
+            authenticator.onTick(nowNs);
+        }
+    }
+
+    @Override
+    public void close() {
+        CloseHelper.closeAll(workers, audit);
+    }
+
+    /** At apply or at the read index. A new leader's state may still be behind that of the forwarding member. */
+    private boolean isAuthorizedLater(Envelope request) {
+        return switch (route(request)) {
+            case PROPOSE, READ_INDEX, LEADER_READ_INDEX -> true;
+            case LOCAL, RECONFIGURE -> false;
+        };
+    }
+
+    private boolean admitCaller(Envelope request, long nowNs) {
+        Caller caller = request.caller();
+        if (parked.has(caller)) {
+            return park(request, Wait.NOTHING);
+        }
+        if (request.type().permission() == Permission.PUBLIC) {
+            return true;
+        }
+        Wait waited = parked.waitedFor(request);
+        Principal principal = authenticator.identify(caller, nowNs);
+        if (principal == null && waited == Wait.NOTHING && authenticator.needsVerification(caller.token())) {
+            return park(request, Wait.SIGNATURE);
+        }
+        request.authenticated(principal == null ? Principal.ANONYMOUS : principal);
+        ApiError denial = denial(state, request);
+        boolean isAhead = principal == null && authenticator.isAhead(caller.token());
+        if (denial == null && !isAhead) {
+            return true;
+        }
+        if (waited != Wait.READ_INDEX && canAwaitReadIndex(request)) {
+            return park(request, Wait.READ_INDEX);
+        }
+        if (denial == null) {
+            return true;
+        }
+        if (waited == Wait.READ_INDEX && parked.readIndexFailure() != null) {
+            return passOrFail(request, parked.readIndexFailure());
+        }
+        return passOrFail(request, principal == null ? ApiError.INVALID_AUTH_TOKEN : denial);
+    }
+
+    /** A request that needs no leader does not wait for an election: the local state decides. */
+    private boolean canAwaitReadIndex(Envelope request) {
+        return parked.hasRoomForDenied() && (raft.leaderId() != 0 || route(request) != Route.LOCAL);
+    }
+
+    private Route route(Envelope request) {
+        return router.route(request.type(), request.buffer(), request.offset(), request.length());
+    }
+
+    private boolean park(Envelope request, Wait awaited) {
+        parked.park(request, awaited);
+        return false;
+    }
+
+    /** True if there is no error. */
+    private boolean passOrFail(Envelope request, ApiError error) {
+        if (error != null) {
+            responder.fail(request, error);
+        }
+        return error == null;
+    }
+}

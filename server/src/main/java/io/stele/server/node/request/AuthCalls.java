@@ -1,0 +1,103 @@
+package io.stele.server.node.request;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.server.auth.AuthHost;
+import io.stele.server.auth.TokenResult;
+import io.stele.server.machine.StateMachine;
+import io.stele.server.node.agent.CycleTime;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.ReplyListener;
+import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.state.StateView;
+import io.stele.transport.ApiError;
+import io.stele.transport.codec.AuthenticateReplyDecoder;
+import io.stele.transport.codec.ErrorCode;
+import io.stele.transport.codec.MemberListRequestEncoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import java.util.ArrayDeque;
+import java.util.function.Consumer;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+
+/** The member's own requests on behalf of authentication. Results are delivered by {@link #doWork}. */
+final class AuthCalls implements AuthHost {
+    private final RaftStatus raft;
+    private final StateView state;
+    private final Responder responder;
+    private final CycleTime time;
+    private final Consumer<Envelope> submit;
+    private final ArrayDeque<Runnable> results = new ArrayDeque<>();
+    private final ExpandableArrayBuffer barrier = new ExpandableArrayBuffer();
+    private final int barrierLength;
+
+    AuthCalls(RaftStatus raft, StateView state, Responder responder, CycleTime time, Consumer<Envelope> submit) {
+        this.raft = raft;
+        this.state = state;
+        this.responder = responder;
+        this.time = time;
+        this.submit = submit;
+        // The one linearizable read that is also served under a CORRUPT alarm and by learners.
+        barrierLength = new MemberListRequestEncoder()
+                .wrapAndApplyHeader(barrier, 0, new MessageHeaderEncoder())
+                .correlationId(0)
+                .linearizable((short) 1)
+                .limit();
+    }
+
+    @Override
+    public StateMachine machine() {
+        return state.machine();
+    }
+
+    @Override
+    public boolean isLeader() {
+        return raft.isLeader();
+    }
+
+    @Override
+    public void propose(DirectBuffer request, int length, TokenResult onResult) {
+        call(request, length, (done, outcome, reply, offset) -> {
+            ApiError error = error(outcome, reply, offset);
+            String token = error != null
+                    ? null
+                    : new AuthenticateReplyDecoder()
+                            .wrapAndApplyHeader(reply, offset, new MessageHeaderDecoder())
+                            .token();
+            results.add(() -> onResult.accept(token, error));
+        });
+    }
+
+    /** Calls back with null once this member has applied everything that was committed before the call. */
+    void catchUp(Consumer<ApiError> onResult) {
+        call(barrier, barrierLength, (done, outcome, reply, offset) -> {
+            ApiError error = error(outcome, reply, offset);
+            results.add(() -> onResult.accept(error));
+        });
+    }
+
+    int doWork() {
+        int count = results.size();
+        for (int i = 0; i < count; i++) {
+            results.poll().run();
+        }
+        return count;
+    }
+
+    private void call(DirectBuffer request, int length, ReplyListener listener) {
+        submit.accept(responder.openInternal(request, length, time.nanoTime()).listener(listener));
+    }
+
+    private static ApiError error(ErrorCode outcome, DirectBuffer reply, int offset) {
+        if (outcome == ErrorCode.OK) {
+            return null;
+        }
+        String text = ReplyListener.errorText(outcome, reply, offset);
+        for (ApiError error : ApiError.values()) {
+            if (error.text().equals(text)) {
+                return error;
+            }
+        }
+        return ApiError.UNHEALTHY; // an error of a newer leader: the client may retry
+    }
+}

@@ -1,0 +1,74 @@
+package io.stele.server.node.request;
+
+import io.stele.server.auth.AuditDetails;
+import io.stele.server.auth.AuditLog;
+import io.stele.server.machine.request.Permission;
+import io.stele.server.machine.request.RequestType;
+import io.stele.server.machine.request.Route;
+import io.stele.server.machine.request.Router;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.ReplyListener;
+import io.stele.transport.ApiError;
+import io.stele.transport.codec.ErrorCode;
+import java.util.Map;
+import org.agrona.DirectBuffer;
+
+/** Selects what goes into the audit log: logins, denials and administrative calls of this member's clients. */
+final class RequestAudit implements AutoCloseable {
+    private final AuditLog log;
+    private final Router router = new Router();
+    private final ReplyListener onlyDenial = this::recordDenial;
+
+    RequestAudit(AuditLog log) {
+        this.log = log;
+    }
+
+    /** The line is written with the reply, because the leader or the state machine may still deny the request. */
+    void onArrival(Envelope request) {
+        if (request.type() == null || request.caller().isProbe()) {
+            return;
+        }
+        boolean isLogin = request.type() == RequestType.AUTHENTICATE;
+        if (!isLogin && !isAdministrative(request)) {
+            request.listener(onlyDenial);
+            return;
+        }
+        Map<String, String> details = details(request); // now: only the head of a proposed request is kept
+        request.listener((done, outcome, reply, offset) -> {
+            String error = outcome == ErrorCode.OK ? null : ReplyListener.errorText(outcome, reply, offset);
+            String event = isDenial(outcome, error) ? "denied" : "admin";
+            log.record(
+                    isLogin ? "login" : event, done.caller(), done.principal().user(), details, error);
+        });
+    }
+
+    @Override
+    public void close() {
+        log.close();
+    }
+
+    /** The status page polls for diagnostics, which change nothing. */
+    private boolean isAdministrative(Envelope request) {
+        RequestType type = request.type();
+        return type.permission() == Permission.ALARM
+                ? router.route(type, request.buffer(), request.offset(), request.length()) == Route.PROPOSE
+                : type.permission() == Permission.ROOT && type != RequestType.DIAGNOSTICS;
+    }
+
+    private void recordDenial(Envelope request, ErrorCode outcome, DirectBuffer reply, int offset) {
+        if (outcome != ErrorCode.OK) {
+            String error = ReplyListener.errorText(outcome, reply, offset);
+            if (isDenial(outcome, error)) {
+                log.record("denied", request.caller(), request.principal().user(), details(request), error);
+            }
+        }
+    }
+
+    private static boolean isDenial(ErrorCode outcome, String error) {
+        return outcome == ErrorCode.PERMISSION_DENIED || ApiError.needsNewToken(error);
+    }
+
+    private static Map<String, String> details(Envelope request) {
+        return AuditDetails.of(request.type(), request.buffer(), request.offset(), request.availableLength());
+    }
+}

@@ -1,0 +1,219 @@
+package io.stele.server.auth;
+
+import static io.stele.server.machine.AuthRequests.blank;
+import static io.stele.server.machine.AuthRequests.change;
+import static io.stele.server.machine.AuthRequests.grant;
+import static io.stele.server.machine.AuthRequests.login;
+import static io.stele.server.machine.AuthRequests.password;
+import static io.stele.server.machine.AuthRequests.revoke;
+import static io.stele.server.machine.AuthRequests.watch;
+import static io.stele.server.machine.AuthRequests.with;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.server.machine.AuthRequests;
+import io.stele.server.machine.FeatureLevel;
+import io.stele.server.machine.cluster.AlarmTable;
+import io.stele.server.machine.model.Reply;
+import io.stele.server.machine.model.ReplyCodec;
+import io.stele.server.machine.model.Request;
+import io.stele.server.machine.request.RequestType;
+import io.stele.server.node.SimCluster;
+import io.stele.server.node.SimCluster.Member;
+import io.stele.transport.ApiError;
+import io.stele.transport.RequestFrame;
+import io.stele.transport.client.Caller;
+import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.codec.AlarmRequestDecoder;
+import io.stele.transport.codec.AuthChange;
+import io.stele.transport.codec.AuthenticateReplyDecoder;
+import io.stele.transport.codec.MemberChangeRequestDecoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.PermissionType;
+import io.stele.transport.codec.WatchCanceledReplyDecoder;
+import io.stele.transport.codec.WatchCreatedReplyDecoder;
+import io.stele.transport.codec.WatchEventsDecoder;
+import io.stele.transport.peer.sim.SimPeerWeather;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Authentication in a simulated cluster: forwarding, lagging members, watches and the members' own requests. */
+class AuthClusterTest {
+    private static final Caller ROOT = new Caller("", "root", "host:1", false);
+    private static final DirectBuffer PUT = AuthRequests.of(Request.put("k", "v"));
+    private static final DirectBuffer GET = AuthRequests.of(Request.get("k"));
+
+    private final SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR);
+    private final Member leader = cluster.leader();
+    private final Member follower = cluster.follower();
+
+    @BeforeEach
+    void enableAuth() {
+        cluster.until("level 2", () -> follower.node.machine().featureLevel() == FeatureLevel.AUTH);
+        admin(
+                password(AuthChange.USER_ADD, "root", "secret"),
+                change(AuthChange.USER_GRANT, "root", "root"),
+                password(AuthChange.USER_ADD, "u", "secret"),
+                change(AuthChange.ROLE_ADD, "r", ""),
+                grant("r", PermissionType.READWRITE, "k", ""),
+                change(AuthChange.USER_GRANT, "u", "r"),
+                change(AuthChange.ENABLE, "", ""));
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void shouldEnforceOnEveryMemberWithATokenFromAFollower() {
+        Caller user = loginAt(follower);
+        for (Member member : cluster.members) {
+            for (DirectBuffer request :
+                    List.of(PUT, GET, blank(RequestType.LEASE_KEEP_ALIVE), blank(RequestType.STATUS))) {
+                assertNull(ask(member, user, request));
+                assertEquals(ApiError.USER_NAME_EMPTY, ask(member, Caller.ANONYMOUS, request));
+                assertEquals(ApiError.INVALID_AUTH_TOKEN, ask(member, ROOT.withToken(user.token() + "000"), request));
+            }
+            assertEquals(ApiError.PERMISSION_DENIED, ask(member, user, blank(RequestType.MEMBER_CHANGE)));
+            assertEquals(ApiError.PERMISSION_DENIED, ask(member, user, blank(RequestType.SNAPSHOT)));
+        }
+    }
+
+    @Test
+    void shouldAcceptANewTokenAndANewGrantOnALaggingMemberInOrder() {
+        follower.stop();
+        admin(grant("r", PermissionType.WRITE, "new", ""));
+        Caller user = loginAt(leader);
+        follower.start();
+        SimClient byToken = send(follower, user, PUT);
+        SimClient byCertificate =
+                send(follower, new Caller("", "u", "host:2", false), AuthRequests.of(Request.put("new", "v")), PUT);
+        assertNull(AuthRequests.error(next(byToken)));
+        assertNull(AuthRequests.error(next(byCertificate)));
+        assertNull(AuthRequests.error(next(byCertificate)));
+        assertTrue(modRevision("new") < modRevision("k"));
+    }
+
+    @Test
+    void shouldDenyARevokedUserOnALaggingMember() {
+        Caller user = loginAt(follower);
+        assertNull(ask(follower, user, GET));
+        follower.standsStillUntilNs = Long.MAX_VALUE;
+        admin(revoke("r", "k", ""));
+        SimClient client = send(follower, user, GET, PUT);
+        follower.standsStillUntilNs = 0;
+        assertEquals(ApiError.PERMISSION_DENIED, AuthRequests.error(next(client)));
+        assertEquals(ApiError.PERMISSION_DENIED, AuthRequests.error(next(client)));
+    }
+
+    @Test
+    void shouldEndAWatchOnRevocationButNotOnAPasswordChange() {
+        SimClient watcher = send(follower, loginAt(leader), watch("k", ""));
+        assertEquals(WatchCreatedReplyDecoder.TEMPLATE_ID, RequestFrame.templateId(next(watcher), 0));
+        admin(password(AuthChange.USER_PASSWORD, "u", "other"), PUT);
+        assertEquals(WatchEventsDecoder.TEMPLATE_ID, RequestFrame.templateId(next(watcher), 0));
+        send(leader, ROOT, revoke("r", "k", ""), PUT);
+        assertEquals(ApiError.PERMISSION_DENIED.text(), cancelReason(watcher));
+        cluster.rounds(20);
+        assertNull(watcher.receive());
+    }
+
+    @Test
+    void shouldEndAnonymousWatchesWhenAuthenticationIsEnabled() {
+        admin(change(AuthChange.DISABLE, "", ""));
+        SimClient anonymous = send(follower, Caller.ANONYMOUS, watch("k", ""));
+        SimClient certified = send(follower, ROOT, watch("", "\0"));
+        assertNull(AuthRequests.error(next(anonymous)));
+        assertNull(AuthRequests.error(next(certified)));
+        admin(change(AuthChange.ENABLE, "", ""), PUT);
+        assertEquals(ApiError.USER_NAME_EMPTY.text(), cancelReason(anonymous));
+        assertEquals(WatchEventsDecoder.TEMPLATE_ID, RequestFrame.templateId(next(certified), 0));
+    }
+
+    @Test
+    void shouldLogInUnderAlarms() {
+        for (int alarm : new int[] {AlarmTable.NO_SPACE, AlarmTable.CORRUPT}) {
+            UnsafeBuffer activate = with(blank(RequestType.ALARM), AlarmRequestDecoder.actionEncodingOffset(), 1);
+            admin(with(activate, AlarmRequestDecoder.alarmEncodingOffset(), alarm));
+            cluster.rounds(20);
+            assertNull(ask(follower, loginAt(follower), blank(RequestType.ALARM)));
+        }
+    }
+
+    @Test
+    void shouldExpireLeasesAndLetANewMemberPublishItself() {
+        Caller user = loginAt(leader);
+        admin(AuthRequests.of(new Request.LeaseGrant(1, 2)), AuthRequests.of(Request.put("leased", "v", 1)));
+        cluster.until("the lease expires", () -> leader.node.machine().keyCount() == 0);
+        UnsafeBuffer add = AuthRequests.message(
+                MemberChangeRequestDecoder.TEMPLATE_ID,
+                MemberChangeRequestDecoder.BLOCK_LENGTH,
+                "",
+                "http://m4:2380",
+                "");
+        assertNull(ask(follower, ROOT, with(add, MemberChangeRequestDecoder.operationEncodingOffset(), 2)));
+        Member learner = cluster.join("m4", leader.idOf("m4"));
+        cluster.until(
+                "it has a name",
+                () -> leader.node
+                        .machine()
+                        .members()
+                        .member(learner.id())
+                        .name()
+                        .equals("m4"));
+        assertNull(ask(learner, user, blank(RequestType.STATUS)));
+        assertEquals(ApiError.USER_NAME_EMPTY, ask(learner, Caller.ANONYMOUS, blank(RequestType.STATUS)));
+    }
+
+    private long modRevision(String key) {
+        DirectBuffer reply = next(send(leader, ROOT, AuthRequests.of(Request.get(key))));
+        return ((Reply.Range) new ReplyCodec().decode(reply, 0, reply.capacity()))
+                .pairs()
+                .get(0)
+                .mod();
+    }
+
+    private String cancelReason(SimClient watcher) {
+        return new WatchCanceledReplyDecoder()
+                .wrapAndApplyHeader(next(watcher), 0, new MessageHeaderDecoder())
+                .reason();
+    }
+
+    private Caller loginAt(Member member) {
+        DirectBuffer reply = next(send(member, Caller.ANONYMOUS, login("u", "secret")));
+        assertNull(AuthRequests.error(reply));
+        return Caller.ANONYMOUS.withToken(new AuthenticateReplyDecoder()
+                .wrapAndApplyHeader(reply, 0, new MessageHeaderDecoder())
+                .token());
+    }
+
+    private void admin(DirectBuffer... requests) {
+        for (DirectBuffer request : requests) {
+            assertNull(ask(leader, ROOT, request));
+        }
+    }
+
+    private ApiError ask(Member member, Caller caller, DirectBuffer request) {
+        return AuthRequests.error(next(send(member, caller, request)));
+    }
+
+    private static SimClient send(Member member, Caller caller, DirectBuffer... requests) {
+        SimClient client = member.connect().caller(caller);
+        for (DirectBuffer request : requests) {
+            client.send(request, 0, request.capacity());
+        }
+        return client;
+    }
+
+    private DirectBuffer next(SimClient client) {
+        byte[][] frame = new byte[1][];
+        cluster.until("a reply", () -> (frame[0] = client.receive()) != null);
+        return new UnsafeBuffer(frame[0]);
+    }
+}
