@@ -23,7 +23,7 @@ public final class RejoinRun {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long REJOIN_MAX_NS = TimeUnit.MINUTES.toNanos(10);
     private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final String INSTALLED = "is installed";
+    private static final String INSTALLED = "installed the snapshot";
     private static final String PREFIX = "state/";
 
     private final RejoinPlan plan;

@@ -1,0 +1,31 @@
+package io.stele.perf.release;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A built checkout of Stele, whose programs run in processes of their own. */
+record Build(String name, Path home, String classPath) {
+    ProcessBuilder java(String mainClass, List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "@" + home.resolve("config/jvm.flags"),
+                "-Xmx512m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-ea:io.stele...",
+                "-cp",
+                classPath,
+                mainClass));
+        command.addAll(arguments);
+        return new ProcessBuilder(command);
+    }
+
+    ProcessBuilder stele(List<String> arguments) {
+        return java("io.stele.server.cli.Main", arguments).redirectErrorStream(true);
+    }
+
+    ProcessBuilder stelectl(String... arguments) {
+        return java("io.stele.client.cli.Cli", List.of(arguments)).redirectErrorStream(true);
+    }
+}

@@ -1,0 +1,249 @@
+package io.stele.perf.release;
+
+import io.stele.client.Bytes;
+import io.stele.client.Op;
+import io.stele.server.FreePorts;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** The rolling upgrade that {@code perf/src/test/release/upgrade-check} runs. It uses only the released API. */
+public final class UpgradeCheck {
+    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
+
+    /** A leader keeps 256 MiB of WAL for its followers, plus what the last checkpoint does not cover. */
+    private static final int WAL_OVERFLOW_MIB = 340;
+
+    private final Path work;
+    private final Build released;
+    private final Build current;
+    private final List<MemberProcess> members = new ArrayList<>();
+    private final List<Process> loads = new ArrayList<>();
+
+    private UpgradeCheck(Path work, Build released, Build current) {
+        this.work = work;
+        this.released = released;
+        this.current = current;
+        int[] ports = FreePorts.find(6);
+        String cluster = IntStream.range(0, 3)
+                .mapToObj(i -> "m" + (i + 1) + "=http://127.0.0.1:" + ports[i])
+                .collect(Collectors.joining(","));
+        for (int i = 0; i < 3; i++) {
+            members.add(new MemberProcess("m" + (i + 1), work, ports[3 + i], "http://127.0.0.1:" + ports[i], cluster));
+        }
+    }
+
+    /** Arguments: a scratch directory, then home and class path of the released build and of the new one. */
+    public static void main(String[] args) throws Exception {
+        Runtime.getRuntime()
+                .addShutdownHook(
+                        new Thread(() -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
+        Thread.currentThread().setUncaughtExceptionHandler((thread, e) -> {
+            e.printStackTrace();
+            System.exit(1);
+        });
+        UpgradeCheck check = new UpgradeCheck(
+                Path.of(args[0]),
+                new Build("released", Path.of(args[1]), args[2]),
+                new Build("new", Path.of(args[3]), args[4]));
+        check.start();
+        check.upgrade();
+        check.finish();
+        System.out.println("PASSED: no acknowledged write lost, no watch event missed, no corruption alarm");
+    }
+
+    private void start() throws Exception {
+        for (MemberProcess member : members) {
+            member.start(released);
+        }
+        for (MemberProcess member : members) {
+            member.awaitReady();
+        }
+        String endpoints = members.stream().map(member -> member.endpoint).collect(Collectors.joining(","));
+        for (Build build : List.of(released, current)) {
+            loads.add(build.java(CheckedLoad.class.getName(), List.of(build.name(), endpoints))
+                    .redirectError(ProcessBuilder.Redirect.INHERIT)
+                    .start());
+        }
+        expect(0, "OK", current.stelectl("--endpoints", endpoints, "put", "by", "new stelectl"));
+        verify("three released members");
+    }
+
+    private void upgrade() throws Exception {
+        MemberProcess m1 = members.get(0);
+        MemberProcess m2 = members.get(1);
+        MemberProcess m3 = members.get(2);
+        restartBehind(m1, current, m3);
+        verify("m1 upgraded, with a snapshot from a released leader");
+        restart(m2, current);
+        elect(m1);
+        verify("m2 upgraded, m1 leads");
+        expect(1, "m3", current.stelectl("--endpoints", m1.endpoint, "auth", "enable"));
+        expect(0, "restored", restoreByRelease(m1, "level-1"));
+        check(featureLevel(m1) == 1 && featureLevel(m2) == 1, "the feature level rose beside a released member");
+
+        restartBehind(m2, released, m1);
+        verify("m2 rolled back, with a snapshot from a new leader");
+        m1.kill();
+        m1.start(released);
+        m1.awaitReady();
+        verify("m1 killed and rolled back");
+
+        for (MemberProcess member : members) {
+            restart(member, current);
+            verify(member.name + " upgraded");
+        }
+        for (MemberProcess member : members) {
+            await("the feature level of " + member.name + " to rise", () -> featureLevel(member) > 1);
+        }
+        expect(0, "new stelectl", released.stelectl("--endpoints", m1.endpoint, "get", "by"));
+        verify("feature level " + featureLevel(m1));
+
+        expect(1, "another version", restoreByRelease(m1, "level-2"));
+        m3.stop();
+        Map<Path, Long> before = m3.checksums();
+        expect(1, "superblock has version", released.stele(m3.flags));
+        check(before.equals(m3.checksums()), "the release changed a data directory that it refused");
+        m3.start(current);
+        m3.awaitReady();
+        verify("the release refuses m3's directory and leaves it unchanged");
+    }
+
+    private void finish() throws Exception {
+        for (Process load : loads) {
+            load.getOutputStream().close();
+            check(load.waitFor(2, TimeUnit.MINUTES) && load.exitValue() == 0, "a client's final check failed");
+        }
+        for (MemberProcess member : members) {
+            member.stop();
+        }
+        for (MemberProcess member : members) {
+            expect(0, "", current.stele(List.of("check", member.directory.toString())));
+        }
+    }
+
+    private static void restart(MemberProcess member, Build build) throws Exception {
+        member.stop();
+        member.start(build);
+        member.awaitReady();
+    }
+
+    /** Keeps a member down until the leader has dropped the WAL that it needs, so it must install a snapshot. */
+    private void restartBehind(MemberProcess member, Build build, MemberProcess leader) throws Exception {
+        elect(leader);
+        member.stop();
+        Object pageFile = member.pageFileIdentity();
+        // The branch that is not taken fills the WAL and leaves the state small.
+        Op padding = Op.put(Bytes.of("padding"), Bytes.of(new byte[1 << 20]));
+        for (int i = 0; i < WAL_OVERFLOW_MIB; i++) {
+            leader.client().kv().txn().otherwise(padding).commit().join();
+        }
+        member.start(build);
+        member.awaitReady();
+        await(member.name + " to install a snapshot", () -> !pageFile.equals(member.pageFileIdentity()));
+        check(leader.isLeader(), "the leader changed, so the snapshot may have come from the wrong build");
+    }
+
+    private void elect(MemberProcess target) throws Exception {
+        await(target.name + " to lead", () -> {
+            for (MemberProcess member : members) {
+                if (member != target && member.isLeader()) {
+                    member.client()
+                            .maintenance()
+                            .moveLeader(target.status().header().memberId())
+                            .join();
+                }
+            }
+            return target.isLeader();
+        });
+    }
+
+    /** Both clients make progress, every member takes writes, all hold the same history, and none reports a problem. */
+    private void verify(String step) throws Exception {
+        List<String> counts = new ArrayList<>();
+        for (Process load : loads) {
+            load.getOutputStream().write('\n');
+            load.getOutputStream().flush();
+            String count = load.inputReader(StandardCharsets.UTF_8).readLine();
+            check(count != null, "a client failed at: " + step);
+            counts.add(count);
+        }
+        long revision = members.get(0).status().header().revision();
+        Set<Long> hashes = new HashSet<>();
+        for (MemberProcess member : members) {
+            member.client().kv().put("through/" + member.name, step).join();
+            check(
+                    member.client()
+                            .kv()
+                            .get("through/" + member.name)
+                            .join()
+                            .first()
+                            .value()
+                            .utf8()
+                            .equals(step),
+                    member.name + " served a stale read");
+            hashes.add(member.client().maintenance().hashKv(revision).join().hash());
+            List<Object> problems = new ArrayList<>(
+                    member.client().maintenance().alarms().join().alarms());
+            problems.addAll(member.status().errors());
+            problems.addAll(member.loggedErrors());
+            check(problems.isEmpty(), member.name + " reports " + problems);
+        }
+        check(hashes.size() == 1, "the members' histories differ at revision " + revision);
+        System.out.printf("ok  %-60s writes: %s released client, %s new client%n", step, counts.get(0), counts.get(1));
+    }
+
+    private int featureLevel(MemberProcess member) throws Exception {
+        String status = expect(
+                0,
+                "",
+                current.stelectl(
+                        "--endpoints", member.endpoint, "endpoint", "status", "--feature-level", "-w", "json"));
+        Matcher level = Pattern.compile("\"clusterFeatureLevel\":(\\d+)").matcher(status);
+        check(level.find(), "no feature level in " + status);
+        return Integer.parseInt(level.group(1));
+    }
+
+    /** Saves a snapshot of the member, and returns the released build's command to restore it. */
+    private ProcessBuilder restoreByRelease(MemberProcess member, String name) throws Exception {
+        String file = work.resolve(name + ".snapshot").toString();
+        expect(0, "", current.stelectl("--endpoints", member.endpoint, "snapshot", "save", file));
+        return released.stele(List.of("snapshot", "restore", file, "--data-dir=" + work.resolve(name)));
+    }
+
+    private String expect(int exitCode, String text, ProcessBuilder command) throws Exception {
+        Path file = work.resolve("command.log");
+        Process process = command.redirectOutput(file.toFile()).start();
+        boolean hasEnded = process.waitFor(TIMEOUT_NS, TimeUnit.NANOSECONDS);
+        String output = Files.readString(file);
+        check(
+                hasEnded && process.exitValue() == exitCode && output.contains(text),
+                "expected exit code " + exitCode + " and '" + text + "', got " + process + ": " + output);
+        return output;
+    }
+
+    static void await(String what, Callable<Boolean> condition) throws Exception {
+        long startNs = System.nanoTime();
+        while (!condition.call()) {
+            check(System.nanoTime() - startNs < TIMEOUT_NS, "timed out waiting for " + what);
+            Thread.sleep(50);
+        }
+    }
+
+    static void check(boolean condition, String problem) {
+        if (!condition) {
+            throw new AssertionError(problem);
+        }
+    }
+}
