@@ -8,6 +8,7 @@ import picocli.CommandLine.Option;
 final class ClusterOptions {
     @Option(
             names = "--listen-peer-urls",
+            paramLabel = "URLS",
             defaultValue = "http://127.0.0.1:2380",
             description = "Comma-separated URLs to listen on for peer traffic, over both UDP and TCP; https://"
                     + " encrypts it. A single member must set this before others can be added (default:"
@@ -16,36 +17,42 @@ final class ClusterOptions {
 
     @Option(
             names = "--initial-advertise-peer-urls",
+            paramLabel = "URLS",
             description = "Comma-separated peer URLs at which the other members reach this one (default:"
                     + " --listen-peer-urls).")
     private String advertisePeerUrls;
 
     @Option(
             names = "--initial-cluster",
+            paramLabel = "MEMBERS",
             description =
                     "Members to bootstrap or join, as comma-separated name=URL pairs (default: this member" + " only).")
     private String initialCluster;
 
     @Option(
             names = "--discovery-srv",
+            paramLabel = "DOMAIN",
             description = "DNS domain whose _etcd-server-ssl._tcp and _etcd-server._tcp SRV records list the"
                     + " initial members.")
     private String discoverySrv;
 
     @Option(
             names = "--discovery-srv-name",
+            paramLabel = "NAME",
             defaultValue = "",
             description = "Suffix of the SRV service name, for several clusters in one domain.")
     private String discoverySrvName;
 
     @Option(
             names = "--initial-cluster-state",
+            paramLabel = "STATE",
             defaultValue = "new",
             description = "'new' to bootstrap a cluster, 'existing' to join one (default: ${DEFAULT-VALUE}).")
     private String initialClusterState;
 
     @Option(
             names = "--initial-cluster-token",
+            paramLabel = "TOKEN",
             defaultValue = "stele-cluster",
             description =
                     "Token that makes the cluster and member IDs unique at bootstrap (default:" + " ${DEFAULT-VALUE}).")
@@ -53,6 +60,7 @@ final class ClusterOptions {
 
     @Option(
             names = "--max-learners",
+            paramLabel = "N",
             defaultValue = "1",
             description = "Maximum number of learners in the cluster (default: ${DEFAULT-VALUE}).")
     private int maxLearners;
@@ -77,6 +85,7 @@ final class ClusterOptions {
 
     @Option(
             names = "--peer-mtu",
+            paramLabel = "BYTES",
             defaultValue = "" + PeerLinkContext.PATH_MTU_DEFAULT,
             description = "Largest IP packet sent to a peer, in bytes. Raise it only if every path between the members"
                     + " carries such packets (default: ${DEFAULT-VALUE}).")
