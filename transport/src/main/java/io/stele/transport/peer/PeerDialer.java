@@ -12,7 +12,8 @@ import javax.net.ssl.SSLSocket;
 
 /** Opens blocking connections to the peer TCP ports of other members. Any thread. */
 public final class PeerDialer {
-    private static final int PROBE_TIMEOUT_MS = 1_000;
+    /** Allows for one lost SYN, which is sent again after a second. */
+    private static final int PROBE_TIMEOUT_MS = 1_800;
 
     private final TlsContext tls;
 
