@@ -83,7 +83,11 @@ final class PeerBuffers implements AutoCloseable {
                 // not there, then
             }
         }
-        return new PeerBuffers(dataDirectory.resolve("network"), null, null);
+        return new PeerBuffers(onDisk(dataDirectory), null, null);
+    }
+
+    static Path onDisk(Path dataDirectory) {
+        return dataDirectory.resolve("network");
     }
 
     Path directory() {

@@ -51,6 +51,7 @@ final class PeerNetwork implements AutoCloseable {
                 .dialer(dialer)
                 .directory(buffers.directory())
                 .inMemory(buffers.inMemory())
+                .fallbackDirectory(PeerBuffers.onDisk(config.dataDirectory()))
                 .pathMtu(cluster.peerMtu())
                 .frameLengthMax(2 * ServerConfig.MAX_REQUEST_BYTES_MAX) // peers may have a higher limit than ours
                 .dedicated(config.threadingMode() == ThreadingMode.DEDICATED)

@@ -371,7 +371,7 @@ public final class AeronPeerLink implements PeerLink {
             return;
         }
         nextCareNs = nowNs + CARE_INTERVAL_NS;
-        if (driver.isDead() && !relaunch()) {
+        if (!ensureDriver()) {
             return;
         }
         for (int i = 0; i < inOrder.size(); i++) {
@@ -381,9 +381,18 @@ public final class AeronPeerLink implements PeerLink {
         listeners.onTick(nowNs);
     }
 
-    private boolean relaunch() {
-        context.log.accept(
-                "the peer transport stopped, or its buffers in " + context.directory + " were deleted; restarting it");
+    /** Restarts the driver if it needs that; returns whether there is one. */
+    private boolean ensureDriver() {
+        if (driver.isDead()) {
+            context.log.accept("the peer transport stopped, or its buffers in " + context.directory
+                    + " were deleted; restarting it");
+        } else if (context.inMemory && context.fallbackDirectory != null && driver.isLowOnSpace()) {
+            context.log.accept("shared memory is nearly full; moving the peer buffers from " + context.directory
+                    + " to " + context.fallbackDirectory + " until the next start");
+            context.directory(context.fallbackDirectory).inMemory(false);
+        } else {
+            return true;
+        }
         closeDriver();
         return launchAgain();
     }

@@ -220,6 +220,11 @@ final class PeerDriver implements AutoCloseable {
         return aeron.isClosed() || !driver.context().aeronDirectory().exists();
     }
 
+    /** Writing to a sparse buffer on a full file system would stop the process. */
+    boolean isLowOnSpace() {
+        return driver.context().aeronDirectory().getUsableSpace() < 2 * ROOM_MIN;
+    }
+
     @Override
     public void close() {
         CloseHelper.closeAll(aeron, driver);

@@ -21,6 +21,7 @@ public final class PeerLinkContext {
     Predicate<InetSocketAddress> tcpProbe = address -> false;
     NanoClock clock = SystemNanoClock.INSTANCE;
     Path directory;
+    Path fallbackDirectory;
     boolean inMemory;
     int pathMtu = PATH_MTU_DEFAULT;
     int frameLengthMax = 16 * 1024 * 1024;
@@ -72,6 +73,12 @@ public final class PeerLinkContext {
      */
     public PeerLinkContext inMemory(boolean value) {
         inMemory = value;
+        return this;
+    }
+
+    /** A directory on disk to which buffers in memory move when their file system is nearly full. */
+    public PeerLinkContext fallbackDirectory(Path value) {
+        fallbackDirectory = value;
         return this;
     }
 
