@@ -1,0 +1,44 @@
+"""lossy-router.py DELAY_MS LOSS_PERCENT: routes IPv4 between the TUN devices wan1 to wan3, which it creates.
+
+A packet for x.x.x.N goes to wanN after the one-way delay. Fragments are dropped. SIGUSR1 blocks or unblocks UDP.
+Unlike netem, it needs no optional kernel module.
+"""
+import collections
+import fcntl
+import os
+import random
+import select
+import signal
+import socket
+import struct
+import sys
+import time
+
+TUNSETIFF = 0x400454CA
+TUN_WITHOUT_PACKET_INFO = 0x1001
+FRAGMENT_BITS = 0x3FFF
+delay = float(sys.argv[1]) / 1000
+loss = float(sys.argv[2]) / 100
+blocked = set()
+signal.signal(signal.SIGUSR1, lambda *_: blocked.symmetric_difference_update({socket.IPPROTO_UDP}))
+random.seed(1)
+
+
+def passes(packet):
+    is_whole = packet[0] >> 4 == 4 and not struct.unpack_from("!H", packet, 6)[0] & FRAGMENT_BITS
+    return is_whole and packet[19] in devices and packet[9] not in blocked and random.random() >= loss
+
+
+devices = {host: os.open("/dev/net/tun", os.O_RDWR) for host in (1, 2, 3)}
+for host, device in devices.items():
+    fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", b"wan%d" % host, TUN_WITHOUT_PACKET_INFO))
+queue = collections.deque()
+while True:
+    timeout = max(0, queue[0][0] - time.monotonic()) if queue else None
+    for device in select.select(devices.values(), [], [], timeout)[0]:
+        packet = os.read(device, 1 << 16)
+        if passes(packet):
+            queue.append((time.monotonic() + delay, packet))
+    while queue and queue[0][0] <= time.monotonic():
+        packet = queue.popleft()[1]
+        os.write(devices[packet[19]], packet)
