@@ -63,7 +63,13 @@ final class Handlers {
                 return shared.leases.timeToLive(request);
             }
             case MEMBER_LIST -> shared.members.list(request);
-            case MOVE_LEADER -> shared.members.moveLeader(request, nowNs);
+            case MOVE_LEADER -> {
+                if (shared.members.awaitsAuthState()) {
+                    shared.held.hold(request, ApiError.NO_LEADER, nowNs);
+                } else {
+                    shared.members.moveLeader(request, nowNs);
+                }
+            }
             case STATUS -> reports.status(request);
             case AUTHENTICATE -> shared.access.login(request, nowNs);
             case DIAGNOSTICS -> reports.diagnostics(request, nowNs);

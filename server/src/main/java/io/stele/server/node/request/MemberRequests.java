@@ -40,6 +40,8 @@ public final class MemberRequests {
     public static final int UPDATE = 5;
     static final int PUBLISH = 6;
 
+    private static final long PROMOTION_WAIT_NS = TimeUnit.SECONDS.toNanos(2);
+
     private static final long PUBLISH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** A change that is applied here and could still be forgotten. */
@@ -115,7 +117,7 @@ public final class MemberRequests {
 
     /** On the leader. False if it has to wait, for this leader or another one: nothing is done yet. */
     boolean change(Envelope envelope, long nowNs) {
-        if (!raft.hasCommittedInTerm()) {
+        if (!raft.hasCommittedInTerm() || awaitsAuthState()) {
             return false;
         }
         MemberChangeRequestDecoder request = new MemberChangeRequestDecoder();
@@ -125,6 +127,9 @@ public final class MemberRequests {
         long memberId = operation == ADD || operation == ADD_LEARNER ? newMemberId() : request.memberId();
         MemberRecord record = record(operation, memberId, request);
         ApiError error = pending.isFull() ? ApiError.TOO_MANY_REQUESTS : refusal(operation, memberId, record);
+        if (error == ApiError.LEARNER_NOT_READY && awaitsLearner(envelope, memberId, nowNs)) {
+            return false;
+        }
         if (error == null && operation == REMOVE && handsOverFirst(memberId)) {
             return false;
         }
@@ -142,6 +147,20 @@ public final class MemberRequests {
         }
         responder.fail(envelope, error);
         return true;
+    }
+
+    /**
+     * Membership changes and leadership transfers are not authorized again at apply, so a new leader first applies the
+     * revocations that its predecessors acknowledged.
+     */
+    boolean awaitsAuthState() {
+        return raft.isLeader() && state.machine().appliedTerm() != raft.term();
+    }
+
+    /** A running learner reports itself ready slightly before the leader has its acknowledgement. */
+    private boolean awaitsLearner(Envelope promotion, long learnerId, long nowNs) {
+        boolean isRunning = peers.isHeard(learnerId) || peers.isConnected(learnerId);
+        return isRunning && !promotion.isExpired(nowNs + Envelope.TIMEOUT_NS - PROMOTION_WAIT_NS);
     }
 
     /**

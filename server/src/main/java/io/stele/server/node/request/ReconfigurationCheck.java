@@ -52,12 +52,19 @@ final class ReconfigurationCheck {
         if (!growsFromOne && started < voters / 2 + 1) {
             return ApiError.MEMBERS_NOT_STARTED;
         }
-        // The new one does not count as connected: it would have to be there for a quorum otherwise.
-        return growsFromOne || connectedVoters(0) >= voters / 2 + 1 ? null : ApiError.UNHEALTHY;
+        return wouldKeepQuorum() ? null : ApiError.UNHEALTHY;
     }
 
     ApiError addLearner() {
+        if (config.memberRules().isStrict() && !wouldKeepQuorum()) {
+            return ApiError.UNHEALTHY;
+        }
         return membership.learners().length >= config.memberRules().learnersMax() ? ApiError.TOO_MANY_LEARNERS : null;
+    }
+
+    /** As in etcd, a new member, even a learner, counts as a voter that is down. A single member may always grow. */
+    private boolean wouldKeepQuorum() {
+        return membership.voterCount() == 1 || connectedVoters(0) >= (membership.voterCount() + 1) / 2 + 1;
     }
 
     ApiError promote(long memberId) {

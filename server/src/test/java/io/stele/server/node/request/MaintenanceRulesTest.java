@@ -1,0 +1,82 @@
+package io.stele.server.node.request;
+
+import static io.stele.server.machine.AuthRequests.blank;
+import static io.stele.server.machine.AuthRequests.with;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.server.machine.model.Request;
+import io.stele.server.machine.request.RequestType;
+import io.stele.server.node.SimCluster;
+import io.stele.server.node.SimCluster.Member;
+import io.stele.transport.ApiError;
+import io.stele.transport.codec.HashKvReplyDecoder;
+import io.stele.transport.codec.HashKvRequestDecoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.peer.sim.SimPeerWeather;
+import java.util.concurrent.TimeUnit;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Rules of membership and maintenance calls that etcd's clients rely on. */
+class MaintenanceRulesTest {
+    private static final int ADD_LEARNER = 2;
+    private static final int PROMOTE = 3;
+
+    private final SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR);
+    private final Member leader = cluster.leader();
+
+    @BeforeEach
+    void settle() {
+        cluster.rounds(200);
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    @Test
+    void shouldRefuseALearnerWhileAMemberIsDown() {
+        cluster.follower().kill();
+        cluster.rounds(100);
+        assertEquals(ApiError.UNHEALTHY.text(), leader.change(ADD_LEARNER, 0, "http://m4:2380"));
+    }
+
+    @Test
+    void shouldWaitForARunningLearnerButNotForAnAbsentOne() {
+        assertEquals("ok", leader.change(ADD_LEARNER, 0, "http://m4:2380"));
+        long id = leader.idOf("m4");
+        long askedNs = cluster.nowNs;
+        assertEquals(ApiError.LEARNER_NOT_READY.text(), leader.change(PROMOTE, id, ""));
+        assertTrue(cluster.nowNs - askedNs < TimeUnit.SECONDS.toNanos(1));
+        cluster.join("m4", id).restFromForcing(TimeUnit.MILLISECONDS.toNanos(500));
+        assertEquals("ok", leader.change(PROMOTE, id, ""));
+    }
+
+    @Test
+    void shouldKeepTheHashOfARevisionWhenItIsCompacted() {
+        for (int i = 0; i < 3; i++) {
+            assertEquals("ok", leader.putNow("k", "v" + i));
+        }
+        long atThree = hash(3);
+        long atFour = hash(4);
+        leader.ask(new Request.Compact(3));
+        assertEquals(atThree, hash(3));
+        assertNotEquals(atFour, hash(4));
+    }
+
+    private long hash(int revision) {
+        DirectBuffer request =
+                with(blank(RequestType.HASH_KV), HashKvRequestDecoder.atRevisionEncodingOffset(), revision);
+        leader.send(request, request.capacity());
+        cluster.rounds(5);
+        return new HashKvReplyDecoder()
+                .wrapAndApplyHeader(new UnsafeBuffer(leader.receiveFrame()), 0, new MessageHeaderDecoder())
+                .hash();
+    }
+}
