@@ -27,14 +27,6 @@ final class SystemOperations {
         this.downgrade = downgrade;
     }
 
-    /** Whether it only asks. */
-    static boolean isQuestion(MessageSequence request) {
-        int place = request.templateId() == AlarmRequestDecoder.TEMPLATE_ID
-                ? AlarmRequestDecoder.actionEncodingOffset()
-                : DowngradeRequestDecoder.actionEncodingOffset();
-        return request.buffer().getByte(request.bodyOffset() + place) == ASK;
-    }
-
     void alarm(MessageSequence request, long revision, ReplyEncoder reply) {
         alarm.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
         List<AlarmTable.Alarm> answer = new ArrayList<>();

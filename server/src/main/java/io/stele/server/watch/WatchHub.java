@@ -296,8 +296,8 @@ public final class WatchHub {
         }
     }
 
-    /** Ends the watches whose owners have lost read permission. Call it between an apply and the next delivery. */
-    public void endUnauthorized() {
+    /** Ends the watches whose owners have lost read permission. Precedes every delivery. */
+    private void endUnauthorized() {
         if (!machine.auth().isEnabled() || authorizedAt == machine.auth().changeCount()) {
             return;
         }
@@ -347,6 +347,7 @@ public final class WatchHub {
      * gathered for a while, which {@link #restingNs} tells: a send costs more than many events in one.
      */
     public int deliver(long nowNs) {
+        endUnauthorized();
         long end = machine.revision() + 1;
         if (live.main == end && live.open.isEmpty() && awaitingProgress.isEmpty()) {
             return 0;
@@ -362,6 +363,7 @@ public final class WatchHub {
 
     /** {@link #deliver} without gathering anything first. */
     public int handOut(long nowNs) {
+        endUnauthorized();
         long end = machine.revision() + 1;
         int steps = 0;
         dispatcher.takeServedCount(); // of those who are behind: they have their share of the cycle
@@ -388,6 +390,7 @@ public final class WatchHub {
 
     /** Does some of what those need who are behind, about so many bytes; returns 0 when nobody can be served now. */
     public int catchUp(int bytesMax, long nowNs) {
+        endUnauthorized();
         return catchUp.doWork(dispatcher, bytesMax, nowNs);
     }
 

@@ -13,6 +13,7 @@ import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.request.ParkedRequests.Wait;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.StateView;
@@ -109,7 +110,7 @@ final class AccessControl implements AutoCloseable {
                 .wrapAndApplyHeader(request.buffer(), request.offset(), new MessageHeaderDecoder());
         String name = login.name();
         String password = login.password();
-        request.keepHead();
+        request.keepHead().enter(Stage.QUEUE, nowNs);
         authenticator.login(request.caller(), name, password, nowNs, (token, error) -> {
             if (passOrFail(request, error)) {
                 responder
@@ -150,6 +151,12 @@ final class AccessControl implements AutoCloseable {
         }
         if (request.type().permission() == Permission.PUBLIC) {
             return true;
+        }
+        if (request.type().permission() == Permission.ROOT
+                && state.machine().members().membership().isEmpty()
+                && route(request) == Route.LOCAL) {
+            // A joining or emptied member cannot know yet whether authentication is enabled.
+            return passOrFail(request, ApiError.UNHEALTHY);
         }
         Wait waited = parked.waitedFor(request);
         Principal principal = authenticator.identify(caller, nowNs);

@@ -113,7 +113,7 @@ final class WatchRequests implements WatchOutput {
             ledNs = nowNs;
             hub.endLeaderless();
         }
-        hub.endUnauthorized();
+
         int workCount = hub.deliver(nowNs);
         restingNs = hub.restingNs(nowNs);
 
