@@ -17,6 +17,7 @@ import org.agrona.concurrent.EpochClock;
  */
 public final class Authenticator {
     private static final int CERTIFICATE_NAMES_MAX = 4096;
+    private static final int VERIFYING_MAX = 8;
     private static final int SALT_AND_HASH_LENGTH = 53;
 
     private final AuthHost host;
@@ -27,6 +28,9 @@ public final class Authenticator {
 
     /** Checked for an unknown user, so that the time of a failure does not tell which users exist. */
     private final String decoyHash;
+
+    private final HostQueues<Runnable> verifications = new HostQueues<>();
+    private int verifyingCount;
 
     public Authenticator(
             AuthConfig config, int bcryptCost, AuthHost host, AuthWorkers workers, EpochClock clock, long nowNs) {
@@ -57,9 +61,13 @@ public final class Authenticator {
         return tokens.needsVerification(token);
     }
 
-    /** Checks the signature of a token that is new to this member; calls back on the node thread, possibly at once. */
-    public void verify(String token, Runnable onVerified) {
-        tokens.verify(token, onVerified);
+    /** Checks the signature of the caller's token, and calls back from {@link #doWork}. The pipeline bounds these. */
+    public void verify(Caller caller, Runnable onVerified) {
+        Runnable onDone = () -> {
+            verifyingCount--;
+            onVerified.run();
+        };
+        verifications.add(HostQueues.hostOf(caller.address()), () -> tokens.verify(caller.token(), onDone));
     }
 
     /** Whether the token claims to come from a state that this member has not applied yet. */
@@ -92,7 +100,12 @@ public final class Authenticator {
     }
 
     public int doWork(long nowNs) {
-        return workers.doWork() + passwords.doWork(nowNs);
+        int workCount = workers.doWork() + passwords.doWork(nowNs);
+        for (; verifications.count() > 0 && verifyingCount < VERIFYING_MAX; workCount++) {
+            verifyingCount++;
+            verifications.remove().run();
+        }
+        return workCount;
     }
 
     public void onTick(long nowNs) {

@@ -2,10 +2,7 @@ package io.stele.server.auth;
 
 import io.stele.transport.ApiError;
 import io.stele.transport.PasswordHash;
-import java.util.ArrayDeque;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -33,8 +30,7 @@ final class PasswordChecks {
     private final FailureThrottle byUser = new FailureThrottle(USER_FAILURES_MAX, USER_INTERVAL_NS);
     private final FailureThrottle byHost = new FailureThrottle(HOST_FAILURES_MAX, HOST_INTERVAL_NS);
     private final LruCache<String, Boolean> verdicts = new LruCache<>(VERDICTS_MAX);
-    private final Map<String, ArrayDeque<Attempt>> waiting = new LinkedHashMap<>();
-    private int waitingCount;
+    private final HostQueues<Attempt> waiting = new HostQueues<>();
     private int runningCount;
     private long verdictsClearedNs;
 
@@ -45,16 +41,12 @@ final class PasswordChecks {
 
     /** {@code onResult} gets null if the password is correct. */
     void check(String address, String user, String password, String hash, long nowNs, Consumer<ApiError> onResult) {
-        int portAt = address.lastIndexOf(':');
-        String host = portAt < 0 ? address : address.substring(0, portAt);
-        ArrayDeque<Attempt> queue = waiting.get(host);
-        if (waitingCount >= WAITING_MAX || (queue != null && queue.size() >= WAITING_PER_HOST_MAX)) {
+        String host = HostQueues.hostOf(address);
+        if (waiting.count() >= WAITING_MAX || waiting.count(host) >= WAITING_PER_HOST_MAX) {
             onResult.accept(ApiError.TOO_MANY_REQUESTS);
             return;
         }
-        waiting.computeIfAbsent(host, key -> new ArrayDeque<>())
-                .add(new Attempt(host, user, password, hash, nowNs, onResult));
-        waitingCount++;
+        waiting.add(host, new Attempt(host, user, password, hash, nowNs, onResult));
     }
 
     int doWork(long nowNs) {
@@ -63,15 +55,8 @@ final class PasswordChecks {
             verdicts.clear();
         }
         int workCount = 0;
-        while (waitingCount > 0 && runningCount < AuthWorkers.PASSWORD_THREADS) {
-            String host = waiting.keySet().iterator().next();
-            ArrayDeque<Attempt> queue = waiting.remove(host);
-            Attempt attempt = queue.poll();
-            if (!queue.isEmpty()) {
-                waiting.put(host, queue);
-            }
-            waitingCount--;
-            start(attempt, nowNs);
+        while (waiting.count() > 0 && runningCount < AuthWorkers.PASSWORD_THREADS) {
+            start(waiting.remove(), nowNs);
             workCount++;
         }
         return workCount;

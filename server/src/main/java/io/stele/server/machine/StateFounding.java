@@ -99,7 +99,7 @@ public final class StateFounding {
         revisions.put(revisionKey, 0, RevisionDescriptor.KEY_LENGTH, content, 0, length, false);
         int entryLength = KeyDescriptor.encode(keyValue, 0, record);
         if (!keys.put(key, 0, key.capacity(), keyValue, 0, entryLength, true)) {
-            throw new IllegalArgumentException("a key has come twice");
+            throw new IllegalArgumentException("the source delivered a key twice");
         }
         digest.addKey(key, 0, key.capacity(), record);
         if (leaseId != 0) {

@@ -168,7 +168,7 @@ public final class StateMachine {
     }
 
     /** The lowest cluster feature level at which a valid request may be admitted. */
-    public int requiredLevel(DirectBuffer request, int offset, int length) {
+    public int requiredLevel(DirectBuffer request, int offset) {
         RequestType type = RequestType.of(request, offset);
         int changeAt = offset + MessageHeaderDecoder.ENCODED_LENGTH + AuthChangeRequestDecoder.changeEncodingOffset();
         boolean enablesAuth = type == RequestType.AUTH_CHANGE && request.getByte(changeAt) == AuthChange.ENABLE.value();
@@ -343,7 +343,8 @@ public final class StateMachine {
     public void apply(
             long logIndex, long term, byte entryType, DirectBuffer buffer, int offset, int length, ReplyEncoder reply) {
         if (logIndex != stamp.appliedIndex() + 1) {
-            throw new IllegalStateException("entry " + logIndex + " after " + stamp.appliedIndex());
+            throw new IllegalStateException(
+                    "cannot apply entry " + logIndex + " at applied index " + stamp.appliedIndex());
         }
         EntryLevel.require(entryType, buffer, offset, length, limits.featureLevelMax());
         if (entryType == COMMAND || entryType == PrincipalEntry.TYPE) {

@@ -52,7 +52,7 @@ final class AuthFixture implements AuthHost, AutoCloseable {
     /** Null if the token is invalid. */
     String userOf(String presented) {
         if (authenticator.needsVerification(presented)) {
-            authenticator.verify(presented, () -> {});
+            authenticator.verify(Caller.ANONYMOUS.withToken(presented), () -> {});
         }
         settle();
         Principal principal = authenticator.identify(new Caller(presented, "cn", "host:1", false), nowNs);

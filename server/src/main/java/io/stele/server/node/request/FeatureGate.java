@@ -68,6 +68,6 @@ final class FeatureGate {
     }
 
     private int requiredLevel(Envelope request) {
-        return state.machine().requiredLevel(request.buffer(), request.offset(), request.length());
+        return state.machine().requiredLevel(request.buffer(), request.offset());
     }
 }

@@ -117,7 +117,7 @@ final class ParkedRequests {
     private void start(Group group) {
         group.coveredCount = group.requests.size();
         if (group.awaited == Wait.SIGNATURE) {
-            authenticator.verify(group.caller.token(), () -> finished.add(group));
+            authenticator.verify(group.caller, () -> finished.add(group));
         } else {
             calls.catchUp(failure -> {
                 group.failure = failure;
