@@ -4,9 +4,8 @@ import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
+import io.stele.server.migration.EtcdSnapshot;
 import io.stele.server.node.snapshot.SnapshotRestore;
-import io.stele.server.node.state.NodeIdentity;
-import io.stele.transport.snapshot.SnapshotHeader;
 import io.stele.transport.snapshot.SnapshotReader;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,7 +21,8 @@ import picocli.CommandLine.Spec;
         name = "restore",
         mixinStandardHelpOptions = true,
         sortOptions = false,
-        description = "Create a data directory for a new cluster from a snapshot. Run it once for each"
+        description = "Create a data directory for a new cluster from a Stele or etcd snapshot."
+                + " Run it once for each"
                 + " member, with the same file, --initial-cluster and --initial-cluster-token.")
 final class SnapshotRestoreCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The snapshot.")
@@ -93,25 +93,32 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                 : InitialMember.parseList("--initial-cluster", initialCluster);
         ClusterConfig cluster = new ClusterConfig(token, urls, urls, members, false);
         cluster.checkFor(name);
-        var out = spec.commandLine().getOut();
         if (etcdOnly != null) {
             spec.commandLine()
                     .getErr()
                     .println("ignoring --wal-dir and --initial-memory-map-size; the WAL is kept in --data-dir");
         }
-        try (SnapshotReader snapshot = SnapshotReader.open(file, !skipHashCheck)) {
-            SnapshotHeader header = snapshot.header();
-            NodeIdentity identity =
-                    new SnapshotRestore(snapshot, cluster, name, bumpRevision, markCompacted).into(dataDirectory);
-            out.printf(
-                    "restored %d keys as of revision %d into %s: member %s of cluster %s%n",
-                    header.keyCount(),
-                    header.revision() + bumpRevision,
-                    dataDirectory,
-                    Long.toHexString(identity.memberId()),
-                    Long.toHexString(identity.clusterId()));
-            out.flush();
+        if (EtcdSnapshot.recognizes(file)) {
+            try (EtcdSnapshot snapshot = EtcdSnapshot.open(file, !skipHashCheck, this::print)) {
+                run(new SnapshotRestore(snapshot, cluster, name, bumpRevision, markCompacted));
+            }
+        } else {
+            try (SnapshotReader snapshot = SnapshotReader.open(file, !skipHashCheck)) {
+                run(new SnapshotRestore(snapshot, cluster, name, bumpRevision, markCompacted));
+            }
         }
         return 0;
+    }
+
+    private void run(SnapshotRestore restore) {
+        SnapshotRestore.Result result = restore.into(dataDirectory);
+        print("restored " + result.keyCount() + " keys as of revision " + result.revision() + " into " + dataDirectory
+                + ": member " + Long.toHexString(result.identity().memberId())
+                + " of cluster " + Long.toHexString(result.identity().clusterId()));
+    }
+
+    private void print(String line) {
+        spec.commandLine().getOut().println(line);
+        spec.commandLine().getOut().flush();
     }
 }

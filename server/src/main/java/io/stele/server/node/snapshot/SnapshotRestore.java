@@ -2,16 +2,14 @@ package io.stele.server.node.snapshot;
 
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.machine.MachineRestore;
-import io.stele.server.machine.ReceivedState;
-import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.TreeIds;
 import io.stele.server.node.state.MemberDirectory;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.transport.snapshot.SnapshotDescriptor;
 import io.stele.transport.snapshot.SnapshotException;
-import io.stele.transport.snapshot.SnapshotHeader;
 import io.stele.transport.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +25,7 @@ import java.util.stream.Stream;
  * cut off in the middle has no superblock, and is no member's.
  */
 public final class SnapshotRestore {
-    private final SnapshotReader snapshot;
+    private final RestoreSource snapshot;
     private final ClusterConfig cluster;
     private final String name;
     private final long revisionBump;
@@ -39,7 +37,7 @@ public final class SnapshotRestore {
      * @param marksCompacted whether nothing before that revision is readable, so that watchers start anew
      */
     public SnapshotRestore(
-            SnapshotReader snapshot, ClusterConfig cluster, String name, long revisionBump, boolean marksCompacted) {
+            RestoreSource snapshot, ClusterConfig cluster, String name, long revisionBump, boolean marksCompacted) {
         this.snapshot = snapshot;
         this.cluster = cluster;
         this.name = name;
@@ -47,8 +45,17 @@ public final class SnapshotRestore {
         this.marksCompacted = marksCompacted;
     }
 
+    /** Restores a snapshot in Stele's own format. */
+    public SnapshotRestore(
+            SnapshotReader snapshot, ClusterConfig cluster, String name, long revisionBump, boolean marksCompacted) {
+        this(new SteleSnapshotSource(snapshot), cluster, name, revisionBump, marksCompacted);
+    }
+
+    /** The new member and what it starts with. */
+    public record Result(NodeIdentity identity, long keyCount, long revision) {}
+
     /** Throws a {@link SnapshotException} if the directory holds anything, or the snapshot is damaged. */
-    public NodeIdentity into(Path directory) {
+    public Result into(Path directory) {
         boolean isNew = !Files.exists(directory);
         if (!isNew) {
             checkEmpty(directory);
@@ -73,45 +80,16 @@ public final class SnapshotRestore {
         }
     }
 
-    private NodeIdentity fill(DiskFileStore files) {
+    private Result fill(DiskFileStore files) {
         NodeIdentity identity =
                 NodeIdentity.of(cluster, name, new SecureRandom().nextLong()).restoredFrom(snapshot.fingerprint());
-        int featureLevel;
         try (PageStore store = PageStore.open(files, new PageStoreContext())) {
-            load(store);
+            snapshot.load(store);
             MachineRestore.begin(store, identity.founders(cluster), revisionBump, marksCompacted);
             store.checkpoint();
-            featureLevel = StateMachine.featureLevel(store);
-        }
-        SnapshotHeader header = snapshot.header();
-        MemberDirectory.complete(files, identity, header.appliedIndex(), header.appliedTerm(), featureLevel);
-        return identity;
-    }
-
-    private void load(PageStore store) {
-        long found = 0;
-        boolean hasState = false;
-        ReceivedState received = new ReceivedState(store);
-        while (snapshot.next()) {
-            if (snapshot.type() == SnapshotDescriptor.ENTRIES) {
-                found += SnapshotEntries.load(snapshot.buffer(), snapshot.offset(), snapshot.length(), store, received);
-            } else if (snapshot.length() == PageStoreContext.STAMP_BYTES) {
-                store.stamp().putBytes(0, snapshot.buffer(), snapshot.offset(), snapshot.length());
-                hasState = true;
-            }
-            while (store.wantsBackgroundWork()) {
-                store.doBackgroundWork();
-            }
-        }
-        snapshot.checkEnd(found);
-        SnapshotHeader header = snapshot.header();
-        if (!hasState || MachineRestore.revision(store) != header.revision()) {
-            throw new SnapshotException("the snapshot's state is not the one that its header tells of");
-        }
-        String problem = received.problem(header.appliedIndex(), header.appliedTerm());
-        if (problem != null) {
-            throw new SnapshotException("the member that the snapshot is of had a damaged state: " + problem
-                    + "; take one of another member");
+            Stamp stamp = new Stamp(store.stamp());
+            MemberDirectory.complete(files, identity, stamp.appliedIndex(), stamp.appliedTerm(), stamp.featureLevel());
+            return new Result(identity, store.tree(TreeIds.KEYS).entryCount(), stamp.revision());
         }
     }
 
