@@ -46,7 +46,7 @@ public final class CorruptionCheck {
     private static final long REPEAT_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Who has not answered at the last entry is asked again after this time, though nothing has changed. */
+    /** A member that did not respond is asked again after this time, even if nothing was applied. */
     private static final long REST_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long NEVER = -1;
@@ -106,7 +106,7 @@ public final class CorruptionCheck {
         return raft.isLeader() ? ask(nowNs) : answer();
     }
 
-    /** What a member has said of its state in an earlier life says nothing of the present one. */
+    /** A restarted member's state has to be checked again. */
     public void onPeerRestarted() {
         agreedIndex = NEVER;
     }
@@ -207,7 +207,7 @@ public final class CorruptionCheck {
         }
     }
 
-    /** Tells those who differ from a majority, as soon as there is one. */
+    /** Sends the majority's digest to the members that differ, as soon as there is a majority. */
     private void tell() {
         int majority = round.majority();
         for (int i = 0; majority >= 0 && i < round.count(); i++) {
@@ -252,7 +252,7 @@ public final class CorruptionCheck {
         }
     }
 
-    // Who is asked
+    // The follower
 
     public void onProbe(long memberId, DirectBuffer source, int offset, int length) {
         int at = blockAt(source, offset, length, DigestProbeDecoder.BLOCK_LENGTH);
@@ -277,7 +277,7 @@ public final class CorruptionCheck {
         answer();
     }
 
-    /** Whoever leads next has to know who differed, to see when an operator has removed one of them. */
+    /** The next leader has to know which members differed, to notice when an operator removes one of them. */
     private DigestRound differenceFrom(long leaderId) {
         boolean isKnown = digests.find(probe.logIndex());
         boolean differs = isKnown && (digests.low() != probe.digestLow() || digests.high() != probe.digestHigh());

@@ -57,7 +57,7 @@ public final class LeadershipTransfer {
         requested = true;
     }
 
-    /** Whether this member leads and another could, or has been asked to hand over and does not know yet to whom. */
+    /** Whether this leader has a possible successor, or has stepped down and sees no new leader yet. */
     public boolean leadsOthers() {
         return raft.isLeader() ? successor(false) != 0 : hasHandedOver && !peers.isConnected(raft.leaderId());
     }

@@ -48,7 +48,7 @@ public final class IncarnationHandshake {
     private static final long TAKEN_FOR_ANOTHER_NS = TimeUnit.SECONDS.toNanos(8);
     private static final long NEVER = Long.MIN_VALUE;
 
-    /** Each costs an election that somebody began against the others' will, and they ask before they begin one. */
+    /** Far more terms than can have passed unnoticed: with pre-vote, each one takes a real election. */
     private static final long TERMS_LEFT_OUT = 1 << 16;
 
     private static final int BLOCK_LENGTH_MIN = IntroductionDecoder.appliedIndexEncodingOffset();
@@ -114,7 +114,7 @@ public final class IncarnationHandshake {
         }
         nextAskNs = nowNs + ASK_INTERVAL_NS;
         if (superblock.takeNotes()) {
-            nextRepeatNs = nowNs; // a new life, perhaps
+            nextRepeatNs = nowNs; // the incarnation number may have risen
         }
         checkComplete(nowNs);
         advanceIncarnation(nowNs);
@@ -133,7 +133,7 @@ public final class IncarnationHandshake {
         return 0;
     }
 
-    /** A long life counts as several: an image of its midst is then as old as one from before its beginning. */
+    /** The number also rises while the process runs, so that a restored VM image is detected too. */
     private void advanceIncarnation(long nowNs) {
         if (isComplete && nowNs - nextLifeNs >= 0 && knownIds().length > 1) {
             nextLifeNs = nowNs + LIFE_INTERVAL_NS;
@@ -147,20 +147,20 @@ public final class IncarnationHandshake {
         return membership.isEmpty() ? peers.seedIds() : membership.memberIds();
     }
 
-    /** A word to a leader whose heartbeat is late: if its process has ended, its host answers, and nobody need wait. */
+    /** If a silent leader's process has ended, its host rejects this datagram and the election starts early. */
     public void probeSilentLeader() {
         if (raft.leaderSilentTicks() > NodeConfig.TICKS_PER_HEARTBEAT) {
             introduceTo(raft.leaderId(), false);
         }
     }
 
-    /** To a member that has not heard this life before. */
+    /** For a peer that has not accepted this boot ID yet. */
     public void introduceAgain(long memberId) {
         introduceTo(memberId, true);
     }
 
     private void checkComplete(long nowNs) {
-        if (isComplete || !isMetByQuorum(raft.membership())) {
+        if (isComplete || !isAcknowledgedByQuorum(raft.membership())) {
             return;
         }
         long life = superblock.life();
@@ -169,18 +169,19 @@ public final class IncarnationHandshake {
             acknowledgedBy.clear();
             nextAskNs = nowNs;
         }
-        isComplete = isMetByQuorum(raft.membership());
+        isComplete = isAcknowledgedByQuorum(raft.membership());
     }
 
-    private boolean isMetByQuorum(Membership membership) {
-        // Who has no state yet may have lost it, and must not vote before others have looked whether they know it.
+    private boolean isAcknowledgedByQuorum(Membership membership) {
+        // A member without a state may have lost it, and must not vote before its peers have checked.
         long[] voters = membership.isEmpty() ? knownIds() : membership.voters();
         int met = 0;
         for (long memberId : voters) {
             met += acknowledgedBy.contains(memberId) ? 1 : 0;
         }
         return met >= voters.length / 2
-                || configurations.isMetByQuorum(acknowledgedBy, state.machine().appliedIndex());
+                || configurations.isAcknowledgedByQuorum(
+                        acknowledgedBy, state.machine().appliedIndex());
     }
 
     /** Of this member's configuration, if it is a voter in it. */

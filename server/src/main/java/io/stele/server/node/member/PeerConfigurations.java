@@ -4,46 +4,41 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 
 /**
- * What other members have said of the configurations that they have applied: for one which is so far behind that it
- * counts on members that were removed meanwhile, and have gone. It has its vote in the newest configuration without
- * knowing that, and nobody there could be elected without it.
+ * The configurations that peers report as applied. A lagging member's own configuration may name members that have been
+ * removed and will never acknowledge its incarnation, while the newest configuration needs its vote.
  *
- * <p>Who has applied a configuration has all that was committed before it in the log, so nothing that the member may
- * have forgotten is needed from it: as with its own configuration, it is enough that it is met by those with whom it
- * makes up a quorum.
+ * <p>A peer that has applied a configuration holds every entry committed before it. So a quorum of that configuration
+ * is as good for the handshake as a quorum of the member's own.
  */
 final class PeerConfigurations {
-    private record Standing(long appliedIndex, long memberDigest, int voterCount) {}
+    private record Configuration(long appliedIndex, long memberDigest, int voterCount) {}
 
-    private final Long2ObjectHashMap<Standing> standings = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<Configuration> reported = new Long2ObjectHashMap<>();
 
     /** {@code voterCount}: 0 if the member is no voter. */
     void put(long memberId, long appliedIndex, long memberDigest, int voterCount) {
-        standings.put(memberId, new Standing(appliedIndex, memberDigest, voterCount));
+        reported.put(memberId, new Configuration(appliedIndex, memberDigest, voterCount));
     }
 
-    /**
-     * Whether this member, which has applied so much, makes up a quorum with those who have met it, in the newest
-     * configuration that one of them has.
-     */
-    boolean isMetByQuorum(LongHashSet metBy, long appliedIndex) {
-        Standing newest = null;
-        for (long memberId : metBy) {
-            Standing standing = standings.get(memberId);
-            if (standing != null && standing.voterCount > 0 && standing.appliedIndex > appliedIndex) {
-                newest = newest == null || standing.appliedIndex > newest.appliedIndex ? standing : newest;
+    /** Whether this member and the peers that acknowledged it are a quorum of their newest configuration. */
+    boolean isAcknowledgedByQuorum(LongHashSet acknowledgedBy, long appliedIndex) {
+        Configuration newest = null;
+        for (long memberId : acknowledgedBy) {
+            Configuration configuration = reported.get(memberId);
+            if (configuration != null && configuration.voterCount > 0 && configuration.appliedIndex > appliedIndex) {
+                newest = newest == null || configuration.appliedIndex > newest.appliedIndex ? configuration : newest;
             }
         }
-        return newest != null && votersOf(newest, metBy) >= newest.voterCount / 2;
+        return newest != null && votersOf(newest, acknowledgedBy) >= newest.voterCount / 2;
     }
 
-    /** Those of whom it is known that they are voters of the very same configuration. */
-    private int votersOf(Standing newest, LongHashSet metBy) {
+    /** Counts the acknowledging peers that are voters of exactly this configuration. */
+    private int votersOf(Configuration newest, LongHashSet acknowledgedBy) {
         int count = 0;
-        for (long memberId : metBy) {
-            Standing standing = standings.get(memberId);
-            boolean isSame = standing != null && standing.memberDigest == newest.memberDigest;
-            count += isSame && standing.voterCount > 0 ? 1 : 0;
+        for (long memberId : acknowledgedBy) {
+            Configuration configuration = reported.get(memberId);
+            boolean isSame = configuration != null && configuration.memberDigest == newest.memberDigest;
+            count += isSame && configuration.voterCount > 0 ? 1 : 0;
         }
         return count;
     }

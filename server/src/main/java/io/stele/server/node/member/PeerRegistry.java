@@ -26,7 +26,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     /** A removed member may still hold the vote that its successors need, see the core's decisions. */
     private static final long REMOVED_LONG_NS = TimeUnit.SECONDS.toNanos(3);
 
-    /** How long others listen to it. */
+    /** How long a removed member stays connected. */
     private static final long REMOVAL_GRACE_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** A member's new peer URL, reported by a peer that has applied more. */
@@ -91,7 +91,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         return others;
     }
 
-    /** Listens to the removed ones no more, once they have had time to learn of it. */
+    /** Disconnects removed members once they have had time to learn of their removal. */
     private int endRemovalGrace(long nowNs) {
         if (removed.isEmpty() || nowNs - graceEndNs < 0) {
             return 0;
@@ -108,7 +108,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         return connected.containsLong(memberId);
     }
 
-    /** A member lives elsewhere since an entry that this one has not applied yet: without it, it might never do so. */
+    /** Uses a peer URL from an entry that is not applied yet: this member may need that peer to catch up. */
     void onMoved(long memberId, String peerUrl, long asOfIndex) {
         Moved before = moved.get(memberId);
         if (before != null && before.asOfIndex >= asOfIndex) {

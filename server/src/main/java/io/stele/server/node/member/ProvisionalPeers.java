@@ -157,7 +157,7 @@ public final class ProvisionalPeers {
         return true;
     }
 
-    /** Lets go of those whom this member must know by itself now. */
+    /** Drops the peers whose addition, or removal, has been applied by now. */
     public int doWork() {
         int workCount = 0;
         for (int i = newcomers.size() - 1; i >= 0; i--) {

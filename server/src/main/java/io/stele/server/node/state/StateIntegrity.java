@@ -41,7 +41,7 @@ public final class StateIntegrity {
         return corrupt;
     }
 
-    /** How often the state was fenced in this life; any thread. */
+    /** How often the state was fenced since the process started; any thread. */
     public long fencedCount() {
         return fencedCount;
     }
