@@ -100,7 +100,7 @@ public final class EtcdFace implements ClientFace {
         try {
             return new Gateway(context, threads);
         } catch (RuntimeException | Error e) {
-            context.log().accept("etcd's API cannot be served: " + e);
+            context.log().accept("failed to start the gRPC and HTTP gateway; only native clients are served: " + e);
             throw e;
         }
     }

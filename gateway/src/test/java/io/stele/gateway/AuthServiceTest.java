@@ -131,16 +131,13 @@ class AuthServiceTest {
     }
 
     @Test
-    void shouldNotSayThatItChecksRequestsWhenItDoesNot() {
+    void shouldNeedRootToEnableAuthAndAuthToLogIn() {
         assertEquals(1, status().getAuthRevision());
         refused(PRECONDITION + "root user does not exist", this::enable);
         addUser("root", "p");
         refused(PRECONDITION + "root user does not have root role", this::enable);
         grant("root", "root");
-        refused(
-                "UNIMPLEMENTED: etcdserver: authentication cannot be enabled: users and roles are kept,"
-                        + " but this version does not check requests",
-                this::enable);
+
         assertFalse(status().getEnabled());
         assertEquals(3, status().getAuthRevision());
         refused(

@@ -124,7 +124,7 @@ class BrowserTest {
         socket.sendText("{\"key\":\"bG9uZw==\",\"range_end\":\"bG9uaA==\"}", true)
                 .join();
         assertEquals(
-                "{\"code\":8,\"message\":\"stele: the answer is too long for JSON; read the keys in ranges\","
+                "{\"code\":8,\"message\":\"stele: JSON response exceeds 8 MiB; page with a limit or use gRPC\","
                         + "\"details\":[]}",
                 talk.next());
         assertEquals("closed", talk.next());

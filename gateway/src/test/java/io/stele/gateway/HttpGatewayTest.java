@@ -81,7 +81,7 @@ class HttpGatewayTest {
         HttpResponse<String> refused = post("/v3/kv/range", list + "}");
         assertEquals(429, refused.statusCode());
         assertEquals(
-                "{\"code\":8,\"message\":\"stele: the answer is too long for JSON; read the keys in ranges\","
+                "{\"code\":8,\"message\":\"stele: JSON response exceeds 8 MiB; page with a limit or use gRPC\","
                         + "\"details\":[]}",
                 refused.body());
         String some = post("/v3/kv/range", list + ",\"limit\":8}").body();

@@ -3,6 +3,7 @@ package io.stele.gateway.call;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.stele.gateway.port.UnreadAnswers;
+import io.stele.transport.client.Caller;
 
 /**
  * Where the answer to one call goes, whatever protocol asked. Used on the call's thread only. After {@link #end},
@@ -32,6 +33,9 @@ public interface Answer<R> {
 
     /** What to do when the caller leaves before it was answered, or on {@link #abort}. */
     void onCancel(Runnable task);
+
+    /** The identity under which every request of this call goes to the node. */
+    Caller caller();
 
     /** What the caller sent beside the request under this key, or null. */
     String metadata(Metadata.Key<String> key);

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What was done of one method by gRPC; from any thread. */
+/** Counters of one method, over gRPC, JSON and WebSocket. Thread-safe. */
 public final class CallCounts {
     private final String service;
     private final String method;
@@ -26,7 +26,7 @@ public final class CallCounts {
     }
 
     /** Returns when that was, for {@link #onHandled}. */
-    long onStarted() {
+    public long onStarted() {
         started.increment();
         return durations == null ? 0 : System.nanoTime();
     }
@@ -39,7 +39,7 @@ public final class CallCounts {
         sent.increment();
     }
 
-    void onHandled(Status.Code code, long startedNs) {
+    public void onHandled(Status.Code code, long startedNs) {
         handled.getAndIncrement(code.value());
         if (durations != null) {
             durations.record(System.nanoTime() - startedNs);

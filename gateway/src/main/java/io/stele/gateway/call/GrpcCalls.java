@@ -4,8 +4,10 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
+import io.netty.channel.Channel;
 import io.stele.gateway.port.UnreadAnswers;
 import io.stele.gateway.wire.WireMessage;
+import io.stele.transport.client.Caller;
 import java.util.function.Supplier;
 
 /** One method's calls by gRPC. */
@@ -13,6 +15,11 @@ final class GrpcCalls<Q, R> implements ServerCallHandler<Q, R> {
     /** In the words of etcd's gRPC. */
     private static final Status UNREADABLE = Status.INTERNAL.withDescription(
             "grpc: error unmarshalling request: proto: cannot parse invalid wire-format data");
+
+    private static final Metadata.Key<String> TOKEN = key("token");
+    private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
+    /** Set by grpc-gateway proxies, whose certificate is not their client's (CVE-2018-16886). */
+    private static final Metadata.Key<String> PROXIED = key("grpcgateway-accept");
 
     private final Method<Q, R> method;
     private final CallCounts counts;
@@ -27,17 +34,28 @@ final class GrpcCalls<Q, R> implements ServerCallHandler<Q, R> {
 
     @Override
     public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
-        GrpcAnswer<Q, R> answer =
-                new GrpcAnswer<>(call, headers, counts, unread.get().open());
+        UnreadAnswers connection = unread.get();
+        Caller caller = caller(connection.channel(), headers);
+        GrpcAnswer<Q, R> answer = new GrpcAnswer<>(call, headers, caller, counts, connection.open());
         answer.requests = method.opener().apply(answer);
         // One more than there may be where there may be one: the end comes only when it was asked for.
         call.request(method.descriptor().getType().clientSendsOneMessage() ? 2 : 1);
         return answer;
     }
 
+    private static Caller caller(Channel channel, Metadata headers) {
+        String token = headers.get(headers.containsKey(TOKEN) ? TOKEN : AUTHORIZATION);
+        return headers.containsKey(PROXIED) ? Callers.withoutCertificate(channel, token) : Callers.of(channel, token);
+    }
+
+    private static Metadata.Key<String> key(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+    }
+
     private static final class GrpcAnswer<Q, R> extends ServerCall.Listener<Q> implements Answer<R> {
         private final ServerCall<Q, R> call;
         private final Metadata headers;
+        private final Caller caller;
         private final CallCounts counts;
         private final UnreadAnswers.Room room;
         private Requests<Q> requests;
@@ -50,9 +68,10 @@ final class GrpcCalls<Q, R> implements ServerCallHandler<Q, R> {
         private Runnable onReady;
         private Runnable onCancel = () -> {};
 
-        GrpcAnswer(ServerCall<Q, R> call, Metadata headers, CallCounts counts, UnreadAnswers.Room room) {
+        GrpcAnswer(ServerCall<Q, R> call, Metadata headers, Caller caller, CallCounts counts, UnreadAnswers.Room room) {
             this.call = call;
             this.headers = headers;
+            this.caller = caller;
             this.counts = counts;
             this.room = room;
             startedNs = counts.onStarted();
@@ -182,6 +201,11 @@ final class GrpcCalls<Q, R> implements ServerCallHandler<Q, R> {
         @Override
         public void onCancel(Runnable task) {
             onCancel = task;
+        }
+
+        @Override
+        public Caller caller() {
+            return caller;
         }
 
         @Override

@@ -10,8 +10,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.stele.gateway.port.UnreadAnswers;
 import java.io.InputStream;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -32,7 +33,7 @@ public final class MethodTable {
     };
 
     private final Map<String, Method<?, ?>> methods = new HashMap<>();
-    private final List<CallCounts> counts = new ArrayList<>();
+    private final Map<String, CallCounts> counts = new LinkedHashMap<>();
     private final Map<String, ServerMethodDefinition<?, ?>> definitions = new HashMap<>();
     private final Traffic traffic = new Traffic();
     private final boolean measures;
@@ -47,9 +48,12 @@ public final class MethodTable {
         this.unread = unread;
     }
 
-    /** What was done of each method by gRPC. */
-    public List<CallCounts> counts() {
-        return counts;
+    public Collection<CallCounts> counts() {
+        return counts.values();
+    }
+
+    public CallCounts counts(Method<?, ?> method) {
+        return counts.get(method.descriptor().getFullMethodName());
     }
 
     /** What went to and fro by gRPC; counts where gRPC's server is told of it. */
@@ -67,7 +71,7 @@ public final class MethodTable {
         String name = method.descriptor().getFullMethodName();
         methods.put(name, method);
         CallCounts callCounts = new CallCounts(method.descriptor(), measures);
-        counts.add(callCounts);
+        counts.put(name, callCounts);
         definitions.put(
                 name,
                 ServerMethodDefinition.create(
@@ -122,7 +126,7 @@ public final class MethodTable {
     /** One that is not there, in the words of etcd's gRPC. */
     private ServerMethodDefinition<?, ?> refused(String fullName) {
         String service = MethodDescriptor.extractFullServiceName(fullName);
-        boolean isKnown = counts.stream().anyMatch(one -> one.service().equals(service));
+        boolean isKnown = counts().stream().anyMatch(one -> one.service().equals(service));
         String text = isKnown
                 ? "unknown method " + MethodDescriptor.extractBareMethodName(fullName) + " for service " + service
                 : "unknown service " + service;

@@ -11,6 +11,7 @@ import io.stele.gateway.node.RequestWriter;
 import io.stele.gateway.node.StatusReader;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.client.Caller;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -159,8 +160,7 @@ final class HealthChecks {
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(FIRST_KEY)
                 .setRangeEnd(FIRST_KEY)
-                .setKeysOnly(true)
-                .setLimit(1)
+                .setCountOnly(true)
                 .setSerializable(serializable)
                 .build();
         ask(node.writer().range(request), failure -> {
@@ -174,7 +174,7 @@ final class HealthChecks {
     }
 
     private void ask(RequestWriter request, Consumer<Status> done) {
-        var unused = node.connection().call(request, new ReplyHandler() {
+        var unused = node.connection().call(Caller.PROBE, request, new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
                 done.accept(null);
@@ -193,7 +193,7 @@ final class HealthChecks {
     }
 
     private void status(Consumer<StatusResponse> done) {
-        var unused = node.connection().call(node.writer().status(), new ReplyHandler() {
+        var unused = node.connection().call(Caller.PROBE, node.writer().status(), new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
                 done.accept(StatusReader.read(node.reader(), reply, version));

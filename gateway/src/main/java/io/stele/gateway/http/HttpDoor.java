@@ -8,6 +8,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.stele.transport.client.ChannelCaller;
 import io.stele.transport.client.HttpAccess;
 
 /**
@@ -28,7 +29,8 @@ final class HttpDoor extends ChannelOutboundHandlerAdapter {
     /** Lets a request in, or refuses it. */
     boolean admits(Channel channel, HttpRequest request, boolean keepAlive) {
         String host = host(request.headers().get(HttpHeaderNames.HOST, ""));
-        if (!access.knowsHost(host)) {
+        // Over TLS the client has checked the host name against the certificate, which rules out DNS rebinding.
+        if (!ChannelCaller.isTls(channel) && !access.knowsHost(host)) {
             reader = null;
             HttpReplies.send(channel, keepAlive, MISDIRECTED, HttpReplies.TEXT, unknown(host));
             return false;

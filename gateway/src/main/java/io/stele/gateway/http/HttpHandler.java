@@ -36,7 +36,6 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final HttpExchange PAGE = () -> {};
 
     private static final String BEARER = "Bearer ";
-    private static final String METADATA = "Grpc-Metadata-";
 
     /** Those who put values that are longer have HTTP's requests for it, which are metered while they come. */
     private static final int SOCKET_MESSAGE_BYTES_MAX = 64 * 1024;
@@ -212,7 +211,12 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         // One at a time: what the client sends meanwhile waits in its socket.
         reading.busy();
         JsonAnswer<R> answer = new JsonAnswer<>(
-                channel, method, keepAlive, name -> metadata(headers, name), room, () -> done(channel));
+                channel,
+                method,
+                keepAlive,
+                new JsonCall(channel, headers, methods.counts(method)),
+                room,
+                () -> done(channel));
         current = answer;
         String timeout = headers.get(Timeout.HEADER);
         if (timeout != null && !Timeout.isValid(timeout)) {
@@ -231,15 +235,6 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             answer.expireIn(Timeout.nanos(timeout));
         }
         answer.take(new JsonRequests<>(messages, requests, answer));
-    }
-
-    /** What gRPC's clients send as metadata, as etcd's gateway takes it. */
-    private static String metadata(HttpHeaders headers, String name) {
-        String authorization = name.equals("token") ? headers.get(HttpHeaderNames.AUTHORIZATION) : null;
-        if (authorization == null) {
-            return headers.get(METADATA + name);
-        }
-        return authorization.startsWith(BEARER) ? authorization.substring(BEARER.length()) : authorization;
     }
 
     private static boolean wantsSocket(HttpHeaders headers) {
@@ -269,8 +264,8 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             var unused = WebSocketServerHandshakerFactory.sendUnsupportedVersionResponse(channel);
             return;
         }
-        WebSocketAnswer<Q, R> answer =
-                new WebSocketAnswer<>(channel, method, name -> metadata(headers, name), room, reading);
+        WebSocketAnswer<Q, R> answer = new WebSocketAnswer<>(
+                channel, method, new JsonCall(channel, headers, methods.counts(method)), room, reading);
         current = answer;
         channel.pipeline()
                 .addLast(new WebSocketFrameAggregator(SOCKET_MESSAGE_BYTES_MAX))

@@ -19,7 +19,7 @@ final class Json {
     static final int LENGTH_MAX = 8 * 1024 * 1024;
 
     static final Status TOO_LONG = Status.RESOURCE_EXHAUSTED.withDescription(
-            "stele: the answer is too long for JSON; read the keys in ranges");
+            "stele: JSON response exceeds 8 MiB; page with a limit or use gRPC");
 
     private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();

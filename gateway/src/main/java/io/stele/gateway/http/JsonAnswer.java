@@ -16,9 +16,9 @@ import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.port.UnreadAnswers;
 import io.stele.gateway.wire.WireMessage;
+import io.stele.transport.client.Caller;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 
 /**
  * The answer to one call over HTTP: one JSON object, or for a stream one a line, each as the {@code result} of its
@@ -30,7 +30,7 @@ final class JsonAnswer<R> implements Answer<R>, HttpExchange {
     private final Method<?, R> method;
     private final boolean keepAlive;
     private final boolean isStream;
-    private final UnaryOperator<String> metadata;
+    private final JsonCall call;
     private final UnreadAnswers.Room room;
     private final Runnable onDone;
     private JsonRequests<?> requests;
@@ -43,20 +43,20 @@ final class JsonAnswer<R> implements Answer<R>, HttpExchange {
     private Future<?> deadline;
 
     /**
-     * {@code metadata}: what the caller sent beside the request; {@code room}: ended when the answer was taken;
+     *  {@code room}: ended when the answer was taken;
      * {@code onDone}: runs when it was written.
      */
     JsonAnswer(
             Channel channel,
             Method<?, R> method,
             boolean keepAlive,
-            UnaryOperator<String> metadata,
+            JsonCall call,
             UnreadAnswers.Room room,
             Runnable onDone) {
         this.channel = channel;
         this.method = method;
         this.keepAlive = keepAlive;
-        this.metadata = metadata;
+        this.call = call;
         this.room = room;
         this.onDone = onDone;
         isStream = !method.descriptor().getType().serverSendsOneMessage();
@@ -70,7 +70,7 @@ final class JsonAnswer<R> implements Answer<R>, HttpExchange {
     @Override
     public void cancel() {
         if (!isOver) {
-            over();
+            over(Status.Code.CANCELLED);
             onCancel.run();
         }
     }
@@ -141,7 +141,7 @@ final class JsonAnswer<R> implements Answer<R>, HttpExchange {
         if (isOver) {
             return;
         }
-        over();
+        over(Status.Code.OK);
         if (!hasBegun) {
             HttpReplies.send(channel, keepAlive, HttpResponseStatus.OK, HttpReplies.JSON, "");
         } else if (isStream) {
@@ -162,13 +162,13 @@ final class JsonAnswer<R> implements Answer<R>, HttpExchange {
         if (isOver) {
             return;
         }
-        over();
+        over(status.getCode());
         if (!hasBegun) {
             HttpReplies.send(
-                    channel, keepAlive, HttpReplies.status(status.getCode()), HttpReplies.JSON, Json.failure(status));
+                    channel, keepAlive, HttpReplies.status(status.getCode()), HttpReplies.JSON, call.failure(status));
         } else if (isStream) {
             channel.write(
-                    new DefaultHttpContent(HttpReplies.bytes(channel, "{\"error\":" + Json.failure(status) + "}\n")));
+                    new DefaultHttpContent(HttpReplies.bytes(channel, "{\"error\":" + call.failure(status) + "}\n")));
             last();
         }
         onDone.run();
@@ -191,7 +191,8 @@ final class JsonAnswer<R> implements Answer<R>, HttpExchange {
         }
     }
 
-    private void over() {
+    private void over(Status.Code code) {
+        call.onEnd(code);
         isOver = true;
         if (deadline != null) {
             deadline.cancel(false);
@@ -219,7 +220,12 @@ final class JsonAnswer<R> implements Answer<R>, HttpExchange {
     }
 
     @Override
+    public Caller caller() {
+        return call.caller();
+    }
+
+    @Override
     public String metadata(Metadata.Key<String> key) {
-        return metadata.apply(key.name());
+        return call.metadata(key.name());
     }
 }

@@ -9,6 +9,7 @@ import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.StatusReader;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.client.Caller;
 import io.stele.transport.metrics.GrpcCodes;
 import io.stele.transport.metrics.MetricType;
 import io.stele.transport.metrics.MetricsWriter;
@@ -38,7 +39,7 @@ final class MetricsPage {
     }
 
     void answer(HttpCall call) {
-        var unused = node.connection().call(node.writer().metrics(), new ReplyHandler() {
+        var unused = node.connection().call(Caller.PROBE, node.writer().metrics(), new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
 

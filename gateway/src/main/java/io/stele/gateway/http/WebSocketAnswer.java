@@ -18,7 +18,7 @@ import io.stele.gateway.call.Requests;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadAnswers;
 import io.stele.gateway.wire.WireMessage;
-import java.util.function.UnaryOperator;
+import io.stele.transport.client.Caller;
 
 /**
  * One call over a web socket, which it has for itself: a message each way for each of the call's. So a browser can ask
@@ -29,7 +29,7 @@ final class WebSocketAnswer<Q, R> extends SimpleChannelInboundHandler<WebSocketF
         implements Answer<R>, HttpExchange {
     private final Channel channel;
     private final Method<Q, R> method;
-    private final UnaryOperator<String> metadata;
+    private final JsonCall call;
     private final UnreadAnswers.Room room;
     private final PartialRequests reading;
     private final boolean isStream;
@@ -39,14 +39,10 @@ final class WebSocketAnswer<Q, R> extends SimpleChannelInboundHandler<WebSocketF
     private Runnable onCancel = () -> {};
 
     WebSocketAnswer(
-            Channel channel,
-            Method<Q, R> method,
-            UnaryOperator<String> metadata,
-            UnreadAnswers.Room room,
-            PartialRequests reading) {
+            Channel channel, Method<Q, R> method, JsonCall call, UnreadAnswers.Room room, PartialRequests reading) {
         this.channel = channel;
         this.method = method;
-        this.metadata = metadata;
+        this.call = call;
         this.room = room;
         this.reading = reading;
         isStream = !method.descriptor().getType().serverSendsOneMessage();
@@ -109,6 +105,7 @@ final class WebSocketAnswer<Q, R> extends SimpleChannelInboundHandler<WebSocketF
     public void cancel() {
         if (!isOver) {
             isOver = true;
+            call.onEnd(Status.Code.CANCELLED);
             onCancel.run();
         }
     }
@@ -138,8 +135,13 @@ final class WebSocketAnswer<Q, R> extends SimpleChannelInboundHandler<WebSocketF
 
     @Override
     public void end() {
+        close(Status.Code.OK);
+    }
+
+    private void close(Status.Code code) {
         if (!isOver) {
             isOver = true;
+            call.onEnd(code);
             channel.writeAndFlush(new CloseWebSocketFrame()).addListener(ChannelFutureListener.CLOSE);
         }
     }
@@ -147,9 +149,9 @@ final class WebSocketAnswer<Q, R> extends SimpleChannelInboundHandler<WebSocketF
     @Override
     public void fail(Status status) {
         if (!isOver) {
-            String text = Json.failure(status);
+            String text = call.failure(status);
             channel.write(new TextWebSocketFrame(isStream ? "{\"error\":" + text + '}' : text));
-            end();
+            close(status.getCode());
         }
     }
 
@@ -192,7 +194,12 @@ final class WebSocketAnswer<Q, R> extends SimpleChannelInboundHandler<WebSocketF
     }
 
     @Override
+    public Caller caller() {
+        return call.caller();
+    }
+
+    @Override
     public String metadata(Metadata.Key<String> key) {
-        return metadata.apply(key.name());
+        return call.metadata(key.name());
     }
 }

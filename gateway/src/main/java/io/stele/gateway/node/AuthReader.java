@@ -2,11 +2,13 @@ package io.stele.gateway.node;
 
 import com.google.protobuf.ByteString;
 import io.stele.gateway.authpb.Permission;
+import io.stele.gateway.etcdserverpb.AuthenticateResponse;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.AuthNameDecoder;
 import io.stele.transport.codec.AuthPermissionDecoder;
 import io.stele.transport.codec.AuthReplyDecoder;
+import io.stele.transport.codec.AuthenticateReplyDecoder;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -48,6 +50,16 @@ public final class AuthReader {
             }
         }
         return reply;
+    }
+
+    public static AuthenticateResponse token(ReplyReader reader, MessageSequence message) {
+        ReplyReader.expect(message, AuthenticateReplyDecoder.TEMPLATE_ID);
+        AuthenticateReplyDecoder decoder = new AuthenticateReplyDecoder()
+                .wrap(message.buffer(), message.bodyOffset(), message.blockLength(), message.version());
+        return AuthenticateResponse.newBuilder()
+                .setHeader(reader.header(decoder.revision(), decoder.raftTerm()))
+                .setToken(decoder.token())
+                .build();
     }
 
     private static String name(MessageSequence message) {

@@ -1,11 +1,14 @@
 package io.stele.gateway.node;
 
+import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import io.stele.gateway.call.Answer;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.client.Caller;
 import io.stele.transport.client.FaceContext;
 import io.stele.transport.client.LocalHandler;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 
 /** What one thread needs to ask the node: a connection, a writer and a reader. */
 public final class NodeCalls {
@@ -67,17 +70,33 @@ public final class NodeCalls {
 
     /** Asks what the writer holds, and answers what the reader makes of the reply. */
     public <R> void ask(RequestWriter request, Answer<R> answer, BiFunction<ReplyReader, MessageSequence, R> read) {
-        long correlationId = connection.call(request, new ReplyHandler() {
+        long correlationId = connection.call(answer.caller(), request, new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
                 answer.reply(read.apply(reader, reply));
             }
 
             @Override
-            public void onFailure(io.grpc.Status status) {
+            public void onFailure(Status status) {
                 answer.fail(status);
             }
         });
         answer.onCancel(() -> connection.forget(correlationId, false));
+    }
+
+    /** Sends a request whose reply is not itself the response to a client. */
+    public void call(
+            Caller caller, RequestWriter request, Consumer<MessageSequence> onReply, Consumer<Status> onFailure) {
+        var unused = connection.call(caller, request, new ReplyHandler() {
+            @Override
+            public void onReply(MessageSequence reply) {
+                onReply.accept(reply);
+            }
+
+            @Override
+            public void onFailure(Status status) {
+                onFailure.accept(status);
+            }
+        });
     }
 }

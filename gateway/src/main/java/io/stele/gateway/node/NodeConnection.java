@@ -11,6 +11,7 @@ import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
+import io.stele.transport.client.Caller;
 import io.stele.transport.client.LocalConnection;
 import io.stele.transport.client.LocalHandler;
 import io.stele.transport.client.LocalLink;
@@ -47,9 +48,10 @@ public final class NodeConnection implements LocalHandler {
     private static final int PARTS_LENGTH_MAX = 24 * 1024 * 1024;
 
     private static final Status TOO_LONG =
-            Status.RESOURCE_EXHAUSTED.withDescription("stele: the answer is too long for etcd's API");
+            Status.RESOURCE_EXHAUSTED.withDescription("stele: response exceeds the limit of 24 MiB");
 
-    private static final Status NOT_TAKEN = Status.INTERNAL.withDescription("stele: the answer could not be taken");
+    private static final Status NOT_TAKEN =
+            Status.INTERNAL.withDescription("stele: internal error while building the response; see the server log");
 
     private static final Status TOO_MANY_WATCHES =
             Status.RESOURCE_EXHAUSTED.withDescription("stele: too many watch streams on this member");
@@ -57,7 +59,7 @@ public final class NodeConnection implements LocalHandler {
     private static final LocalHandler NO_PUSHES = new LocalHandler() {
         @Override
         public void onReply(DirectBuffer buffer, int offset, int length) {
-            throw new IllegalStateException("nothing was to be pushed");
+            throw new IllegalStateException("unexpected push on a connection without watches");
         }
 
         @Override
@@ -71,7 +73,7 @@ public final class NodeConnection implements LocalHandler {
     private final EventLoop eventLoop;
     private final WaitingBudget budget;
     private final Long2ObjectHashMap<Pending> pending = new Long2ObjectHashMap<>();
-    private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private final MessageSequence sequence = new MessageSequence();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final ErrorReplyDecoder error = new ErrorReplyDecoder();
@@ -79,14 +81,19 @@ public final class NodeConnection implements LocalHandler {
     private LocalConnection connection;
     private long nextCorrelationId = 1;
 
+    /** A request that waits for capacity, with the identity that it is to be sent under. */
+    private record Waiting(Caller caller, ByteBuf bytes) {}
+
     private static final class Pending {
+        final Caller caller;
         final ReplyHandler handler;
         /** The frames so far of a reply in parts. */
         ExpandableArrayBuffer parts;
 
         int partsLength;
 
-        Pending(ReplyHandler handler) {
+        Pending(Caller caller, ReplyHandler handler) {
+            this.caller = caller;
             this.handler = handler;
         }
     }
@@ -103,8 +110,12 @@ public final class NodeConnection implements LocalHandler {
         this.budget = budget;
     }
 
-    /** Sends what was written, under an id of its own, which is returned; 0 when it has failed already. */
-    public long call(RequestWriter request, ReplyHandler handler) {
+    /**
+     * Sends a request on behalf of {@code caller}. A connection is shared by many users and has no identity of its own.
+     *
+     * @return the correlation ID, or 0 if the request has already failed
+     */
+    public long call(Caller caller, RequestWriter request, ReplyHandler handler) {
         Status refusal = open();
         if (refusal != null) {
             handler.onFailure(refusal);
@@ -118,13 +129,13 @@ public final class NodeConnection implements LocalHandler {
         }
         long correlationId = nextCorrelationId++;
         buffer.putLong(CORRELATION_OFFSET, correlationId, LITTLE_ENDIAN);
-        if (!waiting.isEmpty() || connection.send(buffer, 0, length, this::sendWaiting) != SendResult.QUEUED) {
-            if (!hold(buffer, length)) {
+        if (!waiting.isEmpty() || connection.send(caller, buffer, 0, length, this::sendWaiting) != SendResult.QUEUED) {
+            if (!hold(caller, buffer, length)) {
                 handler.onFailure(Statuses.of(ApiError.TOO_MANY_REQUESTS));
                 return 0;
             }
         }
-        pending.put(correlationId, new Pending(handler));
+        pending.put(correlationId, new Pending(caller, handler));
         connection.flush();
         return correlationId;
     }
@@ -144,22 +155,22 @@ public final class NodeConnection implements LocalHandler {
         return pushes == NO_PUSHES ? BUSY : BUSY_FOR_WATCHES;
     }
 
-    private boolean hold(DirectBuffer buffer, int length) {
+    private boolean hold(Caller caller, DirectBuffer buffer, int length) {
         if (!budget.hold(length)) {
             return false;
         }
         ByteBuf copy = PooledByteBufAllocator.DEFAULT.directBuffer(length, length);
         view.wrap(copy.memoryAddress(), length);
         view.putBytes(0, buffer, 0, length);
-        waiting.add(copy.writerIndex(length));
+        waiting.add(new Waiting(caller, copy.writerIndex(length)));
         return true;
     }
 
     private void sendWaiting() {
         while (!waiting.isEmpty()) {
-            ByteBuf next = waiting.peek();
-            view.wrap(next.memoryAddress(), next.readableBytes());
-            if (connection.send(view, 0, view.capacity(), this::sendWaiting) != SendResult.QUEUED) {
+            Waiting next = waiting.peek();
+            view.wrap(next.bytes.memoryAddress(), next.bytes.readableBytes());
+            if (connection.send(next.caller, view, 0, view.capacity(), this::sendWaiting) != SendResult.QUEUED) {
                 break;
             }
             forgetFirst();
@@ -169,18 +180,19 @@ public final class NodeConnection implements LocalHandler {
 
     /** Nobody waits for this reply any more. {@code range}: it may be one that goes on. */
     public void forget(long correlationId, boolean range) {
-        if (pending.remove(correlationId) == null || !range || connection.isClosed()) {
+        Pending call = pending.remove(correlationId);
+        if (call == null || !range || connection.isClosed()) {
             return;
         }
         CancelRequestEncoder cancel = new CancelRequestEncoder()
                 .wrapAndApplyHeader(new ExpandableArrayBuffer(32), 0, new MessageHeaderEncoder());
         cancel.correlationId(correlationId);
         if (waiting.isEmpty()
-                && connection.send((DirectBuffer) cancel.buffer(), 0, cancel.limit(), this::sendWaiting)
+                && connection.send(call.caller, (DirectBuffer) cancel.buffer(), 0, cancel.limit(), this::sendWaiting)
                         == SendResult.QUEUED) {
             connection.flush();
         } else {
-            var unused = hold(cancel.buffer(), cancel.limit());
+            var unused = hold(call.caller, cancel.buffer(), cancel.limit());
         }
     }
 
@@ -211,7 +223,7 @@ public final class NodeConnection implements LocalHandler {
     }
 
     private void forgetFirst() {
-        ByteBuf first = waiting.poll();
+        ByteBuf first = waiting.poll().bytes;
         int length = first.readableBytes();
         first.release();
         budget.release(length);
@@ -236,7 +248,7 @@ public final class NodeConnection implements LocalHandler {
         try {
             take(call, templateId, buffer, offset, length, partial);
         } catch (RuntimeException | Error e) { // one who cannot take his reply does not keep the others from theirs
-            LOG.log(System.Logger.Level.ERROR, "a reply could not be taken", e);
+            LOG.log(System.Logger.Level.ERROR, "failed to build a response; the request fails with INTERNAL", e);
             forget(correlationId, partial);
             fail(call, NOT_TAKEN);
         }
@@ -298,7 +310,7 @@ public final class NodeConnection implements LocalHandler {
         try {
             call.handler.onFailure(status);
         } catch (RuntimeException | Error e) {
-            LOG.log(System.Logger.Level.ERROR, "a failure could not be taken", e);
+            LOG.log(System.Logger.Level.ERROR, "failed to send an error response", e);
         }
     }
 }

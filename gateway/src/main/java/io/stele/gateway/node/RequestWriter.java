@@ -12,15 +12,20 @@ import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.Access;
+import io.stele.transport.codec.AccessCheckRequestEncoder;
 import io.stele.transport.codec.AlarmRequestEncoder;
 import io.stele.transport.codec.AuthChangeRequestEncoder;
 import io.stele.transport.codec.AuthQuestion;
 import io.stele.transport.codec.AuthReadRequestEncoder;
+import io.stele.transport.codec.AuthenticateRequestEncoder;
 import io.stele.transport.codec.CompactRequestEncoder;
 import io.stele.transport.codec.CompareEncoder;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.CompareTarget;
+import io.stele.transport.codec.DefragmentRequestEncoder;
 import io.stele.transport.codec.DeleteRangeRequestEncoder;
+import io.stele.transport.codec.DiagnosticsRequestEncoder;
 import io.stele.transport.codec.DowngradeRequestEncoder;
 import io.stele.transport.codec.HashKvRequestEncoder;
 import io.stele.transport.codec.LeaseGrantRequestEncoder;
@@ -141,6 +146,35 @@ public final class RequestWriter {
     public RequestWriter metrics() {
         MetricsRequestEncoder encoder = new MetricsRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.correlationId(0);
+        limit = encoder.limit();
+        return this;
+    }
+
+    public RequestWriter diagnostics() {
+        DiagnosticsRequestEncoder encoder = new DiagnosticsRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.correlationId(0);
+        limit = encoder.limit();
+        return this;
+    }
+
+    public RequestWriter defragment() {
+        DefragmentRequestEncoder encoder = new DefragmentRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.correlationId(0);
+        limit = encoder.limit();
+        return this;
+    }
+
+    public RequestWriter authenticate(String name, String password) {
+        AuthenticateRequestEncoder encoder = new AuthenticateRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.correlationId(0).name(name).password(password);
+        limit = encoder.limit();
+        return this;
+    }
+
+    /** Fails unless the caller has this access, which must not be one to a key range. */
+    public RequestWriter accessCheck(Access access) {
+        AccessCheckRequestEncoder encoder = new AccessCheckRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+        encoder.correlationId(0).access(access).putKey(new byte[0], 0, 0).putRangeEnd(new byte[0], 0, 0);
         limit = encoder.limit();
         return this;
     }

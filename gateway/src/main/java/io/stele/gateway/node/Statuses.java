@@ -2,12 +2,36 @@ package io.stele.gateway.node;
 
 import io.grpc.Status;
 import io.stele.transport.ApiError;
+import java.util.List;
 
 /** Failures as gRPC says them. */
 public final class Statuses {
+    private static final List<ApiError> AUTH_FAILURES = List.of(
+            ApiError.USER_NAME_EMPTY,
+            ApiError.INVALID_AUTH_TOKEN,
+            ApiError.AUTH_OLD_REVISION,
+            ApiError.PERMISSION_DENIED,
+            ApiError.AUTH_FAILED,
+            ApiError.NO_PASSWORD_USER);
+
     private Statuses() {}
 
     public static Status of(ApiError error) {
         return Status.fromCodeValue(error.code().value()).withDescription(error.text());
+    }
+
+    /** Whether credentials were missing, wrong or insufficient. */
+    public static boolean isAuthFailure(Status status) {
+        return authFailure(status.getDescription()) != null;
+    }
+
+    /** The authentication or permission error that has this text, or null. */
+    public static Status authFailure(String text) {
+        for (ApiError error : AUTH_FAILURES) {
+            if (error.text().equals(text)) {
+                return of(error);
+            }
+        }
+        return null;
     }
 }

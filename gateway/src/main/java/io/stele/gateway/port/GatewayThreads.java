@@ -7,8 +7,8 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.unix.UnixChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +28,7 @@ public final class GatewayThreads extends MultiThreadIoEventLoopGroup {
     }
 
     private static IoHandlerFactory handlers(Channel like) {
-        return like instanceof EpollSocketChannel ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        return like instanceof UnixChannel ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     }
 
     /** The thread that this runs on. */

@@ -126,6 +126,10 @@ public final class UnreadAnswers extends ChannelDuplexHandler {
         var unused = context.write(message, promise);
     }
 
+    public Channel channel() {
+        return channel;
+    }
+
     /** For one answer after the other. */
     public Room open() {
         return new Room();

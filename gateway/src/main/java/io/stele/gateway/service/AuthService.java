@@ -31,8 +31,7 @@ import io.stele.gateway.etcdserverpb.AuthenticateResponse;
 import io.stele.gateway.node.AuthChangeRequest;
 import io.stele.gateway.node.AuthReader;
 import io.stele.gateway.node.NodeCalls;
-import io.stele.gateway.node.Statuses;
-import io.stele.transport.ApiError;
+import io.stele.transport.codec.Access;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthQuestion;
 import io.stele.transport.codec.PermissionType;
@@ -43,9 +42,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Users and roles. They are kept; requests are not checked against them, and so authentication cannot be enabled.
- *
- * <p>A password goes no further than here: the node gets its hash.
+ * etcd's Auth service. New passwords are hashed here, so only their hashes reach the log.
  */
 public final class AuthService {
     private static final PermissionType[] PERMISSIONS = {
@@ -195,7 +192,8 @@ public final class AuthService {
     }
 
     private void authenticate(AuthenticateRequest request, Answer<AuthenticateResponse> answer) {
-        LearnerGate.pass(calls.get(), answer, () -> answer.fail(Statuses.of(ApiError.AUTH_NOT_ENABLED)));
+        NodeCalls node = calls.get();
+        node.ask(node.writer().authenticate(request.getName(), request.getPassword()), answer, AuthReader::token);
     }
 
     /** A hash that came with the request is not looked at, as at etcd. */
@@ -238,11 +236,14 @@ public final class AuthService {
             Answer<R> answer,
             Function<String, AuthChangeRequest> change,
             Function<AuthReader.Reply, R> response) {
-        hashing.hash(
-                password,
-                calls.get().eventLoop(),
-                hash -> send(answer, change.apply(hash), response),
-                status -> answer.fail(status));
+        NodeCalls node = calls.get();
+        // Check first, or anonymous clients could keep the hashing thread busy.
+        node.call(
+                answer.caller(),
+                node.writer().accessCheck(Access.ROOT),
+                allowed -> hashing.hash(
+                        password, node.eventLoop(), hash -> send(answer, change.apply(hash), response), answer::fail),
+                answer::fail);
     }
 
     private <R> void send(Answer<R> answer, AuthChangeRequest change, Function<AuthReader.Reply, R> response) {

@@ -47,7 +47,7 @@ public final class ElectionService {
     }
 
     private void campaign(CampaignRequest request, Answer<CampaignResponse> answer) {
-        Recipe recipe = new Recipe(calls.get(), answer::fail);
+        Recipe recipe = new Recipe(calls.get(), answer.caller(), answer::fail);
         answer.onCancel(recipe::abandon);
         recipe.lease(request.getLease(), lease -> {
             ByteString key = Prefixes.place(request.getName(), lease);
@@ -71,7 +71,7 @@ public final class ElectionService {
                     // Whoever leaves from here on stands for election no more. Before, it might be one that leads.
                     answer.onCancel(() -> {
                         recipe.abandon();
-                        new Recipe(calls.get(), status -> {}).txn(resignation(leader), done -> {});
+                        new Recipe(calls.get(), answer.caller(), status -> {}).txn(resignation(leader), done -> {});
                     });
                     recipe.awaitTurn(prefix, leader.getRev(), () -> answer.reply(elected));
                 };
@@ -100,7 +100,8 @@ public final class ElectionService {
 
     /** Gives the place in the queue up, if it is still the same one, then answers. */
     private void standDown(LeaderKey leader, Answer<CampaignResponse> answer, Status why) {
-        new Recipe(calls.get(), status -> answer.fail(why)).txn(resignation(leader), done -> answer.fail(why));
+        new Recipe(calls.get(), answer.caller(), status -> answer.fail(why))
+                .txn(resignation(leader), done -> answer.fail(why));
     }
 
     private static TxnRequest proclamation(LeaderKey leader, ByteString value) {
@@ -119,15 +120,16 @@ public final class ElectionService {
             answer.fail(NO_LEADER_GIVEN);
             return;
         }
-        new Recipe(calls.get(), answer::fail).txn(proclamation(request.getLeader(), request.getValue()), done -> {
-            if (done.getSucceeded()) {
-                answer.reply(ProclaimResponse.newBuilder()
-                        .setHeader(done.getHeader())
-                        .build());
-            } else {
-                answer.fail(NOT_LEADER);
-            }
-        });
+        new Recipe(calls.get(), answer.caller(), answer::fail)
+                .txn(proclamation(request.getLeader(), request.getValue()), done -> {
+                    if (done.getSucceeded()) {
+                        answer.reply(ProclaimResponse.newBuilder()
+                                .setHeader(done.getHeader())
+                                .build());
+                    } else {
+                        answer.fail(NOT_LEADER);
+                    }
+                });
     }
 
     private void resign(ResignRequest request, Answer<ResignResponse> answer) {
@@ -135,7 +137,7 @@ public final class ElectionService {
             answer.fail(NO_LEADER_GIVEN);
             return;
         }
-        new Recipe(calls.get(), answer::fail)
+        new Recipe(calls.get(), answer.caller(), answer::fail)
                 .txn(
                         resignation(request.getLeader()),
                         done -> answer.reply(ResignResponse.newBuilder()
@@ -148,7 +150,7 @@ public final class ElectionService {
     }
 
     private void leader(LeaderRequest request, Answer<LeaderResponse> answer) {
-        new Recipe(calls.get(), answer::fail).range(first(request.getName()), found -> {
+        new Recipe(calls.get(), answer.caller(), answer::fail).range(first(request.getName()), found -> {
             if (found.getKvsCount() == 0) {
                 answer.fail(NO_LEADER);
             } else {
@@ -167,7 +169,7 @@ public final class ElectionService {
 
     /** Who leads, then everyone who does, and what each proclaims. */
     private void observe(LeaderRequest request, Answer<LeaderResponse> answer) {
-        Recipe recipe = new Recipe(calls.get(), answer::fail);
+        Recipe recipe = new Recipe(calls.get(), answer.caller(), answer::fail);
         answer.onCancel(recipe::abandon);
         answer.onReady(recipe::unpause);
         observeLeader(request.getName(), recipe, answer);

@@ -11,6 +11,7 @@ import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.Statuses;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.client.Caller;
 import io.stele.transport.client.LocalHandler;
 import io.stele.transport.codec.WatchCanceledReplyDecoder;
 import io.stele.transport.codec.WatchCreatedReplyDecoder;
@@ -31,6 +32,7 @@ public final class KeyWait implements LocalHandler {
     private static final int LENGTH_LENGTH = WatchEventDecoder.keyHeaderLength();
 
     private final NodeCalls node;
+    private final Caller caller;
     private final Consumer<Status> failure;
     private final NodeConnection lane;
     private final MessageSequence sequence = new MessageSequence();
@@ -38,8 +40,9 @@ public final class KeyWait implements LocalHandler {
     private Consumer<Change> onChange;
     private boolean isClosed;
 
-    public KeyWait(NodeCalls node, Consumer<Status> failure) {
+    public KeyWait(NodeCalls node, Caller caller, Consumer<Status> failure) {
         this.node = node;
+        this.caller = caller;
         this.failure = failure;
         lane = node.openLane(this);
     }
@@ -56,7 +59,7 @@ public final class KeyWait implements LocalHandler {
     /** {@code onCreated}: hears how far the member was when the watch began. */
     public void start(WatchCreateRequest request, Consumer<ResponseHeader> onCreated, Consumer<Change> then) {
         onChange = then;
-        var unused = lane.call(node.writer().watchCreate(request, false), new ReplyHandler() {
+        var unused = lane.call(caller, node.writer().watchCreate(request, false), new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
                 if (reply.templateId() == WatchCanceledReplyDecoder.TEMPLATE_ID) {
@@ -94,7 +97,12 @@ public final class KeyWait implements LocalHandler {
                 .wrap(message.buffer(), message.bodyOffset(), message.blockLength(), message.version());
         boolean isCompacted = canceled.compactRevision() > 0;
         String reason = canceled.reason();
-        fail(isCompacted ? Statuses.of(ApiError.COMPACTED) : Status.UNAVAILABLE.withDescription(reason));
+        Status denial = Statuses.authFailure(reason);
+        if (denial != null) {
+            fail(denial);
+        } else {
+            fail(isCompacted ? Statuses.of(ApiError.COMPACTED) : Status.UNAVAILABLE.withDescription(reason));
+        }
     }
 
     private void fail(Status status) {

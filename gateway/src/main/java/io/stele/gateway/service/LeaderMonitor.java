@@ -7,6 +7,7 @@ import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.Statuses;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.client.Caller;
 import io.stele.transport.codec.StatusReplyDecoder;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +65,7 @@ public final class LeaderMonitor {
 
     /** Hands on null where the member knows a leader, else what to tell the caller. */
     static void ask(NodeCalls node, Consumer<Status> then) {
-        var unused = node.connection().call(node.writer().status(), new ReplyHandler() {
+        var unused = node.connection().call(Caller.PROBE, node.writer().status(), new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
                 StatusReplyDecoder status = new StatusReplyDecoder()

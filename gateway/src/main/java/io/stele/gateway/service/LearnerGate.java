@@ -7,6 +7,7 @@ import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.Statuses;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.client.Caller;
 import io.stele.transport.codec.StatusReplyDecoder;
 
 /**
@@ -18,7 +19,7 @@ final class LearnerGate {
 
     /** Goes on where this member is no learner, else refuses. */
     static void pass(NodeCalls node, Answer<?> answer, Runnable then) {
-        var unused = node.connection().call(node.writer().status(), new ReplyHandler() {
+        var unused = node.connection().call(Caller.PROBE, node.writer().status(), new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
                 StatusReplyDecoder status = new StatusReplyDecoder()

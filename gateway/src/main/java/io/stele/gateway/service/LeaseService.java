@@ -76,7 +76,7 @@ public final class LeaseService {
         public void onRequest(LeaseKeepAliveRequest request) {
             NodeCalls node = calls.get();
             openCount++;
-            node.connection().call(node.writer().leaseKeepAlive(request.getID()), new ReplyHandler() {
+            node.connection().call(answer.caller(), node.writer().leaseKeepAlive(request.getID()), new ReplyHandler() {
                 @Override
                 public void onReply(MessageSequence reply) {
                     openCount--;

@@ -30,7 +30,7 @@ public final class LockService {
     }
 
     private void lock(LockRequest request, Answer<LockResponse> answer) {
-        Recipe recipe = new Recipe(calls.get(), answer::fail);
+        Recipe recipe = new Recipe(calls.get(), answer.caller(), answer::fail);
         answer.onCancel(recipe::abandon);
         recipe.lease(request.getLease(), lease -> {
             ByteString key = Prefixes.place(request.getName(), lease);
@@ -44,7 +44,8 @@ public final class LockService {
                     // held.
                     answer.onCancel(() -> {
                         recipe.abandon();
-                        new Recipe(calls.get(), status -> {}).txn(Recipe.leave(key, createRevision), done -> {});
+                        new Recipe(calls.get(), answer.caller(), status -> {})
+                                .txn(Recipe.leave(key, createRevision), done -> {});
                     });
                     recipe.onFailure(status -> leave(key, createRevision, answer, status));
                     recipe.awaitTurn(prefix, createRevision, () -> confirm(recipe, answer, key));
@@ -55,7 +56,7 @@ public final class LockService {
 
     /** Who cannot wait any longer stands in nobody's way: first the place in the queue goes, then the answer. */
     private void leave(ByteString key, long createRevision, Answer<LockResponse> answer, Status why) {
-        new Recipe(calls.get(), status -> answer.fail(why))
+        new Recipe(calls.get(), answer.caller(), status -> answer.fail(why))
                 .txn(Recipe.leave(key, createRevision), done -> answer.fail(why));
     }
 
@@ -87,7 +88,7 @@ public final class LockService {
     }
 
     private void unlock(UnlockRequest request, Answer<UnlockResponse> answer) {
-        new Recipe(calls.get(), answer::fail)
+        new Recipe(calls.get(), answer.caller(), answer::fail)
                 .delete(
                         request.getKey(),
                         header -> answer.reply(

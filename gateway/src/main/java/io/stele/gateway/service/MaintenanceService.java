@@ -72,7 +72,8 @@ public final class MaintenanceService {
 
     /** Space is given back while the node serves: there is nothing to wait for. Has no header, as etcd's has none. */
     private void defragment(DefragmentRequest request, Answer<DefragmentResponse> answer) {
-        LearnerGate.pass(calls.get(), answer, () -> answer.reply(DefragmentResponse.getDefaultInstance()));
+        NodeCalls node = calls.get();
+        node.ask(node.writer().defragment(), answer, (reader, reply) -> DefragmentResponse.getDefaultInstance());
     }
 
     /** Over all versions that are kept, as of now: equal wherever the state is, whatever its pages look like. */
@@ -98,7 +99,7 @@ public final class MaintenanceService {
                 (reader, reply) -> MoveLeaderResponse.getDefaultInstance());
     }
 
-    /** Announced, and told by Status; the data's layout is of one version, and nothing else changes. */
+    /** The node refuses to validate or enable a downgrade. Cancel clears one that an earlier release recorded. */
     private void downgrade(DowngradeRequest request, Answer<DowngradeResponse> answer) {
         if (request.getAction() == DowngradeRequest.DowngradeAction.UNRECOGNIZED) {
             answer.fail(Status.UNKNOWN.withDescription("etcdserver: unknown method"));

@@ -31,7 +31,7 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
     static final int LENGTH_MAX = 256 * 1024 * 1024;
 
     private static final Status TOO_LONG = Status.RESOURCE_EXHAUSTED.withDescription(
-            "stele: the list is too long for one answer; read it in parts, with a limit, or by RangeStream");
+            "stele: range response exceeds 256 MiB; page with a limit or use RangeStream");
 
     /** After so long the others do not wait any more for an answer that its caller takes slowly. */
     static final long STALLED_SECONDS = 20;
@@ -71,7 +71,7 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
             lane = node.openLane();
         }
         asked = isShort ? node.connection() : lane;
-        correlationId = asked.call(node.writer().range(request), this);
+        correlationId = asked.call(answer.caller(), node.writer().range(request), this);
         if (lane != null && !answer.isOver()) {
             share = node.budget().begin(this);
         }

@@ -44,7 +44,7 @@ final class RangeStreamCall implements ReplyHandler {
         lane = opened;
         answer.onCancel(opened::close);
         answer.onReady(opened::unpause);
-        var unused = opened.call(node.writer().range(inOrder), this);
+        var unused = opened.call(answer.caller(), node.writer().range(inOrder), this);
     }
 
     /** What makes no sense as a range comes first, then what does not as a stream. */

@@ -17,6 +17,7 @@ import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.ReplyReader;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.client.Caller;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
@@ -28,12 +29,14 @@ final class Recipe {
     private static final long ORPHAN_TTL_SECONDS = 60;
 
     private final NodeCalls node;
+    private final Caller caller;
     private Consumer<Status> failure;
     private KeyWait wait;
     private boolean isOver;
 
-    Recipe(NodeCalls node, Consumer<Status> failure) {
+    Recipe(NodeCalls node, Caller caller, Consumer<Status> failure) {
         this.node = node;
+        this.caller = caller;
         this.failure = failure;
     }
 
@@ -53,17 +56,18 @@ final class Recipe {
     // ---- single requests
 
     void txn(TxnRequest request, Consumer<TxnResponse> then) {
-        var unused = node.connection().call(node.writer().txn(request), handler(ReplyReader::txn, then));
+        var unused = node.connection().call(caller, node.writer().txn(request), handler(ReplyReader::txn, then));
     }
 
     void range(RangeRequest request, Consumer<RangeResponse> then) {
-        var unused = node.connection().call(node.writer().range(request), handler(ReplyReader::range, then));
+        var unused = node.connection().call(caller, node.writer().range(request), handler(ReplyReader::range, then));
     }
 
     void delete(ByteString key, Consumer<ResponseHeader> then) {
         DeleteRangeRequest request = DeleteRangeRequest.newBuilder().setKey(key).build();
         var unused = node.connection()
                 .call(
+                        caller,
                         node.writer().deleteRange(request),
                         handler(ReplyReader::deleteRange, response -> then.accept(response.getHeader())));
     }
@@ -76,6 +80,7 @@ final class Recipe {
         }
         var unused = node.connection()
                 .call(
+                        caller,
                         node.writer().leaseGrant(0, ORPHAN_TTL_SECONDS),
                         handler(LeaseReader::grant, (LeaseGrantResponse granted) -> then.accept(granted.getID())));
     }
@@ -163,7 +168,7 @@ final class Recipe {
     }
 
     private void awaitDeletion(ByteString key, long fromRevision, Runnable then) {
-        wait = new KeyWait(node, failure);
+        wait = new KeyWait(node, caller, failure);
         wait.start(key, ByteString.EMPTY, fromRevision, event -> {
             if (event.isDeletion()) {
                 wait.close();
@@ -193,7 +198,7 @@ final class Recipe {
         if (wait != null) {
             wait.close();
         }
-        wait = new KeyWait(node, failure);
+        wait = new KeyWait(node, caller, failure);
         wait.start(key, rangeEnd, fromRevision, then);
     }
 }

@@ -33,7 +33,7 @@ final class SnapshotCall implements ReplyHandler {
         lane = opened;
         answer.onCancel(opened::close);
         answer.onReady(opened::unpause);
-        var unused = opened.call(node.writer().snapshot(), this);
+        var unused = opened.call(answer.caller(), node.writer().snapshot(), this);
     }
 
     @Override

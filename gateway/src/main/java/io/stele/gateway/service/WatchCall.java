@@ -21,6 +21,7 @@ import io.stele.transport.codec.WatchCanceledReplyDecoder;
 import io.stele.transport.codec.WatchCreatedReplyDecoder;
 import io.stele.transport.codec.WatchEventsDecoder;
 import io.stele.transport.codec.WatchProgressReplyDecoder;
+import io.stele.transport.metrics.GrpcCodes;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -44,7 +45,8 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     /** Longer revisions end the watch: two of them leave memory for everybody else. */
     private static final long REVISION_BYTES_MAX = 192L * 1024 * 1024;
 
-    private static final String TOO_LONG = "stele: a revision is too long for a watch; read the keys anew";
+    private static final String TOO_LONG =
+            "stele: the events of one revision exceed 192 MiB; list the keys again and restart the watch";
 
     private final NodeCalls node;
     private final Answer<WireMessage> answer;
@@ -106,7 +108,8 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> create(request.getCreateRequest());
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
-            case PROGRESS_REQUEST -> lane.call(node.writer().watchProgress(), onReply(this::onProgress));
+            case PROGRESS_REQUEST ->
+                lane.call(answer.caller(), node.writer().watchProgress(), onReply(this::onProgress));
             case REQUESTUNION_NOT_SET -> {
                 // ignored, as etcd does
             }
@@ -125,7 +128,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     private void create(WatchCreateRequest request) {
         Watch watch = new Watch(request.getFragment());
         creatingCount++;
-        lane.call(node.writer().watchCreate(request, requireLeader), new ReplyHandler() {
+        lane.call(answer.caller(), node.writer().watchCreate(request, requireLeader), new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
                 creatingCount--;
@@ -142,7 +145,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
 
     /** The watch may be on its way still: the node takes both in their order, and what it never had is ignored. */
     private void cancel(long watchId) {
-        lane.call(node.writer().watchCancel(watchId), onReply(this::onCanceled));
+        lane.call(answer.caller(), node.writer().watchCancel(watchId), onReply(this::onCanceled));
     }
 
     /** A reply whose failure ends the stream. */
@@ -178,16 +181,16 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         send(response(created.revision(), created.raftTerm(), created.watchId()).setCreated(true));
     }
 
-    /** One watch too many does not end the others of the stream: it is refused like one that makes no sense. */
+    /** A watch that is denied, or is one too many, does not end the other watches of the stream. */
     private void onNotCreated(Status status) {
-        if (status.getCode() != Status.Code.RESOURCE_EXHAUSTED) {
+        if (status.getCode() != Status.Code.RESOURCE_EXHAUSTED && !Statuses.isAuthFailure(status)) {
             fail(status);
             return;
         }
         send(response(0, 0, NO_WATCH)
                 .setCreated(true)
                 .setCanceled(true)
-                .setCancelReason(String.valueOf(status.getDescription())));
+                .setCancelReason(cancelReason(String.valueOf(status.getDescription()))));
     }
 
     private void onProgress(MessageSequence reply) {
@@ -218,7 +221,15 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         send(response(revision, canceled.raftTerm(), canceled.watchId())
                 .setCanceled(true)
                 .setCompactRevision(canceled.compactRevision())
-                .setCancelReason(reason));
+                .setCancelReason(cancelReason(reason)));
+    }
+
+    /** etcd's clients compare auth errors in this form to decide whether to get a new token and watch again. */
+    private static String cancelReason(String text) {
+        Status denial = Statuses.authFailure(text);
+        return denial == null
+                ? text
+                : "rpc error: code = " + GrpcCodes.label(denial.getCode().value()) + " desc = " + text;
     }
 
     private static WatchCanceledReplyDecoder canceled(MessageSequence reply) {

@@ -9,7 +9,9 @@ import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.gateway.http.HttpSite;
 import io.stele.gateway.node.NodeCalls;
+import io.stele.gateway.node.Statuses;
 import io.stele.gateway.service.KeyWait;
+import io.stele.transport.client.Caller;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -24,6 +26,7 @@ final class KeysCall implements HttpSite.Opened {
     private final KeysAnswer answer;
     private final KeysStats stats;
     private final NodeCalls node;
+    private final Caller caller;
     private final String version;
     private final NodeQuestions questions;
     private final long deadlineNs = System.nanoTime() + CHANGE_NS_MAX;
@@ -33,13 +36,14 @@ final class KeysCall implements HttpSite.Opened {
     private KeyWait wait;
     private boolean hasBegun;
 
-    KeysCall(KeysRequest request, KeysAnswer answer, KeysStats stats, NodeCalls node, String version) {
+    KeysCall(KeysRequest request, KeysAnswer answer, KeysStats stats, NodeCalls node, Caller caller, String version) {
         this.request = request;
         this.answer = answer;
         this.stats = stats;
         this.node = node;
+        this.caller = caller;
         this.version = version;
-        questions = new NodeQuestions(node, this::onFailure);
+        questions = new NodeQuestions(node, caller, this::onFailure);
     }
 
     @Override
@@ -76,6 +80,9 @@ final class KeysCall implements HttpSite.Opened {
         if (wait != null) {
             endWait();
         }
+        if (lease != 0 && Statuses.isAuthFailure(status)) {
+            questions.revoke(lease); // the write was refused, so no key is attached
+        }
         if (hasBegun) {
             answer.finish("");
         } else {
@@ -91,7 +98,7 @@ final class KeysCall implements HttpSite.Opened {
     /** Answers, with where the cluster is by then. */
     private void send(int status, String json, long index) {
         stats.onDone(request.action(), true);
-        questions.status(version, member -> answer.send(status, json, index, member));
+        questions.responseHeaders(version, member -> answer.send(status, json, index, member));
     }
 
     // ---- reads
@@ -224,7 +231,7 @@ final class KeysCall implements HttpSite.Opened {
 
     private void await(StatusResponse member) {
         stats.onWaitBegun();
-        wait = new KeyWait(node, this::onFailure);
+        wait = new KeyWait(node, caller, this::onFailure);
         Wait events = new Wait(request, questions, wait, this::onEvent);
         wait.start(
                 events.watch(),

@@ -1,6 +1,7 @@
 package io.stele.gateway.v2;
 
 import io.grpc.Status;
+import io.stele.gateway.node.Statuses;
 import io.stele.transport.ApiError;
 
 /** A request that is answered with an error. */
@@ -22,9 +23,7 @@ final class KeysException extends Exception {
     /** What the node refuses. */
     static KeysException of(Status status) {
         String text = status.getDescription() == null ? status.getCode().name() : status.getDescription();
-        if (status.getCode() == Status.Code.UNAUTHENTICATED
-                || status.getCode() == Status.Code.PERMISSION_DENIED
-                || text.equals(ApiError.USER_NAME_EMPTY.text())) {
+        if (Statuses.isAuthFailure(status)) {
             return new KeysException(KeysError.UNAUTHORIZED, "Insufficient credentials", 0);
         }
         boolean isElection = text.equals(ApiError.NO_LEADER.text()) || text.equals(ApiError.LEADER_CHANGED.text());

@@ -6,6 +6,8 @@ import io.stele.gateway.etcdserverpb.Member;
 import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.http.HttpSite;
 import io.stele.gateway.node.NodeCalls;
+import io.stele.gateway.node.Statuses;
+import io.stele.transport.client.Caller;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.util.List;
@@ -19,16 +21,18 @@ final class MemberPages {
     private final String version;
     private final NodeQuestions questions;
 
-    MemberPages(NodeCalls node, KeysAnswer answer, KeysStats stats, String memberName, String version) {
+    MemberPages(NodeCalls node, Caller caller, KeysAnswer answer, KeysStats stats, String memberName, String version) {
         this.answer = answer;
         this.stats = stats;
         this.memberName = memberName;
         this.version = version;
-        questions = new NodeQuestions(node, this::onFailure);
+        questions = new NodeQuestions(node, caller, this::onFailure);
     }
 
     private void onFailure(Status status) {
-        answer.json(503, "{\"message\":" + KeysJson.quoted(String.valueOf(status.getDescription())) + "}\n");
+        answer.json(
+                Statuses.isAuthFailure(status) ? 401 : 503,
+                "{\"message\":" + KeysJson.quoted(String.valueOf(status.getDescription())) + "}\n");
     }
 
     HttpSite.Opened open(HttpMethod method, String path) {
@@ -53,7 +57,7 @@ final class MemberPages {
 
     private void answer(String path) {
         switch (path) {
-            case "/v2/stats/store" -> answer.json(200, stats.json());
+            case "/v2/stats/store" -> questions.status(version, allowed -> answer.json(200, stats.json()));
             case "/v2/stats/self" -> questions.status(version, status -> answer.json(200, self(status)));
             case "/v2/stats/leader" ->
                 questions.status(version, status -> questions.members(members -> leader(status, members)));

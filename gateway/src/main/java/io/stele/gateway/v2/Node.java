@@ -58,7 +58,7 @@ record Node(
     static Node decode(KeyValue pair) {
         ByteString bytes = pair.getValue();
         if (bytes.size() < HEADER_LENGTH || bytes.byteAt(0) != FORMAT) {
-            throw new IllegalArgumentException("no node of version 2");
+            throw new IllegalArgumentException("a key under the v2 prefix does not hold a v2 node");
         }
         int flags = bytes.byteAt(2);
         ByteBuffer header = bytes.asReadOnlyByteBuffer();

@@ -14,6 +14,7 @@ import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.RequestWriter;
 import io.stele.gateway.node.StatusReader;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.client.Caller;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -34,13 +35,15 @@ final class NodeQuestions {
     };
 
     private final NodeCalls node;
+    private final Caller caller;
     private final Consumer<Status> failure;
     private boolean isAbandoned;
     /** The last range that was asked for. */
     private long range;
 
-    NodeQuestions(NodeCalls node, Consumer<Status> failure) {
+    NodeQuestions(NodeCalls node, Caller caller, Consumer<Status> failure) {
         this.node = node;
+        this.caller = caller;
         this.failure = failure;
     }
 
@@ -80,6 +83,19 @@ final class NodeQuestions {
         ask(node.writer().status(), reply -> StatusReader.read(node.reader(), reply, version), then);
     }
 
+    /** For the headers of a request that has succeeded: a token that expires now must not turn that into an error. */
+    void responseHeaders(String version, Consumer<StatusResponse> then) {
+        node.call(
+                Caller.PROBE,
+                node.writer().status(),
+                reply -> {
+                    if (!isAbandoned) {
+                        then.accept(StatusReader.read(node.reader(), reply, version));
+                    }
+                },
+                failure);
+    }
+
     /** The member, and up to where its history is gone. */
     void history(String version, BiConsumer<StatusResponse, Long> then) {
         long[] compacted = new long[1];
@@ -104,7 +120,7 @@ final class NodeQuestions {
 
     private <R> long ask(
             RequestWriter request, Function<MessageSequence, R> read, Consumer<R> onPart, Consumer<R> then) {
-        return node.connection().call(request, new ReplyHandler() {
+        return node.connection().call(caller, request, new ReplyHandler() {
             @Override
             public void onRangePart(MessageSequence part) {
                 take(part, onPart);
@@ -138,11 +154,11 @@ final class NodeQuestions {
 
     /** Ends a lease that nothing is attached to, whoever waits for what. */
     void revoke(long lease) {
-        var unused = node.connection().call(node.writer().leaseRevoke(lease), NOBODY);
+        var unused = node.connection().call(caller, node.writer().leaseRevoke(lease), NOBODY);
     }
 
     /** Carried out whoever waits for what. */
     void execute(TxnRequest request) {
-        var unused = node.connection().call(node.writer().txn(request), NOBODY);
+        var unused = node.connection().call(caller, node.writer().txn(request), NOBODY);
     }
 }

@@ -2,9 +2,12 @@ package io.stele.gateway.v2;
 
 import io.netty.handler.codec.http.HttpMethod;
 import io.stele.gateway.http.HttpCall;
+import io.stele.gateway.http.HttpLogin;
 import io.stele.gateway.http.HttpSite;
 import io.stele.gateway.node.NodeCalls;
+import io.stele.transport.client.Caller;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -42,8 +45,11 @@ public final class VersionTwo implements HttpSite {
         if (path.equals(KEYS) || path.startsWith(KEYS + '/')) {
             return keys(call, answer, path.substring(KEYS.length()));
         }
-        return new MemberPages(calls.get(), answer, stats, memberName, version)
-                .open(call.request().method(), path);
+        HttpMethod method = call.request().method();
+        return afterLogin(
+                call,
+                answer,
+                caller -> new MemberPages(calls.get(), caller, answer, stats, memberName, version).open(method, path));
     }
 
     private Opened keys(HttpCall call, KeysAnswer answer, String path) {
@@ -59,12 +65,48 @@ public final class VersionTwo implements HttpSite {
         }
         try {
             KeysRequest request = KeysRequest.parse(method, KeyPath.parse(path), form(call));
-            return new KeysCall(request, answer, stats, calls.get(), version);
+            return afterLogin(
+                    call, answer, caller -> new KeysCall(request, answer, stats, calls.get(), caller, version));
         } catch (KeysException e) {
-            String clusterId =
-                    Long.toHexString(calls.get().reader().header(0, 0).getClusterId());
-            return begin(answer, () -> answer.fail(e, clusterId));
+
+            return begin(answer, () -> answer.fail(e, clusterId()));
         }
+    }
+
+    /** Every step of the request, its clean-up included, runs with the caller's own permissions. */
+    private Opened afterLogin(HttpCall call, KeysAnswer answer, Function<Caller, Opened> open) {
+        HttpLogin login = new HttpLogin(calls.get(), call);
+        return new Opened() {
+            private Opened request;
+
+            @Override
+            public void start() {
+                login.resolve(this::startAs, failure -> {
+                    if (!answer.isOver()) {
+                        answer.fail(KeysException.of(failure), clusterId());
+                    }
+                });
+            }
+
+            private void startAs(Caller caller) {
+                if (!answer.isOver()) {
+                    request = open.apply(caller);
+                    request.start();
+                }
+            }
+
+            @Override
+            public void cancel() {
+                answer.cancel();
+                if (request != null) {
+                    request.cancel();
+                }
+            }
+        };
+    }
+
+    private String clusterId() {
+        return Long.toHexString(calls.get().reader().header(0, 0).getClusterId());
     }
 
     private static boolean isKnown(HttpMethod method) {

@@ -9,6 +9,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
+import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.NettyClientLink;
@@ -60,7 +61,7 @@ class NodeConnectionTest implements ClientHandler {
                 }
             }
         };
-        thread.submit(() -> connection.call(new RequestWriter().status(), handler))
+        thread.submit(() -> connection.call(Caller.ANONYMOUS, new RequestWriter().status(), handler))
                 .sync();
     }
 

@@ -133,7 +133,9 @@ class LongRevisionsTest implements ClientHandler {
         }
         WatchResponse response = told.remove();
         assertTrue(response.getCanceled());
-        assertEquals("stele: a revision is too long for a watch; read the keys anew", response.getCancelReason());
+        assertEquals(
+                "stele: the events of one revision exceed 192 MiB; list the keys again and restart the watch",
+                response.getCancelReason());
     }
 
     /** So many more, on one stream. */

@@ -67,7 +67,7 @@ class RefusedListsTest implements ClientHandler {
         }
         assertFailure(
                 Status.Code.RESOURCE_EXHAUSTED,
-                "stele: the list is too long for one answer; read it in parts, with a limit, or by RangeStream");
+                "stele: range response exceeds 256 MiB; page with a limit or use RangeStream");
     }
 
     @Test

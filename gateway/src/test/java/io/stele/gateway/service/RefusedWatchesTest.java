@@ -14,6 +14,7 @@ import io.stele.gateway.port.UnreadAnswers;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.ApiError;
 import io.stele.transport.ReplySplitter;
+import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.FaceContext;
@@ -63,7 +64,7 @@ class RefusedWatchesTest implements ClientHandler {
 
     @Test
     void shouldSendThoseWhoWaitForAKeyToAnotherMember() throws Exception {
-        thread.execute(() -> new KeyWait(calls, failure::complete)
+        thread.execute(() -> new KeyWait(calls, Caller.ANONYMOUS, failure::complete)
                 .start(ByteString.copyFromUtf8("k"), ByteString.EMPTY, 1, change -> {}));
         assertFailure(Status.Code.UNAVAILABLE, "etcdserver: unhealthy cluster");
     }
@@ -71,7 +72,7 @@ class RefusedWatchesTest implements ClientHandler {
     @Test
     void shouldSayThatThereAreTooManyStreams() throws Exception {
         for (int i = 0; i <= STREAMS_MAX; i++) {
-            thread.execute(() -> new KeyWait(calls, failure::complete)
+            thread.execute(() -> new KeyWait(calls, Caller.ANONYMOUS, failure::complete)
                     .start(ByteString.copyFromUtf8("k"), ByteString.EMPTY, 1, change -> {}));
         }
         thread.submit(() -> {}).get(); // nothing was answered yet

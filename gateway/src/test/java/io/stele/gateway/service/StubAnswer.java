@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.stele.gateway.call.Answer;
 import io.stele.gateway.wire.WireMessage;
+import io.stele.transport.client.Caller;
 
 /** Whoever asks has sent nothing beside the request, stays, and is always ready. */
 abstract class StubAnswer implements Answer<WireMessage> {
@@ -30,5 +31,10 @@ abstract class StubAnswer implements Answer<WireMessage> {
     @Override
     public String metadata(Metadata.Key<String> key) {
         return null;
+    }
+
+    @Override
+    public Caller caller() {
+        return Caller.ANONYMOUS;
     }
 }

@@ -1,0 +1,58 @@
+package io.stele.gateway.http;
+
+import io.grpc.Status;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.stele.gateway.call.CallCounts;
+import io.stele.gateway.call.Callers;
+import io.stele.transport.ApiError;
+import io.stele.transport.client.Caller;
+import io.stele.transport.client.ChannelCaller;
+
+/**
+ * The identity, metadata and counters of one v3 call over JSON or WebSocket.
+ *
+ * <p>As in etcd, only a token names the user here. Browsers present their client certificate for any site's request.
+ */
+final class JsonCall {
+    private static final String METADATA = "Grpc-Metadata-";
+    private static final Status COMMON_NAME_IGNORED = Status.INVALID_ARGUMENT.withDescription(
+            "CommonName of client sending a request against gateway will be ignored and not used as expected");
+
+    private final Channel channel;
+    private final HttpHeaders headers;
+    private final Caller caller;
+    private final CallCounts counts;
+    private final long startedNs;
+
+    JsonCall(Channel channel, HttpHeaders headers, CallCounts counts) {
+        this.channel = channel;
+        this.headers = headers;
+        this.counts = counts;
+        caller = Callers.withoutCertificate(
+                channel, headers.get(METADATA + "token", headers.get(HttpHeaderNames.AUTHORIZATION)));
+        startedNs = counts.onStarted();
+    }
+
+    Caller caller() {
+        return caller;
+    }
+
+    /** The header that stands for this gRPC metadata, or null. */
+    String metadata(String name) {
+        return headers.get(METADATA + name);
+    }
+
+    void onEnd(Status.Code code) {
+        counts.onHandled(code, startedNs);
+    }
+
+    /** The JSON form of a failure. A client that relied on its certificate is told why that did not work. */
+    String failure(Status status) {
+        boolean reliedOnCertificate = ApiError.USER_NAME_EMPTY.text().equals(status.getDescription())
+                && caller.token().isEmpty()
+                && !ChannelCaller.of(channel).certificateName().isEmpty();
+        return Json.failure(reliedOnCertificate ? COMMON_NAME_IGNORED : status);
+    }
+}
