@@ -44,7 +44,7 @@ public final class HttpReplies {
         send(channel, keepAlive, response(channel, status, type, body));
     }
 
-    private static FullHttpResponse response(Channel channel, HttpResponseStatus status, String type, String body) {
+    static FullHttpResponse response(Channel channel, HttpResponseStatus status, String type, String body) {
         ByteBuf bytes = bytes(channel, body);
         FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, bytes);
         response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, bytes.readableBytes());
@@ -65,7 +65,7 @@ public final class HttpReplies {
         return bytes;
     }
 
-    private static void send(Channel channel, boolean keepAlive, FullHttpResponse response) {
+    static void send(Channel channel, boolean keepAlive, FullHttpResponse response) {
         if (!keepAlive) {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         }

@@ -9,7 +9,7 @@ import io.stele.gateway.node.StatusReader;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** What is no call of the API: versions, health, metrics. */
+/** The HTTP routes outside the API: version, health, metrics and the status page. */
 final class Pages {
     private final Supplier<NodeCalls> calls;
     private final String version;
@@ -23,12 +23,16 @@ final class Pages {
     }
 
     void answer(HttpCall call) {
+        answer(call, false);
+    }
+
+    private void answer(HttpCall call, boolean isMetricsListener) {
         String path = call.uri().path();
         boolean isCheck = path.equals("/livez")
                 || path.equals("/readyz")
                 || path.startsWith("/livez/")
                 || path.startsWith("/readyz/");
-        if (!isCheck && !List.of("/version", "/health", "/metrics").contains(path)) {
+        if (!isCheck && !List.of("/version", "/health", "/metrics").contains(path) && !StatusPage.serves(path)) {
             notFound(call);
         } else if (!call.request().method().equals(HttpMethod.GET)) {
             HttpReplies.notAllowed(call.channel(), call.keepAlive());
@@ -39,17 +43,19 @@ final class Pages {
             call.reply(HttpResponseStatus.OK, HttpReplies.JSON, versions());
         } else if (path.equals("/health")) {
             new HealthChecks(calls.get(), version, health).health(call);
-        } else {
+        } else if (path.equals("/metrics")) {
             new MetricsPage(calls.get(), version, methods, health).answer(call);
+        } else {
+            new StatusPage(calls.get(), version, call).answer(isMetricsListener);
         }
     }
 
-    /** Health and metrics alone. */
+    /** Health, metrics, and the status page without key names. */
     void answerMetrics(HttpCall call) {
         if (call.uri().path().equals("/version")) {
             notFound(call);
         } else {
-            answer(call);
+            answer(call, true);
         }
     }
 

@@ -3,6 +3,7 @@ package io.stele.gateway.node;
 import io.stele.gateway.etcdserverpb.DowngradeInfo;
 import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.DiagnosticsReplyDecoder;
 import io.stele.transport.codec.MetricsReplyDecoder;
 import io.stele.transport.codec.StatusReplyDecoder;
 import java.util.List;
@@ -53,6 +54,14 @@ public final class StatusReader {
         return new MetricsReplyDecoder()
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version())
                 .page();
+    }
+
+    /** The node's diagnostics, as JSON. */
+    public static String diagnostics(MessageSequence reply) {
+        ReplyReader.expect(reply, DiagnosticsReplyDecoder.TEMPLATE_ID);
+        return new DiagnosticsReplyDecoder()
+                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version())
+                .json();
     }
 
     /** Oldest revision that is readable. */

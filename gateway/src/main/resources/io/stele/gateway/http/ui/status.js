@@ -1,0 +1,214 @@
+// Polls /ui/data and renders it. Text from the cluster enters the page only as text nodes.
+
+import {Charts, STAGE_COLORS} from './charts.js';
+import {age, bytes, clock, count, duration} from './format.js';
+
+const POLL_MS = 1000;
+const TIMEOUT_MS = 10000;
+const NO_LEADER = '0';
+const ALARM_ADVICE = {
+  NOSPACE: 'writes are refused. Free space or compact, then run "stelectl alarm disarm".',
+  CORRUPT: 'its data failed a consistency check. See its log.',
+};
+
+const byId = id => document.getElementById(id);
+
+/** The Authorization header. It is never stored, so reloading the page signs out. */
+let authorization = null;
+let charts = null;
+let updatedMs = null;
+
+function element(tag, properties, ...children) {
+  const made = Object.assign(document.createElement(tag), properties);
+  made.append(...children);
+  return made;
+}
+
+const badge = (kind, text) => element('span', {className: `badge ${kind}`}, text);
+const muted = text => element('span', {className: 'muted'}, text);
+
+/** Replaces a section's content unless it is unchanged or holds text that the user has selected. */
+function fill(id, ...children) {
+  const section = byId(id);
+  const next = section.cloneNode(false);
+  next.append(...children);
+  const selection = getSelection();
+  if (!section.isEqualNode(next) && (selection.isCollapsed || !section.contains(selection.anchorNode))) {
+    section.replaceChildren(...next.childNodes);
+  }
+}
+
+function table(headings, rows) {
+  if (rows.length === 0) return muted('None since this member started.');
+  const row = (tag, cells) => element('tr', {}, ...cells.map(cell => element(tag, {}, cell)));
+  return element('table', {},
+    element('thead', {}, row('th', headings)), element('tbody', {}, ...rows.map(cells => row('td', cells))));
+}
+
+const memberName = (data, id) => id === NO_LEADER ? 'none' : data.members.find(member => member.id === id)?.name || id;
+const newestFirst = events => [...events].sort((a, b) => a.ageMs - b.ageMs);
+const parseAlarm = error => /memberID:(\d+)\s+alarm:(\w+)/.exec(error);
+
+function showHealth(kind, label, problems) {
+  byId('health').className = `badge ${kind}`;
+  fill('health', label);
+  fill('problems', ...problems.map(text => element('p', {className: kind}, text)));
+  document.title = `${label} · Stele`;
+}
+
+function explain(data, error) {
+  const alarm = parseAlarm(error);
+  if (alarm) {
+    const member = alarm[1] === '0' ? 'the cluster' : memberName(data, BigInt(alarm[1]).toString(16));
+    return `${alarm[2]} alarm on ${member}: ${ALARM_ADVICE[alarm[2]]}`;
+  }
+  return error === 'etcdserver: no leader'
+    ? 'This member has no leader. Writes and linearizable reads fail until a majority of members elects one.'
+    : error;
+}
+
+function renderHealth(data) {
+  const unreachable = data.members.filter(member => !member.active && member.id !== data.memberId);
+  const problems = [
+    ...data.errors.map(error => explain(data, error)),
+    ...unreachable.map(member => `${member.name || member.id} is unreachable from this member.`),
+  ];
+  if (data.leaderId === NO_LEADER) showHealth('bad', 'No leader', problems);
+  else if (data.errors.length > 0) showHealth('bad', 'Unhealthy', problems);
+  else if (unreachable.length > 0) showHealth('warn', 'Degraded', problems);
+  else showHealth('good', 'Healthy', problems);
+}
+
+function renderTiles(data) {
+  const {metrics} = data;
+  const tile = (title, value, detail) =>
+    element('div', {className: 'card'}, muted(title), element('strong', {}, value), muted(detail));
+  const alarms = data.errors.map(parseAlarm).filter(Boolean).map(alarm => alarm[2]);
+  fill('tiles',
+    tile('Leader', memberName(data, data.leaderId), `term ${count(data.term)}`),
+    tile('Alarms', count(alarms.length), [...new Set(alarms)].join(', ') || 'none raised'),
+    tile('Keys', count(metrics.etcd_debugging_mvcc_keys_total), `revision ${count(data.revision)}`),
+    tile('Watches', count(metrics.etcd_debugging_mvcc_watcher_total), `${count(metrics.stele_leases)} leases`),
+    tile('Database in use', bytes(metrics.etcd_mvcc_db_total_size_in_use_in_bytes),
+      `quota ${bytes(metrics.etcd_server_quota_backend_bytes)}`),
+    tile('Disk free', bytes(metrics.stele_disk_free_bytes),
+      `page file ${bytes(metrics.etcd_mvcc_db_total_size_in_bytes)}`),
+    tile('Resident memory', bytes(metrics.process_resident_memory_bytes),
+      `heap ${bytes(metrics.stele_heap_used_bytes)}`));
+}
+
+function statusLink(member) {
+  const url = member.clientUrls?.find(candidate => /^https?:\/\//.test(candidate));
+  return url ? element('a', {href: `${url}/ui`, rel: 'noreferrer'}, url) : member.clientUrls?.[0] ?? '–';
+}
+
+function memberRow(data, member) {
+  const connection = member.active ? badge('good', 'connected') : badge('bad', 'unreachable');
+  const role = member.learner ? 'learner' : 'follower';
+  return [
+    member.name || muted('not started'),
+    element('code', {}, member.id),
+    member.id === data.leaderId ? badge('leader', 'leader') : role,
+    member.id === data.memberId ? muted('this member') : connection,
+    count(member.lag < 0 ? null : member.lag),
+    member.release || '–',
+    member.featureLevel || '–',
+    statusLink(member),
+  ];
+}
+
+function renderMembers(data) {
+  const hint = data.leaderId === data.memberId ? '' : " · replication lag is shown on the leader's page";
+  fill('members-note', `commit index ${count(data.commitIndex)} · applied ${count(data.appliedIndex)}${hint}`);
+  fill('members', table(
+    ['Name', 'ID', 'Role', 'Connection', 'Lag (entries)', 'Release', 'Feature level', 'Client URL'],
+    [...data.members].sort((a, b) => a.name.localeCompare(b.name)).map(member => memberRow(data, member))));
+}
+
+function stageBar(stages) {
+  const parts = Object.entries(stages);
+  const describe = ([name, ns]) => `${name} ${duration(ns)}`;
+  const bar = element('span', {className: 'stages'}, ...parts.map(([name, ns]) => {
+    const part = element('span', {});
+    Object.assign(part.style, {flexGrow: ns, background: STAGE_COLORS[name] ?? 'gray'});
+    return part;
+  }));
+  const longest = [...parts].sort((a, b) => b[1] - a[1]).slice(0, 1);
+  return element('span', {title: parts.map(describe).join('\n')}, bar, ...longest.map(describe));
+}
+
+function renderEvents(data) {
+  fill('leader-changes', table(['When', 'Term', 'Leader', 'Cause'], newestFirst(data.leaderChanges).map(change =>
+    [`${age(change.ageMs)} ago`, count(change.term), memberName(data, change.leader), change.cause])));
+  fill('slow-requests', table(
+    ['When', 'Operation', 'Key range', 'Size', 'Client', 'Total', 'Longest stage', 'Outcome'],
+    newestFirst(data.slowRequests).map(request => [
+      `${age(request.ageMs)} ago`,
+      request.operation,
+      request.range == null
+        ? muted('hidden on the metrics listener')
+        : element('code', {className: 'key', title: request.range}, request.range),
+      bytes(request.bytes),
+      request.client ?? '–',
+      duration(request.totalNs),
+      stageBar(request.stages),
+      request.outcome,
+    ])));
+}
+
+function render(data) {
+  Object.assign(byId('dashboard'), {hidden: false, className: ''});
+  byId('sign-out').hidden = !authorization;
+  fill('identity', `member ${memberName(data, data.memberId)} · cluster ${data.clusterId} · up ${age(data.uptimeMs)}`);
+  renderHealth(data);
+  renderTiles(data);
+  renderMembers(data);
+  renderEvents(data);
+  charts ??= new Charts(byId('throughput'), byId('latency'), byId('quantile'));
+  charts.add(data);
+  updatedMs = Date.now();
+}
+
+function showLogin(message) {
+  showHealth('warn', 'Sign-in required', authorization ? [message] : []);
+  authorization = null;
+  byId('dashboard').hidden = true;
+  byId('sign-out').hidden = true;
+  byId('login').hidden = false;
+  byId('password').focus();
+}
+
+function showFailure(error) {
+  const shown = updatedMs ? ` The data below is from ${clock(updatedMs)}.` : '';
+  showHealth('bad', 'Unavailable', [`Cannot get this member's status (${error.message}); retrying.${shown}`]);
+  byId('dashboard').className = 'stale';
+  charts?.add(null);
+}
+
+async function poll() {
+  try {
+    const headers = authorization ? {authorization} : {};
+    const response = await fetch('/ui/data', {headers, signal: AbortSignal.timeout(TIMEOUT_MS)});
+    const body = await response.json();
+    if (response.status === 401 || response.status === 403) {
+      showLogin(body.message);
+      return;
+    }
+    if (!response.ok) throw new Error(body.message);
+    render(body);
+  } catch (error) {
+    showFailure(error);
+  }
+  setTimeout(poll, POLL_MS);
+}
+
+byId('login').addEventListener('submit', event => {
+  event.preventDefault();
+  const utf8 = new TextEncoder().encode(`${byId('user').value}:${byId('password').value}`);
+  authorization = `Basic ${btoa(String.fromCharCode(...utf8))}`;
+  byId('password').value = '';
+  byId('login').hidden = true;
+  poll();
+});
+
+poll();
