@@ -1,0 +1,248 @@
+package io.stele.gateway;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.stele.gateway.SecuredNode.Role;
+import io.stele.gateway.etcdserverpb.CompactionRequest;
+import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
+import io.stele.gateway.etcdserverpb.PutRequest;
+import io.stele.gateway.etcdserverpb.RangeRequest;
+import io.stele.gateway.etcdserverpb.TxnRequest;
+import io.stele.gateway.etcdserverpb.WatchRequest;
+import io.stele.gateway.node.AuthChangeRequest;
+import io.stele.gateway.node.RequestWriter;
+import io.stele.gateway.node.RequestWriter.MemberChange;
+import io.stele.transport.ApiError;
+import io.stele.transport.MessageTable;
+import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.Access;
+import io.stele.transport.codec.AuthChange;
+import io.stele.transport.codec.AuthQuestion;
+import io.stele.transport.codec.CloseSessionRequestEncoder;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.OpenSessionRequestEncoder;
+import io.stele.transport.codec.PingRequestEncoder;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Request type × protocol × role. A method of the API or a request of the schema without a case fails the test. */
+final class PermissionMatrixTest {
+    private static final long REVOKED_LEASE = 2;
+    private static SecuredNode secured;
+
+    private final List<String> mismatches = new ArrayList<>();
+
+    private record V3Case(String method, String route, Role least, Status.Code allowed, String text) {
+        Message request() {
+            return V3Calls.request(method, text);
+        }
+    }
+
+    private record NativeCase(Role least, Status.Code allowed, ByteString frame) {
+        String type() {
+            return MessageTable.name(RequestFrame.templateId(new UnsafeBuffer(frame.toByteArray()), 0));
+        }
+    }
+
+    private interface Attempt {
+        Status with(String token) throws Exception;
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        secured = new SecuredNode(directory);
+        secured.asRoot("LeaseGrant", "ID:1 TTL:900");
+        secured.asRoot("Campaign", "name:'k/e' lease:1");
+        grantLeaseToRevoke();
+    }
+
+    @AfterAll
+    static void stop() {
+        secured.close();
+    }
+
+    @Test
+    void shouldHaveACaseForEveryRequestType() throws IOException {
+        assertEquals(
+                V3Calls.METHODS.keySet(), v3Cases().stream().map(V3Case::method).collect(Collectors.toSet()));
+        Set<String> missing = IntStream.rangeClosed(0, MessageTable.TEMPLATE_ID_MAX)
+                .filter(id -> MessageTable.kind(id).isClientRequest())
+                .mapToObj(MessageTable::name)
+                .collect(Collectors.toCollection(TreeSet::new));
+        nativeCases().forEach(one -> missing.remove(one.type()));
+        // The first has no reply, and the second is valid only inside a transaction.
+        assertEquals(Set.of("CancelRequest", "NoOperation"), missing);
+    }
+
+    @Test
+    void shouldEnforcePermissionsOverGrpcJsonAndWebSocket() throws Exception {
+        V3Calls calls = secured.calls;
+        for (V3Case one : v3Cases()) {
+            check("gRPC", one.method, one.least, one.allowed, token -> calls.grpc(token, one.method, one.text));
+            if (!one.route.equals("-")) {
+                check("JSON", one.method, one.least, one.allowed, token -> calls.json(token, one.route, one.request()));
+                check(
+                        "WebSocket",
+                        one.method,
+                        one.least,
+                        one.allowed,
+                        token -> calls.webSocket(token, one.route, one.request()));
+            }
+        }
+        assertEquals(List.of(), mismatches);
+    }
+
+    @Test
+    void shouldEnforcePermissionsOverTheNativeProtocol() throws Exception {
+        for (NativeCase one : nativeCases()) {
+            check("native", one.type(), one.least, one.allowed, token -> {
+                try (NativeCalls connection = new NativeCalls(secured.node.port(), token)) {
+                    return connection.call(one.frame.toByteArray());
+                }
+            });
+        }
+        assertEquals(List.of(), mismatches);
+    }
+
+    @Test
+    void shouldEnforcePermissionsOverV2AndOnPages() throws Exception {
+        checkHttp(Role.WRITER, "PUT", "/v2/keys/a?value=1", "/v2/keys/t?value=1&ttl=900", "/v2/keys/{user}?dir=true");
+        checkHttp(Role.WRITER, "POST", "/v2/keys/queue?value=1");
+        checkHttp(Role.WRITER, "DELETE", "/v2/keys/{user}?dir=true");
+        checkHttp(Role.READER, "GET", "/v2/keys/a", "/v2/keys/?recursive=true", "/v2/keys/a?wait=true&waitIndex=1");
+        checkHttp(Role.NO_ROLE, "GET", "/v2/members", "/v2/members/leader", "/v2/machines");
+        checkHttp(Role.NO_ROLE, "GET", "/v2/stats/self", "/v2/stats/leader", "/v2/stats/store");
+        checkHttp(Role.ANONYMOUS, "GET", "/health", "/livez", "/readyz", "/metrics", "/version", "/", "/ui");
+        checkHttp(Role.ROOT, "GET", "/ui/data");
+        assertEquals(List.of(), mismatches);
+    }
+
+    private void checkHttp(Role least, String method, String... paths) throws Exception {
+        for (String path : paths) {
+            for (Role role : Role.values()) {
+                String login = role == Role.ANONYMOUS ? "" : SecuredNode.basic(role.user(), SecuredNode.PASSWORD);
+                // A role that may not write aims at the writer's key, which exists.
+                String owned = path.replace("{user}", role == Role.ROOT ? "root" : "writer");
+                var response = secured.http(secured.node.port(), method, owned, login);
+                Set<Integer> expected = role.compareTo(least) >= 0 ? Set.of(200, 201) : Set.of(401, 403);
+                if (!expected.contains(response.statusCode())) {
+                    mismatches.add(response + " as " + role + ": " + response.body());
+                }
+            }
+        }
+    }
+
+    private void check(String protocol, String type, Role least, Status.Code allowed, Attempt attempt)
+            throws Exception {
+        for (Role role : Role.values()) {
+            Status found = attempt.with(secured.token(role));
+            ApiError denial = role == Role.ANONYMOUS ? ApiError.USER_NAME_EMPTY : ApiError.PERMISSION_DENIED;
+            boolean isRight = role.compareTo(least) >= 0
+                    ? found.getCode() == allowed
+                    : found.getCode().value() == denial.code().value()
+                            && denial.text().equals(found.getDescription());
+            if (!isRight) {
+                mismatches.add(protocol + " " + type + " as " + role + ": " + found);
+            }
+            if (found.isOk() && type.equals("AuthDisable")) {
+                secured.enable();
+            } else if (found.isOk() && type.startsWith("LeaseRevoke")) {
+                grantLeaseToRevoke();
+            }
+        }
+    }
+
+    private static void grantLeaseToRevoke() {
+        secured.asRoot("LeaseGrant", "TTL:900 ID:" + REVOKED_LEASE);
+        secured.asRoot("Put", "key:'k/leased' lease:" + REVOKED_LEASE);
+    }
+
+    private static List<V3Case> v3Cases() throws IOException {
+        try (InputStream in = PermissionMatrixTest.class.getResourceAsStream("/v3-permissions.txt")) {
+            return new String(in.readAllBytes(), UTF_8)
+                    .lines()
+                    .filter(line -> !line.startsWith("#"))
+                    .map(line -> (line + ' ').split(" +", 5))
+                    .map(row -> new V3Case(row[0], row[1], Role.valueOf(row[2]), Status.Code.valueOf(row[3]), row[4]))
+                    .toList();
+        }
+    }
+
+    private static List<NativeCase> nativeCases() {
+        RequestWriter out = new RequestWriter();
+        WatchRequest watch = (WatchRequest) V3Calls.request("Watch", "create_request{key:'k/a'}");
+        return List.of(
+                fixed(Role.ANONYMOUS, PingRequestEncoder.TEMPLATE_ID, PingRequestEncoder.BLOCK_LENGTH),
+                fixed(Role.NO_ROLE, OpenSessionRequestEncoder.TEMPLATE_ID, OpenSessionRequestEncoder.BLOCK_LENGTH),
+                fixed(Role.NO_ROLE, CloseSessionRequestEncoder.TEMPLATE_ID, CloseSessionRequestEncoder.BLOCK_LENGTH),
+                ok(Role.READER, out.range((RangeRequest) V3Calls.request("Range", "key:'k/a'"))),
+                ok(Role.WRITER, out.put((PutRequest) V3Calls.request("Put", "key:'k/a'"))),
+                ok(Role.WRITER, out.deleteRange((DeleteRangeRequest) V3Calls.request("DeleteRange", "key:'k/b'"))),
+                ok(Role.WRITER, out.txn((TxnRequest) V3Calls.request("Txn", "failure{request_put{key:'k/a'}}"))),
+                of(Role.ROOT, Status.Code.OUT_OF_RANGE, out.compact((CompactionRequest)
+                        V3Calls.request("Compact", "revision:99999"))),
+                ok(Role.READER, out.watchCreate(watch.getCreateRequest(), false)),
+                ok(Role.ANONYMOUS, out.watchCancel(1)),
+                ok(Role.ANONYMOUS, out.watchProgress()),
+                ok(Role.NO_ROLE, out.leaseGrant(0, 900)),
+                ok(Role.WRITER, out.leaseRevoke(REVOKED_LEASE)),
+                ok(Role.WRITER, out.leaseKeepAlive(1)),
+                ok(Role.READER, out.leaseTimeToLive(1, true)),
+                ok(Role.READER, out.leases()),
+                ok(Role.NO_ROLE, out.memberList(true)),
+                of(Role.ROOT, Status.Code.NOT_FOUND, out.memberChange(MemberChange.REMOVE, 9, List.of())),
+                of(Role.ROOT, Status.Code.FAILED_PRECONDITION, out.moveLeader(9)),
+                ok(Role.NO_ROLE, out.alarm(0, 0, 0)),
+                ok(Role.ROOT, out.alarm(2, 0, 1)),
+                ok(Role.NO_ROLE, out.status()),
+                ok(Role.ANONYMOUS, out.metrics()),
+                ok(Role.ROOT, out.diagnostics()),
+                ok(Role.ROOT, out.snapshot()),
+                ok(Role.ROOT, out.defragment()),
+                ok(Role.ROOT, out.hashKv(0)),
+                of(Role.ROOT, Status.Code.UNIMPLEMENTED, out.downgrade(0, "3.6")),
+                ok(Role.ROOT, out.auth(AuthChangeRequest.of(AuthChange.USER_GRANT, "reader", "reader"))),
+                ok(Role.ROOT, out.auth(AuthQuestion.USERS, "")),
+                ok(Role.ANONYMOUS, out.auth(AuthQuestion.STATUS, "")),
+                ok(Role.ANONYMOUS, out.authenticate("reader", SecuredNode.PASSWORD)),
+                ok(Role.NO_ROLE, out.accessCheck(Access.USER)),
+                ok(Role.ROOT, out.accessCheck(Access.ROOT)));
+    }
+
+    private static NativeCase ok(Role least, RequestWriter request) {
+        return of(least, Status.Code.OK, request);
+    }
+
+    private static NativeCase of(Role least, Status.Code allowed, RequestWriter request) {
+        return new NativeCase(
+                least, allowed, ByteString.copyFrom(request.buffer().byteArray(), 0, request.length()));
+    }
+
+    /** A message without variable parts, with every field zero. */
+    private static NativeCase fixed(Role least, int templateId, int blockLength) {
+        byte[] frame = new byte[MessageHeaderEncoder.ENCODED_LENGTH + blockLength];
+        new MessageHeaderEncoder()
+                .wrap(new UnsafeBuffer(frame), 0)
+                .blockLength(blockLength)
+                .templateId(templateId)
+                .schemaId(MessageHeaderEncoder.SCHEMA_ID)
+                .version(MessageHeaderEncoder.SCHEMA_VERSION);
+        return new NativeCase(least, Status.Code.OK, ByteString.copyFrom(frame));
+    }
+}
