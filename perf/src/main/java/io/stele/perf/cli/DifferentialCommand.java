@@ -22,37 +22,43 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Sends the same requests to Stele and to etcd, over etcd's protocol, and compares answers, codes, texts:",
-            "ranges, puts, transactions nested and not, compactions, leases, users and roles, wrong ones included.",
-            "Starts a server of each, unless it is given two that are empty. Exit code 1 if an answer differs."
+            "Sends the same gRPC requests to Stele and etcd and compares responses, codes and error texts.",
+            "Covers keys, transactions, compaction, leases, watches, users, roles, maintenance and membership.",
+            "Starts both servers unless endpoints are given. Exits with 1 if a response differs."
         })
 final class DifferentialCommand implements Callable<Integer> {
     private static final int PERCENT = 100;
 
-    @Option(names = "--requests", paramLabel = "N", description = "Default: ${DEFAULT-VALUE}")
+    @Option(names = "--requests", paramLabel = "N", description = "Number of requests. Default: ${DEFAULT-VALUE}")
     private int requests = 100_000;
 
-    @Option(names = "--seed", paramLabel = "N", description = "The same seed sends the same. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "Seed of the request generator. Default: ${DEFAULT-VALUE}")
     private long seed = 1;
 
     @Option(
             names = "--users",
             paramLabel = "PERCENT",
-            description = "Of the requests are about users and roles. Default: ${DEFAULT-VALUE}")
+            description = "Share of user and role requests. Default: ${DEFAULT-VALUE}")
     private int userPercent = 10;
+
+    @Option(names = "--auth", description = "Enable authentication and send each request as a random user.")
+    private boolean auth;
 
     @Option(
             names = "--endpoints",
             paramLabel = "HOST:PORT",
             converter = EndpointConverter.class,
-            description = "An empty stele. Default: one of its own")
+            description = "An empty Stele server. Default: start one")
     private String endpoint;
 
     @Option(
             names = "--peer-endpoints",
             paramLabel = "HOST:PORT",
             converter = EndpointConverter.class,
-            description = "An empty etcd, likewise.")
+            description = "An empty etcd server. Default: start the etcd on the PATH")
     private String peer;
 
     @Spec
@@ -73,7 +79,7 @@ final class DifferentialCommand implements Callable<Integer> {
         if ((endpoint == null) != (peer == null)) {
             throw new ParameterException(spec.commandLine(), "--endpoints and --peer-endpoints go together");
         }
-        DifferentialPlan plan = new DifferentialPlan(requests, seed, userPercent);
+        DifferentialPlan plan = new DifferentialPlan(requests, seed, userPercent, auth);
         IntConsumer progress = done -> {
             console.out().println("requests " + Figures.count(done) + " of " + Figures.count(requests));
             console.out().flush();
@@ -96,10 +102,14 @@ final class DifferentialCommand implements Callable<Integer> {
                     Figures.count(result.refused().getOrDefault(kind.getKey(), 0))));
         }
         console.out().print(TextTable.format(List.of("request", "sent", "refused"), rows));
+        console.out()
+                .println("compared with etcd " + result.etcdVersion()
+                        + (auth ? "; permission denied: " + Figures.count(result.denied()) : ""));
+        result.omissions().forEach(omission -> console.out().println("omitted  " + omission));
         result.differences().forEach(difference -> console.out().println("differs  " + difference));
         console.out()
                 .println((result.differences().isEmpty() ? "PASS" : "FAIL") + "  " + Figures.count(sent)
                         + " requests of seed " + seed + ", "
-                        + result.differences().size() + " answered otherwise");
+                        + result.differences().size() + " differences");
     }
 }

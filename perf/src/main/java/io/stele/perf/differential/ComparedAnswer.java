@@ -1,12 +1,17 @@
 package io.stele.perf.differential;
 
 import com.google.protobuf.Message;
+import io.stele.gateway.etcdserverpb.AuthenticateResponse;
+import io.stele.gateway.etcdserverpb.HashKVResponse;
+import io.stele.gateway.etcdserverpb.HashResponse;
 import io.stele.gateway.etcdserverpb.LeaseLeasesResponse;
 import io.stele.gateway.etcdserverpb.LeaseStatus;
 import io.stele.gateway.etcdserverpb.LeaseTimeToLiveResponse;
+import io.stele.gateway.etcdserverpb.MemberListResponse;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
+import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.mvccpb.KeyValue;
 import java.util.Comparator;
@@ -58,7 +63,23 @@ final class ComparedAnswer {
                             .sorted()
                             .toList();
         }
-        return masked;
+        return withoutServerDetails(masked);
+    }
+
+    /** Tokens, IDs, URLs, file sizes and hash functions are each server's own. */
+    private static Object withoutServerDetails(Message response) {
+        if (response instanceof AuthenticateResponse || response instanceof HashResponse) {
+            return header(response);
+        } else if (response instanceof HashKVResponse hash) {
+            return List.of(hash.getHeader(), hash.getCompactRevision());
+        } else if (response instanceof StatusResponse status) {
+            return List.of(status.getHeader(), status.getErrorsList(), status.getIsLearner());
+        } else if (response instanceof MemberListResponse list) {
+            return list.getMembersList().stream()
+                    .map(member -> member.getIsLearner())
+                    .toList();
+        }
+        return response;
     }
 
     /** Since etcd 3.7 a range of keys alone tells no leases. */

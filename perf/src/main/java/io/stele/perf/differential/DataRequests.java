@@ -6,6 +6,7 @@ import io.stele.gateway.etcdserverpb.CompactionRequest;
 import io.stele.gateway.etcdserverpb.Compare;
 import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
 import io.stele.gateway.etcdserverpb.LeaseGrantRequest;
+import io.stele.gateway.etcdserverpb.LeaseKeepAliveRequest;
 import io.stele.gateway.etcdserverpb.LeaseLeasesRequest;
 import io.stele.gateway.etcdserverpb.LeaseRevokeRequest;
 import io.stele.gateway.etcdserverpb.LeaseTimeToLiveRequest;
@@ -13,6 +14,10 @@ import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
+import io.stele.gateway.etcdserverpb.WatchCreateRequest;
+import io.stele.gateway.etcdserverpb.WatchRequest;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 
 /** Requests for keys and leases from a seed, over few of both so that they meet; wrong ones among them. */
@@ -23,6 +28,9 @@ final class DataRequests {
     private final Random random;
     /** Where the store is by now, so that revisions asked for are near. */
     private long revision = 1;
+
+    /** No compaction so far has gone beyond this revision. */
+    private long compacted;
 
     DataRequests(long seed) {
         random = new Random(seed);
@@ -47,12 +55,35 @@ final class DataRequests {
             return txn(3);
         }
         if (dice < 930) {
+            long target = revision - 40 + random.nextInt(45);
+            compacted = Math.max(compacted, target);
             return CompactionRequest.newBuilder()
-                    .setRevision(revision - 40 + random.nextInt(45))
+                    .setRevision(target)
                     .setPhysical(random.nextBoolean())
                     .build();
         }
         return lease(dice);
+    }
+
+    /** Streaming, maintenance and membership requests, one of each. None changes the store. */
+    List<Message> others() {
+        List<Message> requests = new ArrayList<>(OperatorRequests.all(revision + 1));
+        requests.add(LeaseKeepAliveRequest.newBuilder().setID(leaseId()).build());
+        requests.add(
+                watch(WatchCreateRequest.newBuilder().setKey(key()).setRangeEnd(oneIn(2) ? key() : ByteString.EMPTY)));
+        if (revision > compacted + 2) {
+            // Every revision has an event on some key, so this watch replays history up to the newest.
+            requests.add(watch(WatchCreateRequest.newBuilder()
+                    .setKey(NO_END)
+                    .setRangeEnd(NO_END)
+                    .setPrevKv(oneIn(2))
+                    .setStartRevision(Math.max(compacted + 2, near()))));
+        }
+        return requests;
+    }
+
+    private static WatchRequest watch(WatchCreateRequest.Builder create) {
+        return WatchRequest.newBuilder().setCreateRequest(create).build();
     }
 
     private Message lease(int dice) {

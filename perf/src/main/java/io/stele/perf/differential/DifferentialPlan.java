@@ -1,10 +1,11 @@
 package io.stele.perf.differential;
 
 /**
- * What is sent.
+ * The requests of one run.
  *
- * @param requests so many
- * @param seed of which
- * @param userPercent share of requests for users and roles among them
+ * @param requests how many
+ * @param seed seed of the generators
+ * @param userPercent share of user and role requests
+ * @param auth whether authentication is enabled and each request comes from a random user
  */
-public record DifferentialPlan(int requests, long seed, int userPercent) {}
+public record DifferentialPlan(int requests, long seed, int userPercent, boolean auth) {}

@@ -4,10 +4,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What came back.
+ * The outcome of one run.
  *
- * @param sent how many of each kind of request
- * @param refused how many of these both servers refused alike
- * @param differences each in words, the first few: a store that once differs does so again and again
+ * @param etcdVersion the version that etcd reported
+ * @param sent requests by type
+ * @param refused of those, the ones that Stele refused
+ * @param denied requests refused with "permission denied"
+ * @param differences the first few: once the stores differ, most responses do
+ * @param omissions what could not be compared with this version of etcd
  */
-public record DifferentialResult(Map<String, Integer> sent, Map<String, Integer> refused, List<String> differences) {}
+public record DifferentialResult(
+        String etcdVersion,
+        Map<String, Integer> sent,
+        Map<String, Integer> refused,
+        int denied,
+        List<String> differences,
+        List<String> omissions) {}

@@ -1,6 +1,9 @@
 package io.stele.perf.differential;
 
 import com.google.protobuf.Message;
+import io.stele.gateway.etcdserverpb.RangeRequest;
+import io.stele.gateway.etcdserverpb.StatusRequest;
+import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.perf.crash.NodeProcess;
 import io.stele.perf.crash.ScratchDirectory;
 import io.stele.perf.load.BenchException;
@@ -10,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /** The same requests to Stele and to etcd, one after the other: the same answers, codes and texts. */
@@ -17,17 +21,27 @@ public final class DifferentialRun {
     private static final int DIFFERENCES_MAX = 10;
     private static final int TELL_EVERY = 10_000;
     private static final int PERCENT = 100;
+    private static final int OTHERS_EVERY = 500;
+    private static final int PERMISSION_CHANGE_PERCENT = 3;
 
     /** The least there is: what takes time in a hash is not compared. */
     private static final int BCRYPT_COST = 4;
 
     private final DifferentialPlan plan;
     private final IntConsumer progress;
+    private final ServerCalls ours;
+    private final ServerCalls theirs;
+    private final DataRequests data;
     private final Map<String, Integer> sent = new TreeMap<>();
     private final Map<String, Integer> refused = new TreeMap<>();
     private final List<String> differences = new ArrayList<>();
+    private int sentCount;
+    private int deniedCount;
 
-    private DifferentialRun(DifferentialPlan plan, IntConsumer progress) {
+    private DifferentialRun(DifferentialPlan plan, IntConsumer progress, ServerCalls ours, ServerCalls theirs) {
+        this.ours = ours;
+        this.theirs = theirs;
+        data = new DataRequests(plan.seed());
         this.plan = plan;
         this.progress = progress;
     }
@@ -57,42 +71,95 @@ public final class DifferentialRun {
 
     /** Between two empty servers. */
     public static DifferentialResult run(DifferentialPlan plan, String stele, String etcd, IntConsumer progress) {
-        DifferentialRun run = new DifferentialRun(plan, progress);
-        try (UnaryCalls ours = new UnaryCalls(stele);
-                UnaryCalls theirs = new UnaryCalls(etcd)) {
-            run.compare(ours, theirs);
+
+        try (ServerCalls ours = new ServerCalls(stele);
+                ServerCalls theirs = new ServerCalls(etcd)) {
+            return new DifferentialRun(plan, progress, ours, theirs).compareAll();
         }
-        return new DifferentialResult(run.sent, run.refused, run.differences);
     }
 
-    private void compare(UnaryCalls ours, UnaryCalls theirs) {
-        DataRequests data = new DataRequests(plan.seed());
+    private DifferentialResult compareAll() {
+        EtcdVersion version =
+                new EtcdVersion(((StatusResponse) require(theirs, StatusRequest.getDefaultInstance())).getVersion());
         Random random = new Random(~plan.seed());
         UserRequests users = new UserRequests(random);
-        for (int i = 0; i < plan.requests() && differences.size() < DIFFERENCES_MAX; i++) {
+        Identities identities = new Identities(random, version);
+        if (plan.auth()) {
+            enableAuth(ours);
+            enableAuth(theirs);
+        }
+        Function<Message, String> sender = plan.auth() ? identities::sender : request -> Identities.ANONYMOUS;
+        for (int round = 0; !isDone(); round++) {
+            if (round % OTHERS_EVERY == 0) { // the first time on an empty store
+                data.others().forEach(request -> compare(sender.apply(request), request));
+            }
+            if (plan.auth() && random.nextInt(PERCENT) < PERMISSION_CHANGE_PERCENT) {
+                compare(Identities.ROOT, identities.permissionChange());
+            }
             Message request = random.nextInt(PERCENT) < plan.userPercent() ? users.next() : data.next();
-            Object expected = theirs.answer(request);
-            Object found = ours.answer(request);
-            count(request, found);
-            String expectedText = String.valueOf(ComparedAnswer.of(request, expected));
-            String foundText = String.valueOf(ComparedAnswer.of(request, found));
-            if (!expectedText.equals(foundText)) {
-                differences.add("request " + i + ": " + kind(request) + " " + oneLine(request) + ": etcd answers "
-                        + oneLine(expectedText) + ", stele " + oneLine(foundText));
-            }
-            if (expected instanceof Message message) {
-                data.seen(ComparedAnswer.header(message).getRevision());
-            }
-            if ((i + 1) % TELL_EVERY == 0) {
-                progress.accept(i + 1);
+            String user = sender.apply(request);
+            compare(user, request);
+            // etcd sorts each chunk of a stream by itself, so only the order by key can be compared.
+            if (version.hasRangeStream()
+                    && request instanceof RangeRequest range
+                    && range.getSortTarget() == RangeRequest.SortTarget.KEY) {
+                compare("RangeStream", user, range, server -> server.streamed(user, range));
             }
         }
+
+        return new DifferentialResult(
+                version.text(), sent, refused, deniedCount, differences, version.omissions(plan.auth()));
     }
 
-    private void count(Message request, Object answer) {
-        sent.merge(kind(request), 1, Integer::sum);
-        if (!(answer instanceof Message)) {
-            refused.merge(kind(request), 1, Integer::sum);
+    private boolean isDone() {
+        return sentCount == plan.requests() || differences.size() == DIFFERENCES_MAX;
+    }
+
+    private static void enableAuth(ServerCalls server) {
+        for (Message request : Identities.setUp()) {
+            require(server, request);
+        }
+        Identities.names().forEach(server::login);
+    }
+
+    private static Message require(ServerCalls server, Message request) {
+        Object answer = server.answer(Identities.ANONYMOUS, request);
+        if (answer instanceof Message response) {
+            return response;
+        }
+        throw new BenchException(kind(request) + " failed; both servers must be new and empty: " + answer);
+    }
+
+    private void compare(String user, Message request) {
+        compare(kind(request), user, request, server -> server.answer(user, request));
+    }
+
+    private void compare(String kind, String user, Message request, Function<ServerCalls, Object> call) {
+        if (isDone()) {
+            return;
+        }
+        Object expected = call.apply(theirs);
+        Object found = call.apply(ours);
+        String expectedText = String.valueOf(ComparedAnswer.of(request, expected));
+        String foundText = String.valueOf(ComparedAnswer.of(request, found));
+        if (!expectedText.equals(foundText)) {
+            differences.add("request " + sentCount + (user.isEmpty() ? "" : " as " + user) + ": " + kind + " "
+                    + oneLine(request) + ": etcd answers " + oneLine(expectedText) + ", stele " + oneLine(foundText));
+        }
+        if (expected instanceof Message message) {
+            data.seen(ComparedAnswer.header(message).getRevision());
+        }
+        count(kind, found);
+    }
+
+    private void count(String kind, Object answer) {
+        sent.merge(kind, 1, Integer::sum);
+        if (answer instanceof String error) {
+            refused.merge(kind, 1, Integer::sum);
+            deniedCount += error.startsWith("PERMISSION_DENIED") ? 1 : 0;
+        }
+        if (++sentCount % TELL_EVERY == 0) {
+            progress.accept(sentCount);
         }
     }
 

@@ -23,8 +23,10 @@ import io.stele.gateway.etcdserverpb.AuthenticateRequest;
 import java.util.Random;
 
 /**
- * Requests for users, roles and permissions from a seed. There is never a user {@code root}: so authentication stays
- * disabled, and enabling it is refused. What versions of etcd differ in is left out: permissions for ranges without
+ * Requests for users, roles and permissions from a seed. None creates a user {@code root}, so none can enable
+ * authentication.
+ *
+ * <p>What versions of etcd differ in is left out: permissions for ranges without
  * keys, refused since 3.5, and those of the role {@code root}, which since then has all of them whatever it was
  * granted. Ranges that begin alike are left out, too: etcd keeps the second grant of one beside the first.
  */

@@ -15,7 +15,7 @@ class DifferentialRunTest {
     @Test
     void shouldAnswerAsEtcdDoes() throws Exception {
         assumeTrue(DifferentialRun.isEtcdInstalled(), "no etcd is installed");
-        DifferentialResult result = DifferentialRun.run(new DifferentialPlan(REQUESTS, 1, 10), done -> {});
+        DifferentialResult result = DifferentialRun.run(new DifferentialPlan(REQUESTS, 1, 10, false), done -> {});
         assertEquals(List.of(), result.differences());
         assertEquals(
                 REQUESTS,

@@ -1,0 +1,48 @@
+package io.stele.perf.differential;
+
+import com.google.protobuf.Message;
+import io.stele.gateway.etcdserverpb.AlarmRequest;
+import io.stele.gateway.etcdserverpb.AlarmType;
+import io.stele.gateway.etcdserverpb.DefragmentRequest;
+import io.stele.gateway.etcdserverpb.HashKVRequest;
+import io.stele.gateway.etcdserverpb.HashRequest;
+import io.stele.gateway.etcdserverpb.MemberAddRequest;
+import io.stele.gateway.etcdserverpb.MemberListRequest;
+import io.stele.gateway.etcdserverpb.MemberPromoteRequest;
+import io.stele.gateway.etcdserverpb.MemberRemoveRequest;
+import io.stele.gateway.etcdserverpb.MemberUpdateRequest;
+import io.stele.gateway.etcdserverpb.MoveLeaderRequest;
+import io.stele.gateway.etcdserverpb.StatusRequest;
+import java.util.List;
+
+/** Maintenance and membership requests. None changes the membership: a single member would lose its quorum. */
+final class OperatorRequests {
+    private static final long UNKNOWN_MEMBER = 9;
+
+    private OperatorRequests() {}
+
+    /** One of each; {@code revision} is the one to hash. */
+    static List<Message> all(long revision) {
+        return List.of(
+                StatusRequest.getDefaultInstance(),
+                AlarmRequest.getDefaultInstance(),
+                AlarmRequest.newBuilder()
+                        .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                        .setAlarm(AlarmType.NOSPACE)
+                        .build(),
+                HashRequest.getDefaultInstance(),
+                HashKVRequest.getDefaultInstance(),
+                HashKVRequest.newBuilder().setRevision(revision).build(),
+                DefragmentRequest.getDefaultInstance(),
+                MoveLeaderRequest.newBuilder().setTargetID(UNKNOWN_MEMBER).build(),
+                MemberListRequest.getDefaultInstance(),
+                MemberAddRequest.getDefaultInstance(),
+                MemberAddRequest.newBuilder().addPeerURLs("no URL").build(),
+                MemberRemoveRequest.newBuilder().setID(UNKNOWN_MEMBER).build(),
+                MemberPromoteRequest.newBuilder().setID(UNKNOWN_MEMBER).build(),
+                MemberUpdateRequest.newBuilder()
+                        .setID(UNKNOWN_MEMBER)
+                        .addPeerURLs("http://127.0.0.1:1")
+                        .build());
+    }
+}
