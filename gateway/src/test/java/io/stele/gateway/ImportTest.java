@@ -24,6 +24,7 @@ import io.stele.gateway.source.EtcdSourceProvider;
 import io.stele.server.cli.Main;
 import io.stele.transport.source.KeySource;
 import io.stele.transport.source.KeySourceException;
+import io.stele.transport.tls.TlsSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -106,7 +107,7 @@ final class ImportTest {
             var kv = KVGrpc.newBlockingStub(source.channel());
             long first = put(kv, "a", "1").getRevision();
             put(kv, "b", "2");
-            try (KeySource open = new EtcdSourceProvider().open(url(source.port()), null, first)) {
+            try (KeySource open = new EtcdSourceProvider().open(url(source.port()), null, first, TlsSettings.NONE)) {
                 assertEquals(1, open.keyCount());
                 assertFalse(open.next(key -> assertEquals(first, key.modRevision())));
             }
@@ -118,7 +119,7 @@ final class ImportTest {
         try (TestNode source = new TestNode(directory)) {
             var kv = KVGrpc.newBlockingStub(source.channel());
             put(kv, "a", "1");
-            try (KeySource open = new EtcdSourceProvider().open(url(source.port()), null, 0)) {
+            try (KeySource open = new EtcdSourceProvider().open(url(source.port()), null, 0, TlsSettings.NONE)) {
                 long newer = put(kv, "a", "2").getRevision();
                 kv.compact(CompactionRequest.newBuilder().setRevision(newer).build());
                 var failure = assertThrows(KeySourceException.class, () -> open.next(key -> {}));
@@ -158,15 +159,18 @@ final class ImportTest {
             port = socket.getLocalPort();
         }
         String url = url(port);
-        var failure = assertThrows(KeySourceException.class, () -> new EtcdSourceProvider().open(url, null, 0));
+        var failure = assertThrows(
+                KeySourceException.class, () -> new EtcdSourceProvider().open(url, null, 0, TlsSettings.NONE));
         assertTrue(failure.getMessage().startsWith("cannot reach etcd at " + url), failure.getMessage());
-        assertThrows(KeySourceException.class, () -> new EtcdSourceProvider().open("localhost", null, 0));
+        assertThrows(
+                KeySourceException.class, () -> new EtcdSourceProvider().open("localhost", null, 0, TlsSettings.NONE));
     }
 
     @Test
     void shouldLookUpAHostWithAnUnderscoreInItsName() {
         String url = "http://no_such_host.invalid:2379";
-        var failure = assertThrows(KeySourceException.class, () -> new EtcdSourceProvider().open(url, null, 0));
+        var failure = assertThrows(
+                KeySourceException.class, () -> new EtcdSourceProvider().open(url, null, 0, TlsSettings.NONE));
         assertTrue(failure.getMessage().startsWith("cannot reach etcd at " + url), failure.getMessage());
     }
 
@@ -183,7 +187,7 @@ final class ImportTest {
                     "--data-dir",
                     directory.resolve("data").toString());
             assertTrue(source.tokenCount.get() > 2, source.tokenCount + " tokens");
-            assertTrue(said.contains("whoever reaches the new store may read and change all of it"), said);
+            assertTrue(said.contains("authentication is disabled in the new cluster"), said);
         }
         try (TestNode node = new TestNode(directory)) {
             assertEquals(
@@ -213,8 +217,9 @@ final class ImportTest {
     void shouldSayThatThePasswordIsWrong() throws IOException {
         try (EtcdWithUsers source = new EtcdWithUsers()) {
             String url = url(source.port());
-            var failure =
-                    assertThrows(KeySourceException.class, () -> new EtcdSourceProvider().open(url, "root:other", 0));
+            var failure = assertThrows(
+                    KeySourceException.class,
+                    () -> new EtcdSourceProvider().open(url, "root:other", 0, TlsSettings.NONE));
             assertTrue(failure.getMessage().contains("invalid user ID or password"), failure.getMessage());
         }
     }

@@ -10,8 +10,12 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.AuthenticateRequest;
+import io.stele.transport.ApiError;
 import io.stele.transport.HostAndPort;
 import io.stele.transport.source.KeySourceException;
+import io.stele.transport.tls.TlsContext;
+import io.stele.transport.tls.TlsException;
+import io.stele.transport.tls.TlsSettings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -42,15 +46,27 @@ final class EtcdConnection implements AutoCloseable {
         channel = connection;
     }
 
-    /** Says nothing yet. User: {@code name:password}, or null. */
-    static EtcdConnection open(String endpoint, String user) {
+    /** Does not connect yet. User: {@code name:password}, or null. */
+    static EtcdConnection open(String endpoint, String user, TlsSettings tls) {
         AuthenticateRequest credentials = user == null ? null : credentials(user);
+        NettyChannelBuilder builder = address(endpoint);
+        if (endpoint.startsWith("https:")) {
+            secure(builder, tls);
+        } else if (tls.equals(TlsSettings.NONE)) {
+            builder.usePlaintext();
+        } else {
+            throw new KeySourceException("TLS flags need an https:// endpoint, but --endpoint is " + endpoint);
+        }
         return new EtcdConnection(
-                address(endpoint)
-                        .usePlaintext()
-                        .maxInboundMessageSize(Integer.MAX_VALUE)
-                        .build(),
-                credentials);
+                builder.maxInboundMessageSize(Integer.MAX_VALUE).build(), credentials);
+    }
+
+    private static void secure(NettyChannelBuilder builder, TlsSettings tls) {
+        try {
+            builder.sslContext(TlsContext.forClient(tls).http2ClientContext());
+        } catch (TlsException e) {
+            throw new KeySourceException(e.getMessage());
+        }
     }
 
     private static AuthenticateRequest credentials(String user) {
@@ -67,8 +83,9 @@ final class EtcdConnection implements AutoCloseable {
     private static NettyChannelBuilder address(String endpoint) {
         URI uri = parse(endpoint);
         HostAndPort named = uri == null ? null : HostAndPort.of(uri);
-        if (named == null || !"http".equals(uri.getScheme()) || named.port() <= 0) {
-            throw new KeySourceException("--endpoint: '" + endpoint + "' must be http://host:port");
+        if (named == null || !endpoint.matches("https?:.*") || named.port() <= 0) {
+            throw new KeySourceException(
+                    "--endpoint: '" + endpoint + "' must be http://host:port or https://host:port");
         }
         if (uri.getHost() != null) {
             return NettyChannelBuilder.forAddress(named.host(), named.port());
@@ -124,8 +141,7 @@ final class EtcdConnection implements AutoCloseable {
 
     /** Whether to authenticate again helps. */
     boolean isOutOfDate(Status failure) {
-        String text = String.valueOf(failure.getDescription());
-        return user != null && (text.contains("invalid auth token") || text.contains("revision of auth store is old"));
+        return user != null && ApiError.needsNewToken(failure.getDescription());
     }
 
     @Override

@@ -16,9 +16,12 @@ import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.StatusRequest;
 import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.mvccpb.KeyValue;
+import io.stele.transport.ApiError;
 import io.stele.transport.source.KeySource;
 import io.stele.transport.source.KeySourceException;
 import io.stele.transport.source.SourceKey;
+import io.stele.transport.tls.TlsFailures;
+import io.stele.transport.tls.TlsSettings;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -46,8 +49,8 @@ final class EtcdSource implements KeySource {
         this.connection = connection;
     }
 
-    static EtcdSource open(String endpoint, String user, long wantedRevision) {
-        EtcdSource source = new EtcdSource(endpoint, EtcdConnection.open(endpoint, user));
+    static EtcdSource open(String endpoint, String user, long wantedRevision, TlsSettings tls) {
+        EtcdSource source = new EtcdSource(endpoint, EtcdConnection.open(endpoint, user, tls));
         try {
             source.connect(wantedRevision);
             return source;
@@ -93,12 +96,21 @@ final class EtcdSource implements KeySource {
             return new KeySourceException("revision " + revision + " was compacted at " + endpoint
                     + " before it was copied: try again, with automatic compaction paused or less often");
         }
+        if (TlsFailures.isRejection(failure.getCause())) {
+            return new KeySourceException(
+                    "TLS handshake with " + endpoint + " failed: " + TlsFailures.describe(failure.getCause()));
+        }
+        if (text.equals(ApiError.USER_NAME_EMPTY.text())) {
+            return new KeySourceException(endpoint + " has authentication enabled: give --user, or --cert and --key");
+        }
         return switch (failure.getCode()) {
             case UNAVAILABLE, DEADLINE_EXCEEDED ->
                 new KeySourceException("cannot reach etcd at " + endpoint + ": " + rootCause(failure, text));
             case UNAUTHENTICATED, PERMISSION_DENIED, INVALID_ARGUMENT, OUT_OF_RANGE, FAILED_PRECONDITION ->
-                new KeySourceException(endpoint + " refuses: " + text);
-            default -> new KeySourceException(endpoint + " does not answer as etcd does: " + text);
+                new KeySourceException(endpoint + " refused the request: " + text);
+            default ->
+                new KeySourceException(
+                        endpoint + " sent an unexpected response (check the port, and http or https): " + text);
         };
     }
 

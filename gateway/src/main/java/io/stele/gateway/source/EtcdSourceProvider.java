@@ -2,6 +2,7 @@ package io.stele.gateway.source;
 
 import io.stele.transport.source.KeySource;
 import io.stele.transport.source.KeySourceProvider;
+import io.stele.transport.tls.TlsSettings;
 
 /** Reads from whatever speaks etcd's v3 API. */
 public final class EtcdSourceProvider implements KeySourceProvider {
@@ -11,7 +12,7 @@ public final class EtcdSourceProvider implements KeySourceProvider {
     }
 
     @Override
-    public KeySource open(String endpoint, String user, long revision) {
-        return EtcdSource.open(endpoint, user, revision);
+    public KeySource open(String endpoint, String user, long revision, TlsSettings tls) {
+        return EtcdSource.open(endpoint, user, revision, tls);
     }
 }

@@ -7,6 +7,7 @@ import io.stele.server.config.ListenUrl;
 import io.stele.transport.source.KeySource;
 import io.stele.transport.source.KeySourceException;
 import io.stele.transport.source.KeySourceProvider;
+import io.stele.transport.tls.TlsSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -24,23 +25,36 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Makes a new data directory with what a running etcd holds at one revision.",
-            "Kept: keys, values, create and mod revisions, versions, the revision; leases with their ids, what they"
-                    + " were granted for and what they have left. Not kept: versions before that revision, which counts"
-                    + " as compacted; users and roles; alarms; members."
+            "Creates a data directory from a running etcd, as of one revision.",
+            "Copied: keys, values, versions, revisions, and leases with their IDs and TTLs.",
+            "Not copied: earlier history (it counts as compacted), users, roles, alarms and members."
         })
 final class ImportCommand implements Callable<Integer> {
     private static final String SOURCE = "etcd";
 
-    /** For who comes from an etcd that asks for passwords, and may rely on it. */
-    private static final String OPEN_TO_ALL = "users, roles and permissions are not copied, and nothing is refused here"
-            + " because of any: whoever reaches the new store may read and change all of it";
+    private static final String AUTH_NOT_COPIED = "users and roles are not copied, and authentication is disabled in"
+            + " the new cluster: create them and run 'stelectl auth enable' before opening it to clients";
 
-    @Option(names = "--endpoint", required = true, description = "Where etcd serves clients: http://host:port.")
+    @Option(names = "--endpoint", required = true, description = "Client URL of etcd: http[s]://host:port.")
     private String endpoint;
 
-    @Option(names = "--user", description = "name:password, where etcd asks for it.")
+    @Option(
+            names = "--user",
+            description =
+                    "name:password of a user that may read all keys, or name with the password in ETCDCTL_PASSWORD.")
     private String user;
+
+    @Option(names = "--cacert", description = "CA bundle that verifies etcd's certificate (default: the JVM's).")
+    private Path caFile;
+
+    @Option(names = "--cert", description = "Client certificate to present to etcd.")
+    private Path certFile;
+
+    @Option(names = "--key", description = "Private key of --cert.")
+    private Path keyFile;
+
+    @Option(names = "--insecure-skip-tls-verify", description = "Do not verify etcd's certificate, as with --auto-tls.")
+    private boolean skipsVerification;
 
     @Option(names = "--revision", defaultValue = "0", description = "Which revision to copy (default: the newest).")
     private long revision;
@@ -48,19 +62,20 @@ final class ImportCommand implements Callable<Integer> {
     @Option(
             names = "--data-dir",
             defaultValue = "stele.data",
-            description = "The new directory; of several members, each gets one in it (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Directory to create, with a subdirectory per member of a cluster (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
-    @Option(names = "--name", defaultValue = "default", description = "Name of a member that is alone.")
+    @Option(names = "--name", defaultValue = "default", description = "Member name in a single-member cluster.")
     private String name;
 
-    @Option(names = "--initial-cluster", description = "All members: name=URL, comma-separated (default: one alone).")
+    @Option(names = "--initial-cluster", description = "All members: name=URL, comma-separated (default: one member).")
     private String initialCluster;
 
     @Option(
             names = "--initial-cluster-token",
             defaultValue = "stele-cluster",
-            description = "Tells clusters apart whose members have the same names (default: ${DEFAULT-VALUE}).")
+            description = "Unique token of the new cluster (default: ${DEFAULT-VALUE}).")
     private String token;
 
     @Spec
@@ -72,10 +87,10 @@ final class ImportCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         try {
             Takeover.checkEmpty(directory);
-            try (KeySource source = provider().open(endpoint, user, revision)) {
+            try (KeySource source = provider().open(endpoint, credentials(), revision, tls())) {
                 say(out, source.description() + ": " + source.keyCount() + " keys at revision " + source.revision());
-                if (user != null) {
-                    say(out, OPEN_TO_ALL);
+                if (user != null || certFile != null) {
+                    say(out, AUTH_NOT_COPIED);
                 }
                 say(out, new Takeover(source, cluster(), line -> say(out, line)).run(directory));
             }
@@ -84,6 +99,22 @@ final class ImportCommand implements Callable<Integer> {
             say(err, "stele: " + e.getMessage());
             return Main.FAILED;
         }
+    }
+
+    private String credentials() {
+        String password = System.getenv("ETCDCTL_PASSWORD");
+        return user == null || user.contains(":") || password == null ? user : user + ':' + password;
+    }
+
+    private TlsSettings tls() {
+        if ((certFile == null) != (keyFile == null)) {
+            throw new ConfigException("--cert and --key must be given together");
+        }
+        return TlsSettings.builder()
+                .trustedCaFile(caFile)
+                .certificate(certFile, keyFile)
+                .insecureSkipVerify(skipsVerification)
+                .build();
     }
 
     private static KeySourceProvider provider() {

@@ -68,12 +68,12 @@ final class Takeover {
             return;
         }
         if (!Files.isDirectory(directory)) {
-            throw new KeySourceException("--data-dir " + directory + " is no directory");
+            throw new KeySourceException("--data-dir " + directory + " is not a directory");
         }
         try (Stream<Path> files = Files.list(directory)) {
             if (files.findAny().isPresent()) {
                 throw new KeySourceException(
-                        "--data-dir " + directory + " is not empty: an import makes a new directory, name another");
+                        "--data-dir " + directory + " is not empty: import into a new or empty directory");
             }
         }
     }
@@ -95,7 +95,7 @@ final class Takeover {
             }
             for (Path other : directories.values()) {
                 if (!other.equals(first)) {
-                    Files.createDirectories(other);
+                    DiskFileStore.open(other).close(); // creates it with the permissions of a data directory
                     Files.copy(pages, other.resolve(pages.getFileName()));
                 }
             }
@@ -131,7 +131,7 @@ final class Takeover {
         }
         if (taken.count() != source.keyCount()) {
             throw new KeySourceException("the source has " + source.keyCount() + " keys at revision "
-                    + source.revision() + ", but has told of " + taken.count() + ": it cannot be relied on");
+                    + source.revision() + ", but returned " + taken.count() + "; the import was discarded");
         }
         founding.finish(source.revision(), newCluster.members());
         store.checkpoint();
@@ -148,8 +148,8 @@ final class Takeover {
         key.wrap(next.key(), next.key().position(), next.key().remaining());
         value.wrap(next.value(), next.value().position(), next.value().remaining());
         if (key.capacity() > founding.keyLengthMax()) {
-            throw new KeySourceException("the source has a key of " + key.capacity() + " bytes, the longest that can be"
-                    + " kept here has " + founding.keyLengthMax());
+            throw new KeySourceException("the source has a key of " + key.capacity()
+                    + " bytes, but the key length limit is " + founding.keyLengthMax());
         }
         founding.key(key, value, next.createRevision(), next.modRevision(), next.version(), next.lease());
         if (next.lease() != 0 && !founding.hasLease(next.lease())) {
@@ -168,7 +168,7 @@ final class Takeover {
         StateFounding.readBack(store, kept::add);
         if (!kept.isSameAs(taken)) {
             throw new KeySourceException(
-                    "what was written is not what was read: " + kept + " instead of " + taken + "; is the disk sound?");
+                    "verification failed: read back " + kept + " instead of " + taken + "; check the disk");
         }
     }
 
@@ -181,7 +181,8 @@ final class Takeover {
     private static void check(DiskFileStore files, Path directory) {
         List<String> problems = new DirectoryCheck(files, line -> {}).run();
         if (!problems.isEmpty()) {
-            throw new KeySourceException(directory + " was made, but is not sound: " + problems.get(0));
+            throw new KeySourceException(
+                    directory + " failed the consistency check after the import: " + problems.get(0));
         }
     }
 
@@ -197,7 +198,7 @@ final class Takeover {
                 }
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot remove what was begun in " + directory, e);
+            throw new UncheckedIOException("cannot remove the partial import in " + directory, e);
         }
     }
 }
