@@ -118,6 +118,26 @@ class KvServiceTest {
         assertEquals(1, newest.getKvsCount());
     }
 
+    @Test
+    void shouldSortAStreamByItsTargetWhenNoOrderIsGiven() {
+        for (String pair : List.of("a3", "b1", "c2")) {
+            kv.put(PutRequest.newBuilder()
+                    .setKey(bytes("streamed/" + pair))
+                    .setValue(bytes(pair.substring(1)))
+                    .build());
+        }
+        StringBuilder values = new StringBuilder();
+        kv.rangeStream(RangeRequest.newBuilder()
+                        .setKey(bytes("streamed/"))
+                        .setRangeEnd(bytes("streamed0"))
+                        .setSortTarget(RangeRequest.SortTarget.VALUE)
+                        .build())
+                .forEachRemaining(chunk -> chunk.getRangeResponse()
+                        .getKvsList()
+                        .forEach(pair -> values.append(pair.getValue().toStringUtf8())));
+        assertEquals("123", values.toString());
+    }
+
     /** All short calls of a thread share a connection to the node: one answer must not end the others. */
     @Test
     void shouldServeOthersWhileAnAnswerIsTooLong() throws Exception {

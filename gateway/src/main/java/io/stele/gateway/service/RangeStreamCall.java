@@ -37,14 +37,12 @@ final class RangeStreamCall implements ReplyHandler {
             answer.fail(refusal);
             return;
         }
-        // Without an order there is nothing to sort by, whatever the target is.
-        RangeRequest inOrder =
-                request.toBuilder().setSortTarget(RangeRequest.SortTarget.KEY).build();
+
         NodeConnection opened = node.openLane();
         lane = opened;
         answer.onCancel(opened::close);
         answer.onReady(opened::unpause);
-        var unused = opened.call(answer.caller(), node.writer().range(inOrder), this);
+        var unused = opened.call(answer.caller(), node.writer().range(request), this);
     }
 
     /** What makes no sense as a range comes first, then what does not as a stream. */
