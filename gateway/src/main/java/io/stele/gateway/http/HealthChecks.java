@@ -51,12 +51,22 @@ final class HealthChecks {
                 healthAnswer(call, alarm);
             } else if (status.getLeader() == 0 && !serializable) {
                 healthAnswer(call, "RAFT NO LEADER");
+            } else if (commitFailure(status) != null && !serializable) {
+                healthAnswer(call, commitFailure(status));
             } else {
                 read(
                         serializable,
                         failure -> healthAnswer(call, failure == null ? null : "RANGE ERROR:" + Pages.text(failure)));
             }
         });
+    }
+
+    /** Why the cluster cannot commit, or null. Reads may work all the same: they need only heartbeats. */
+    private static String commitFailure(StatusResponse status) {
+        return status.getErrorsList().stream()
+                .filter(error -> error.startsWith("stele: cannot commit"))
+                .findFirst()
+                .orElse(null);
     }
 
     private static String alarm(StatusResponse status, List<String> excluded) {
@@ -140,7 +150,14 @@ final class HealthChecks {
         private void check(String name, Consumer<String> done) {
             switch (name) {
                 case "serializable_read" -> read(true, failure -> done.accept(textOrNull(failure)));
-                case "linearizable_read" -> read(false, failure -> done.accept(textOrNull(failure)));
+                case "linearizable_read" ->
+                    status(status -> {
+                        if (commitFailure(status) == null) {
+                            read(false, failure -> done.accept(textOrNull(failure)));
+                        } else {
+                            done.accept(commitFailure(status));
+                        }
+                    });
                 case "data_corruption" ->
                     status(status ->
                             done.accept(alarm(status, List.of("NOSPACE")) == null ? null : "alarm activated: CORRUPT"));
