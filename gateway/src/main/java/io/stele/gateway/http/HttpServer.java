@@ -40,7 +40,7 @@ public final class HttpServer {
         sites = List.copyOf(more);
         access = context.settings().http();
         routes = new JsonRoutes(access.servesJson());
-        pages = new Pages(calls, context.serverVersion(), methods);
+        pages = new Pages(calls, context, methods);
         // Base64 makes four of three bytes, and there are names and quotes around.
         bodyLengthMax = context.requestBytesMax() / 3 * 4 + 512 * 1024;
     }

@@ -10,9 +10,11 @@ import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.StatusReader;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.FaceContext;
 import io.stele.transport.metrics.GrpcCodes;
 import io.stele.transport.metrics.MetricType;
 import io.stele.transport.metrics.MetricsWriter;
+import io.stele.transport.tls.CertificateExpiry;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
@@ -25,14 +27,16 @@ final class MetricsPage {
 
     private final NodeCalls node;
     private final String version;
+    private final List<CertificateExpiry> certificates;
     private final List<CallCounts> calls;
     private final Traffic traffic;
     private final HealthCounts health;
     private final MetricsWriter out = new MetricsWriter();
 
-    MetricsPage(NodeCalls node, String version, MethodTable methods, HealthCounts health) {
+    MetricsPage(NodeCalls node, FaceContext context, MethodTable methods, HealthCounts health) {
         this.node = node;
-        this.version = version;
+        version = context.serverVersion();
+        certificates = context.certificates().get();
         calls = methods.counts().stream().filter(counts -> counts.started() > 0).toList();
         traffic = methods.traffic();
         this.health = health;
@@ -61,6 +65,7 @@ final class MetricsPage {
         out.label("cluster_version", version.substring(0, version.lastIndexOf('.')))
                 .value(1);
         health.write(out);
+        certificates();
         requests();
         calls("grpc_server_started_total", "Requests started.", CallCounts::started);
         handled();
@@ -73,6 +78,20 @@ final class MetricsPage {
                 traffic.received());
         out.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes sent to gRPC clients.", traffic.sent());
         new ProcessMetrics(out).write();
+    }
+
+    private void certificates() {
+        out.family(
+                "stele_certificate_expiry_timestamp_seconds",
+                "Unix time at which a certificate in use expires.",
+                MetricType.GAUGE);
+        for (CertificateExpiry certificate : certificates) {
+            out.label("use", certificate.use())
+                    .label("file", certificate.file())
+                    .label("subject", certificate.subject())
+                    .label("serial", certificate.serial())
+                    .value(certificate.notAfter().getEpochSecond());
+        }
     }
 
     private void requests() {

@@ -6,19 +6,22 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.StatusReader;
+import io.stele.transport.client.FaceContext;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** The HTTP routes outside the API: version, health, metrics and the status page. */
 final class Pages {
     private final Supplier<NodeCalls> calls;
+    private final FaceContext context;
     private final String version;
     private final MethodTable methods;
     private final HealthCounts health = new HealthCounts();
 
-    Pages(Supplier<NodeCalls> calls, String version, MethodTable methods) {
+    Pages(Supplier<NodeCalls> calls, FaceContext context, MethodTable methods) {
         this.calls = calls;
-        this.version = version;
+        this.context = context;
+        version = context.serverVersion();
         this.methods = methods;
     }
 
@@ -44,7 +47,7 @@ final class Pages {
         } else if (path.equals("/health")) {
             new HealthChecks(calls.get(), version, health).health(call);
         } else if (path.equals("/metrics")) {
-            new MetricsPage(calls.get(), version, methods, health).answer(call);
+            new MetricsPage(calls.get(), context, methods, health).answer(call);
         } else {
             new StatusPage(calls.get(), version, call).answer(isMetricsListener);
         }
