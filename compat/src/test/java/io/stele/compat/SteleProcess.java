@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * {@code stele.gateway.target}: the directory that holds the gateway's jar and its {@code classpath.txt}.
  */
 final class SteleProcess implements AutoCloseable {
-    private static final Pattern LISTENING = Pattern.compile("serving client requests on \\[http://([^]]+)]");
+    private static final Pattern LISTENING = Pattern.compile("serving client requests on \\[https?://([^]]+)]");
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final String READY = "ready to serve client requests";
 

@@ -4,6 +4,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.stele.server.Server;
 import io.stele.server.config.ServerOptions;
+import io.stele.transport.tls.TlsContext;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,13 +27,14 @@ final class TestNode implements AutoCloseable {
         List<String> arguments = new ArrayList<>(List.of(
                 "--data-dir",
                 directory.resolve("data").toString(),
-                "--listen-client-urls",
-                "http://127.0.0.1:0",
                 "--wal-segment-bytes",
                 "8388608",
                 "--log-level",
                 "error"));
         arguments.addAll(List.of(flags));
+        if (!arguments.contains("--listen-client-urls")) {
+            arguments.addAll(List.of("--listen-client-urls", "http://127.0.0.1:0"));
+        }
         ServerOptions options = new ServerOptions();
         new CommandLine(options)
                 .setDefaultValueProvider(ServerOptions.defaults(Map.of(), new String[0]))
@@ -44,6 +46,22 @@ final class TestNode implements AutoCloseable {
 
     int port() {
         return server.clientUrls().get(0).port();
+    }
+
+    int tlsPort() {
+        return server.clientUrls().stream()
+                .filter(url -> url.isTls())
+                .findFirst()
+                .orElseThrow()
+                .port();
+    }
+
+    ManagedChannel channel(TlsContext tls) {
+        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", tlsPort())
+                .sslContext(tls.http2ClientContext())
+                .build();
+        channels.add(channel);
+        return channel;
     }
 
     int httpPort() {

@@ -1,0 +1,233 @@
+package io.stele.gateway;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
+import io.stele.gateway.SecuredNode.Role;
+import io.stele.gateway.etcdserverpb.WatchGrpc;
+import io.stele.gateway.etcdserverpb.WatchRequest;
+import io.stele.gateway.source.EtcdSourceProvider;
+import io.stele.gateway.v3electionpb.ElectionGrpc;
+import io.stele.gateway.v3electionpb.LeaderRequest;
+import io.stele.server.cli.Main;
+import io.stele.transport.source.KeySourceException;
+import io.stele.transport.tls.CertificateAuthority;
+import io.stele.transport.tls.CertificateFiles;
+import io.stele.transport.tls.TlsContext;
+import io.stele.transport.tls.TlsSettings;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which user a request runs as: tokens, passwords and certificates, on shared connections and over TLS. */
+final class CallerTest {
+    private static final String GET = "key:'k/a'";
+
+    @TempDir
+    private static Path directory;
+
+    private static CertificateAuthority ca;
+    private static CertificateFiles rootFiles;
+    private static TlsContext rootTls;
+    private static SecuredNode secured;
+    private static TestNode node;
+
+    @BeforeAll
+    static void start() {
+        ca = CertificateAuthority.create(directory, "ca");
+        CertificateFiles server = ca.issue("server", "127.0.0.1");
+        rootFiles = ca.issue("root");
+        rootTls = TlsContext.forClient(ca.settings(rootFiles).build());
+        secured = new SecuredNode(
+                directory,
+                "--listen-client-urls",
+                "http://127.0.0.1:0,https://127.0.0.1:0",
+                "--listen-metrics-urls=http://127.0.0.1:0",
+                "--cert-file=" + server.certFile(),
+                "--key-file=" + server.keyFile(),
+                "--trusted-ca-file=" + ca.certFile(),
+                "--client-cert-auth",
+                "--warning-unary-request-duration=1us");
+        node = secured.node;
+        secured.asRoot("Put", GET);
+    }
+
+    @AfterAll
+    static void stop() {
+        secured.close();
+    }
+
+    @Test
+    void shouldKeepConcurrentUsersOfOneConnectionApart() {
+        ManagedChannel channel = node.channel();
+        List<Role> roles = new Random(1)
+                .ints(200, 0, Role.values().length)
+                .mapToObj(List.of(Role.values())::get)
+                .toList();
+        var calls = roles.stream()
+                .map(role -> V3Calls.start(channel, V3Calls.header("token", secured.token(role)), "Put", GET))
+                .toList();
+        assertEquals(
+                roles.stream().map(role -> role.compareTo(Role.WRITER) >= 0).toList(),
+                calls.stream().map(call -> V3Calls.await(call).isOk()).toList());
+    }
+
+    @Test
+    void shouldPreferATokenToTheCertificateAndDistrustProxies() {
+        ManagedChannel channel = node.channel(rootTls);
+        assertEquals(Status.Code.OK, put(channel, "token", ""));
+        assertEquals(Status.Code.PERMISSION_DENIED, put(channel, "token", secured.token(Role.READER)));
+        assertEquals(
+                Status.Code.PERMISSION_DENIED, put(channel, "authorization", "Bearer " + secured.token(Role.READER)));
+        assertEquals(Status.Code.UNAUTHENTICATED, put(channel, "token", "wrong.1"));
+        assertEquals(Status.Code.UNAUTHENTICATED, put(channel, "token", "x".repeat(12_000)));
+        assertEquals(Status.Code.INVALID_ARGUMENT, put(channel, "grpcgateway-accept", "*/*"));
+    }
+
+    /** CVE-2018-16886 and CVE-2018-1098. */
+    @Test
+    void shouldNotLendTheCertificateToJsonOrCrossOriginRequests() throws Exception {
+        HttpClient client =
+                HttpClient.newBuilder().sslContext(rootTls.jdkClientContext()).build();
+        var body = HttpResponse.BodyHandlers.ofString();
+        HttpRequest.Builder json = https("/v3/auth/user/list").POST(HttpRequest.BodyPublishers.noBody());
+        assertTrue(client.send(json.build(), body).body().contains("CommonName of client"));
+        assertEquals(
+                200,
+                client.send(
+                                json.header("Authorization", secured.token(Role.ROOT))
+                                        .build(),
+                                body)
+                        .statusCode());
+        for (String path : List.of("/v2/keys", "/ui/data")) {
+            assertEquals(200, client.send(https(path).build(), body).statusCode());
+            assertEquals(
+                    401,
+                    client.send(
+                                    https(path)
+                                            .header("Origin", "https://other.invalid")
+                                            .build(),
+                                    body)
+                            .statusCode());
+        }
+    }
+
+    @Test
+    void shouldReuseALoginOnlyForTheSameValidPassword() throws Exception {
+        secured.addUser("rotated", "READ");
+        String login = SecuredNode.basic("rotated", SecuredNode.PASSWORD);
+        for (String other : List.of("", "Basic !", "Basic eA==", SecuredNode.basic("rotated", "wrong"))) {
+            assertEquals(200, v2(login));
+            assertEquals(401, v2(other), other);
+        }
+        secured.asRoot("UserChangePassword", "name:'rotated' password:'new'");
+        assertEquals(401, v2(login));
+        assertEquals(200, v2(SecuredNode.basic("rotated", "new")));
+    }
+
+    @Test
+    void shouldEndWatchesAndObserversThatLoseTheirPermission() throws Exception {
+        secured.addUser("revoked", "READ");
+        secured.asRoot("Campaign", "name:'k/e'");
+        var channel = ClientInterceptors.intercept(
+                node.channel(),
+                MetadataUtils.newAttachHeadersInterceptor(V3Calls.header("token", secured.login("revoked"))));
+        var leaders = ElectionGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(30, TimeUnit.SECONDS)
+                .observe((LeaderRequest) V3Calls.request("Observe", "name:'k/e'"));
+        assertTrue(leaders.next().hasKv());
+        var stream = WatchGrpc.newBlockingV2Stub(channel)
+                .withDeadlineAfter(30, TimeUnit.SECONDS)
+                .watch();
+        stream.write((WatchRequest) V3Calls.request("Watch", "create_request{key:'other'}"));
+        assertTrue(stream.read().getCanceled());
+        stream.write((WatchRequest) V3Calls.request("Watch", "create_request{key:'k/a'}"));
+        assertFalse(stream.read().getCanceled(), "a denial does not end the stream");
+
+        secured.asRoot("RoleDelete", "role:'revoked'");
+        secured.asRoot("Put", GET);
+
+        assertEquals(
+                "rpc error: code = PermissionDenied desc = etcdserver: permission denied",
+                stream.read().getCancelReason());
+        assertEquals(
+                Status.Code.PERMISSION_DENIED,
+                assertThrows(StatusRuntimeException.class, leaders::next)
+                        .getStatus()
+                        .getCode());
+    }
+
+    @Test
+    void shouldKeepKeysAndPasswordsOffTheMetricsListener() throws Exception {
+        secured.asRoot("Put", "key:'k/private'");
+        String root = secured.token(Role.ROOT);
+        String redacted =
+                secured.http(node.metricsPort(), "GET", "/ui/data", root).body();
+        assertTrue(secured.http(node.port(), "GET", "/ui/data", root).body().contains("k/private"));
+        assertTrue(redacted.contains("totalNs") && !redacted.contains("k/"), redacted);
+        assertEquals(
+                401, secured.http(node.metricsPort(), "GET", "/ui/data", "").statusCode());
+        assertEquals(
+                403,
+                secured.http(node.metricsPort(), "GET", "/ui/data", SecuredNode.basic("root", SecuredNode.PASSWORD))
+                        .statusCode());
+    }
+
+    @Test
+    void shouldServeMetricsAndPageAssetsWithoutCredentials() throws Exception {
+        assertTrue(node.metrics().contains("stele_certificate_expiry_timestamp_seconds{use=\"server\""));
+        for (String asset : List.of("status.css", "status.js", "charts.js", "format.js", "uplot.js", "uplot.css")) {
+            assertEquals(
+                    200, secured.http(node.port(), "GET", "/ui/" + asset, "").statusCode(), asset);
+        }
+    }
+
+    @Test
+    void shouldImportOverTlsAndNameAWrongCa() {
+        String url = "https://127.0.0.1:" + node.tlsPort();
+        assertEquals(0, Main.run(new String[] {
+            "import-etcd",
+            "--endpoint=" + url,
+            "--cacert=" + ca.certFile(),
+            "--cert=" + rootFiles.certFile(),
+            "--key=" + rootFiles.keyFile(),
+            "--data-dir=" + directory.resolve("imported")
+        }));
+        TlsSettings wrong = CertificateAuthority.create(directory, "other")
+                .settings(rootFiles)
+                .build();
+        String message = assertThrows(
+                        KeySourceException.class, () -> new EtcdSourceProvider().open(url, null, 0, wrong))
+                .getMessage();
+        assertTrue(message.startsWith("TLS handshake with " + url) && message.contains("authority"), message);
+    }
+
+    private static Status.Code put(ManagedChannel channel, String header, String value) {
+        return V3Calls.await(V3Calls.start(channel, V3Calls.header(header, value), "Put", GET))
+                .getCode();
+    }
+
+    private static int v2(String authorization) throws Exception {
+        return secured.http(node.port(), "GET", "/v2/keys", authorization).statusCode();
+    }
+
+    private static HttpRequest.Builder https(String path) {
+        return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + node.tlsPort() + path));
+    }
+}
