@@ -103,7 +103,7 @@ class PortsTest {
             socket.getOutputStream().write(preface);
             socket.getOutputStream().write(new byte[64]);
             String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
-            assertTrue(answer.contains("the first bytes are no known protocol's"), answer);
+            assertTrue(answer.contains("is not served on this port"), answer);
         }
     }
 
