@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which user a request runs as: tokens, passwords and certificates, on shared connections and over TLS. */
@@ -174,12 +175,17 @@ final class CallerTest {
     }
 
     @Test
+    @Timeout(60)
     void shouldKeepKeysAndPasswordsOffTheMetricsListener() throws Exception {
-        secured.asRoot("Put", "key:'k/private'");
         String root = secured.token(Role.ROOT);
+        // The node keeps one failed slow request a second, and these are the only ones that fail.
+        do {
+            assertFalse(
+                    secured.calls.grpc(root, "Put", "key:'k/private' lease:404").isOk());
+        } while (!secured.http(node.port(), "GET", "/ui/data", root).body().contains("k/private"));
         String redacted =
                 secured.http(node.metricsPort(), "GET", "/ui/data", root).body();
-        assertTrue(secured.http(node.port(), "GET", "/ui/data", root).body().contains("k/private"));
+
         assertTrue(redacted.contains("totalNs") && !redacted.contains("k/"), redacted);
         assertEquals(
                 401, secured.http(node.metricsPort(), "GET", "/ui/data", "").statusCode());

@@ -188,9 +188,17 @@ final class PermissionMatrixTest {
         RequestWriter out = new RequestWriter();
         WatchRequest watch = (WatchRequest) V3Calls.request("Watch", "create_request{key:'k/a'}");
         return List.of(
-                fixed(Role.ANONYMOUS, PingRequestEncoder.TEMPLATE_ID, PingRequestEncoder.BLOCK_LENGTH),
-                fixed(Role.NO_ROLE, OpenSessionRequestEncoder.TEMPLATE_ID, OpenSessionRequestEncoder.BLOCK_LENGTH),
-                fixed(Role.NO_ROLE, CloseSessionRequestEncoder.TEMPLATE_ID, CloseSessionRequestEncoder.BLOCK_LENGTH),
+                fixed(Role.ANONYMOUS, Status.Code.OK, PingRequestEncoder.TEMPLATE_ID, PingRequestEncoder.BLOCK_LENGTH),
+                fixed(
+                        Role.NO_ROLE,
+                        Status.Code.OK,
+                        OpenSessionRequestEncoder.TEMPLATE_ID,
+                        OpenSessionRequestEncoder.BLOCK_LENGTH),
+                fixed(
+                        Role.NO_ROLE,
+                        Status.Code.ABORTED,
+                        CloseSessionRequestEncoder.TEMPLATE_ID,
+                        CloseSessionRequestEncoder.BLOCK_LENGTH),
                 ok(Role.READER, out.range((RangeRequest) V3Calls.request("Range", "key:'k/a'"))),
                 ok(Role.WRITER, out.put((PutRequest) V3Calls.request("Put", "key:'k/a'"))),
                 ok(Role.WRITER, out.deleteRange((DeleteRangeRequest) V3Calls.request("DeleteRange", "key:'k/b'"))),
@@ -216,7 +224,7 @@ final class PermissionMatrixTest {
                 ok(Role.ROOT, out.snapshot()),
                 ok(Role.ROOT, out.defragment()),
                 ok(Role.ROOT, out.hashKv(0)),
-                of(Role.ROOT, Status.Code.UNIMPLEMENTED, out.downgrade(0, "3.6")),
+                ok(Role.ROOT, out.downgrade(2, "")),
                 ok(Role.ROOT, out.auth(AuthChangeRequest.of(AuthChange.USER_GRANT, "reader", "reader"))),
                 ok(Role.ROOT, out.auth(AuthQuestion.USERS, "")),
                 ok(Role.ANONYMOUS, out.auth(AuthQuestion.STATUS, "")),
@@ -235,7 +243,7 @@ final class PermissionMatrixTest {
     }
 
     /** A message without variable parts, with every field zero. */
-    private static NativeCase fixed(Role least, int templateId, int blockLength) {
+    private static NativeCase fixed(Role least, Status.Code allowed, int templateId, int blockLength) {
         byte[] frame = new byte[MessageHeaderEncoder.ENCODED_LENGTH + blockLength];
         new MessageHeaderEncoder()
                 .wrap(new UnsafeBuffer(frame), 0)
@@ -243,6 +251,6 @@ final class PermissionMatrixTest {
                 .templateId(templateId)
                 .schemaId(MessageHeaderEncoder.SCHEMA_ID)
                 .version(MessageHeaderEncoder.SCHEMA_VERSION);
-        return new NativeCase(least, Status.Code.OK, ByteString.copyFrom(frame));
+        return new NativeCase(least, allowed, ByteString.copyFrom(frame));
     }
 }
