@@ -45,13 +45,10 @@ import io.stele.server.machine.request.RequestType;
 import io.stele.storage.page.PageStore;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.AuthChange;
-import io.stele.transport.codec.AuthChangeRequestDecoder;
 import io.stele.transport.codec.CloseSessionRequestDecoder;
 import io.stele.transport.codec.CompactRequestDecoder;
 import io.stele.transport.codec.FeatureLevelRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
-import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.OpenSessionRequestDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import java.util.ArrayList;
@@ -165,14 +162,6 @@ public final class StateMachine {
     /** The cluster's feature level as of the applied index. */
     public int featureLevel() {
         return stamp.featureLevel();
-    }
-
-    /** The lowest cluster feature level at which a valid request may be admitted. */
-    public int requiredLevel(DirectBuffer request, int offset) {
-        RequestType type = RequestType.of(request, offset);
-        int changeAt = offset + MessageHeaderDecoder.ENCODED_LENGTH + AuthChangeRequestDecoder.changeEncodingOffset();
-        boolean enablesAuth = type == RequestType.AUTH_CHANGE && request.getByte(changeAt) == AuthChange.ENABLE.value();
-        return enablesAuth ? FeatureLevel.AUTH : type.featureLevel();
     }
 
     public AuthTable auth() {

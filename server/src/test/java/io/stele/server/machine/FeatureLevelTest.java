@@ -31,6 +31,7 @@ import io.stele.transport.codec.AlarmRequestDecoder;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
 import io.stele.transport.codec.GoodbyeReason;
+import io.stele.transport.codec.MemberChangeRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.NoOperationDecoder;
 import io.stele.transport.codec.PingRequestDecoder;
@@ -137,6 +138,33 @@ class FeatureLevelTest {
         }
         assertTrue(applied > 1000, applied + " entries");
         fixture.check();
+    }
+
+    @Test
+    void shouldRequireLevelTwoForContentThatTheFirstReleaseCannotRead() {
+        assertEquals(1, levelOf(memberChange(1, "http://unix:1", "")));
+        assertEquals(2, levelOf(memberChange(5, "http://a:1,https://a:2", "")));
+        assertEquals(1, levelOf(memberChange(6, "", "https://a:2")));
+        assertEquals(2, levelOf(change(AuthChange.ENABLE, "", "")));
+        DirectBuffer put = AuthRequests.of(Request.put("k", "v".repeat(RequestLevel.BASE_LENGTH_MAX)));
+        assertEquals(2, levelOf(put));
+        assertEquals(2, EntryLevel.require(StateMachine.COMMAND, put, 0, put.capacity(), 2));
+    }
+
+    private static DirectBuffer memberChange(int operation, String peerUrls, String clientUrls) {
+        return with(
+                message(
+                        MemberChangeRequestDecoder.TEMPLATE_ID,
+                        MemberChangeRequestDecoder.BLOCK_LENGTH,
+                        "",
+                        peerUrls,
+                        clientUrls),
+                MemberChangeRequestDecoder.operationEncodingOffset(),
+                operation);
+    }
+
+    private static int levelOf(DirectBuffer request) {
+        return RequestLevel.of(RequestType.of(request, 0), request, 0, request.capacity());
     }
 
     @Test

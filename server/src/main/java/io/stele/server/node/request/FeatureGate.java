@@ -1,6 +1,7 @@
 package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
+import io.stele.server.machine.RequestLevel;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.member.Peers;
@@ -68,6 +69,6 @@ final class FeatureGate {
     }
 
     private int requiredLevel(Envelope request) {
-        return state.machine().requiredLevel(request.buffer(), request.offset());
+        return RequestLevel.of(request.type(), request.buffer(), request.offset(), request.length());
     }
 }

@@ -20,6 +20,8 @@ import io.stele.transport.codec.MessageHeaderEncoder;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /** The leader's write path: checks alarms, disk space and quota, and proposes the request. */
 final class Proposals {
@@ -28,6 +30,8 @@ final class Proposals {
 
     /** The fewest bytes that a comparison or a range takes in a transaction. */
     private static final int LOOKUP_LENGTH_MIN = 16;
+
+    private static final int KEPT_LENGTH_MAX = 2 * 1024 * 1024;
 
     private static final int TTL_OFFSET =
             MessageHeaderEncoder.ENCODED_LENGTH + LeaseGrantRequestDecoder.ttlEncodingOffset();
@@ -125,13 +129,16 @@ final class Proposals {
         if (!hasPrincipal && !raisesTtl) {
             return raft.propose(Entry.COMMAND, request.buffer(), request.offset(), request.length());
         }
-        rewritten.putBytes(0, request.buffer(), request.offset(), request.length());
+        // A long request gets a buffer of its own, so that its memory is not kept.
+        MutableDirectBuffer entry = request.length() <= KEPT_LENGTH_MAX
+                ? rewritten
+                : new UnsafeBuffer(new byte[request.length() + PrincipalEntry.OVERHEAD_MAX]);
+        entry.putBytes(0, request.buffer(), request.offset(), request.length());
         if (raisesTtl) {
-            rewritten.putLong(TTL_OFFSET, ttlMin, LeaseGrantRequestDecoder.BYTE_ORDER);
+            entry.putLong(TTL_OFFSET, ttlMin, LeaseGrantRequestDecoder.BYTE_ORDER);
         }
-        int length =
-                hasPrincipal ? principals.append(request.principal(), rewritten, request.length()) : request.length();
-        return raft.propose(hasPrincipal ? PrincipalEntry.TYPE : Entry.COMMAND, rewritten, 0, length);
+        int length = hasPrincipal ? principals.append(request.principal(), entry, request.length()) : request.length();
+        return raft.propose(hasPrincipal ? PrincipalEntry.TYPE : Entry.COMMAND, entry, 0, length);
     }
 
     /**
