@@ -48,7 +48,7 @@ final class SimBytes {
             array = larger;
             isShared = false;
         } else if (newLength > length) {
-            Arrays.fill(writable(), length, newLength, (byte) 0);
+            fill(writable(), length, newLength, (byte) 0);
         }
         length = newLength;
     }
@@ -64,5 +64,15 @@ final class SimBytes {
     /** An array of its own length, for whoever asks. */
     byte[] copy() {
         return Arrays.copyOf(array, length);
+    }
+
+    /** Like {@link Arrays#fill}, which is a loop over single bytes in short runs without the optimizing compiler. */
+    static void fill(byte[] bytes, int from, int to, byte value) {
+        if (from < to) {
+            bytes[from] = value;
+        }
+        for (int done = 1; done < to - from; done *= 2) {
+            System.arraycopy(bytes, from, bytes, from + done, Math.min(done, to - from - done));
+        }
     }
 }

@@ -112,7 +112,7 @@ final class SimImage {
         for (Mapping mapping : mappings) {
             int from = Math.max(0, begin - mapping.position);
             if (from < mapping.bytes.length) {
-                Arrays.fill(mapping.bytes, from, mapping.bytes.length, value);
+                SimBytes.fill(mapping.bytes, from, mapping.bytes.length, value);
             }
         }
     }
@@ -129,7 +129,7 @@ final class SimImage {
         int from = position / SECTOR_LENGTH * SECTOR_LENGTH;
         for (SimBytes bytes : List.of(durable, cache, clean)) {
             int to = Math.min(from + SECTOR_LENGTH, bytes.length());
-            Arrays.fill(bytes.writable(), Math.min(from, to), to, CUT);
+            SimBytes.fill(bytes.writable(), Math.min(from, to), to, CUT);
         }
         scatter();
     }
@@ -308,7 +308,7 @@ final class SimImage {
             }
         }
         byte[] bytes = Arrays.copyOfRange(cache.array(), position, position + length);
-        Arrays.fill(bytes, Math.min(length, cache.length() - position), length, CUT);
+        SimBytes.fill(bytes, Math.min(length, cache.length() - position), length, CUT);
         Mapping mapping = new Mapping(position, bytes);
         mappings.add(mapping);
         return new UnsafeBuffer(mapping.bytes);
