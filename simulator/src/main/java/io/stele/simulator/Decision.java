@@ -15,7 +15,9 @@ public enum Decision {
     ADMIN(11),
     WATCH(12),
     LEASE(13),
-    ONCE(14);
+    ONCE(14),
+    ROLLOUT(15),
+    AUTH(16);
 
     /** Part of what is hashed: changing one changes every seed. */
     final long salt;

@@ -1,11 +1,20 @@
 package io.stele.simulator.check;
 
+import io.stele.consensus.log.Entry;
+import io.stele.server.machine.auth.PrincipalEntry;
 import io.stele.simulator.Violation;
 import io.stele.storage.wal.EntryView;
 import io.stele.storage.wal.Wal;
+import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.AlarmRequestDecoder;
+import io.stele.transport.codec.FeatureLevelRequestDecoder;
+import io.stele.transport.codec.LeaseCheckpointRequestDecoder;
+import io.stele.transport.codec.LeaseExpireRequestDecoder;
+import io.stele.transport.codec.TokenRequestDecoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The log as it was applied, once and for all: an entry that was applied is the same in every later life, and what was
@@ -14,7 +23,29 @@ import java.util.List;
 public final class CommittedPrefix {
     /** An applied entry. */
     @SuppressWarnings("ArrayRecordComponent") // compared field by field
-    public record Applied(long term, byte type, byte[] payload) {}
+    public record Applied(long term, byte type, byte[] payload) {
+        public boolean isRequest() {
+            return type == Entry.COMMAND || type == PrincipalEntry.TYPE;
+        }
+
+        /** The payload without its principal. */
+        public byte[] request() {
+            return Arrays.copyOf(
+                    payload, PrincipalEntry.requestLength(type, new UnsafeBuffer(payload), 0, payload.length));
+        }
+
+        /** Whether it is a request that members make and no simulated client does. */
+        public boolean isInternal() {
+            return switch (RequestFrame.templateId(new UnsafeBuffer(payload), 0)) {
+                case LeaseExpireRequestDecoder.TEMPLATE_ID,
+                        LeaseCheckpointRequestDecoder.TEMPLATE_ID,
+                        AlarmRequestDecoder.TEMPLATE_ID,
+                        FeatureLevelRequestDecoder.TEMPLATE_ID,
+                        TokenRequestDecoder.TEMPLATE_ID -> true;
+                default -> false;
+            };
+        }
+    }
 
     private final List<Applied> entries = new ArrayList<>();
     private final EntryView view = new EntryView();

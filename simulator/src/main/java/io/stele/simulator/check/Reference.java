@@ -37,6 +37,9 @@ public interface Reference {
     /** The session that an entry has opened has this id. False if another one has it, or that one has another. */
     boolean nameSession(long logIndex, long sessionId);
 
+    /** Authentication was enabled: the sessions opened so far belong to no user and cannot be used any more. */
+    void disownSessions();
+
     long revision();
 
     long compactRevision();

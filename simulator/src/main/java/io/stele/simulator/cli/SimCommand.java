@@ -86,7 +86,7 @@ public final class SimCommand implements Callable<Integer> {
         }
         long first = seeds != null
                 ? seeds.first()
-                : from != null ? from : hours != null ? System.nanoTime() >>> 8 : firstSeed();
+                : from != null ? from : hours != null ? firstSeed() + (System.nanoTime() >>> 8) : firstSeed();
         long last = seeds != null ? seeds.last() : hours != null ? Long.MAX_VALUE : first + SEEDS_DEFAULT - 1;
         long deadlineNs = hours == null ? Long.MAX_VALUE : (long) (hours * 3_600_000_000_000L);
         Series series = new Series(

@@ -51,11 +51,8 @@ final class ClusterClient implements Guest {
             world.coverage.note(Sometimes.CALL_GIVEN_UP);
             cut();
         }
-        if (connection == null && !isStopped) {
-            List<SimMember> up = world.up();
-            if (!up.isEmpty()) {
-                connect(up.get(random.nextInt(up.size())));
-            }
+        if (!isStopped) {
+            ensureConnected();
         }
         if (!isStopped && connection != null && waiting.size() < world.options.workload.pipelineMax) {
             long call = callCount++;
@@ -79,6 +76,17 @@ final class ClusterClient implements Guest {
         return !isPatient()
                 && !waiting.isEmpty()
                 && nowNs - waiting.values().iterator().next().invokedNs > world.options.patienceNs;
+    }
+
+    /** Connects to a random member unless it is connected; false if no member is up. */
+    boolean ensureConnected() {
+        if (connection == null) {
+            List<SimMember> up = world.up();
+            if (!up.isEmpty()) {
+                connect(up.get(random.nextInt(up.size())));
+            }
+        }
+        return connection != null;
     }
 
     void connect(SimMember newMember) {
@@ -123,7 +131,7 @@ final class ClusterClient implements Guest {
             world.say("client " + number + " sends " + member + " " + call);
         }
         waiting.put(call.correlationId, call);
-        connection.send(new UnsafeBuffer(call.request), 0, call.request.length);
+        connection.caller(call.identity.caller()).send(new UnsafeBuffer(call.request), 0, call.request.length);
         member.wake(world.time.nanoTime() + world.options.cycleNs);
         return call;
     }

@@ -45,6 +45,9 @@ final class ClusterOptions {
     /** From this seed on disks that rot may have sectors that cannot be read. */
     static final long WEAR_SEEDS_FROM = 6_000_000;
 
+    /** From this seed on clusters rise above feature level 1; half of them by a rolling upgrade, and half use auth. */
+    static final long LEVEL_SEEDS_FROM = 1_000_000_000_000L;
+
     /** Where their keys begin: behind all others. */
     static final String ONCE_KEYS = "~once/";
 
@@ -111,6 +114,15 @@ final class ClusterOptions {
     /** The administrator leaves so many voters. */
     final int votersMin;
 
+    /** Whether any member ever supports more than feature level 1. */
+    final boolean hasLevels;
+
+    /** Average time between upgrades or rollbacks of single members; 0: all run one release throughout. */
+    final long rolloutNs;
+
+    /** Average time between changes of users and roles; 0: authentication is never enabled. */
+    final long authChangeNs;
+
     private final EnumMap<ClusterFault, Integer> faultWeights = new EnumMap<>(ClusterFault.class);
     private final Dice dice;
 
@@ -167,6 +179,10 @@ final class ClusterOptions {
         boolean losesDisks = dice.stream(Decision.OPTIONS, 19, 0).nextInt(3) > 0 && dice.seed() >= LOST_DISK_SEEDS_FROM;
         faultWeights.put(ClusterFault.LOST_DISK, rotMax > 0 && losesDisks ? ClusterFault.LOST_DISK.weight : 0);
         faultWeights.merge(ClusterFault.CALM, 1, Integer::sum);
+        hasLevels = dice.seed() >= LEVEL_SEEDS_FROM;
+        SplittableRandom levels = dice.stream(Decision.OPTIONS, 22, 0);
+        rolloutNs = hasLevels && levels.nextBoolean() ? chaosNs / Dice.logUniform(levels, 10, 100) : 0;
+        authChangeNs = hasLevels && levels.nextBoolean() ? chaosNs / Dice.logUniform(levels, 50, 400) : 0;
     }
 
     /** As long as the model can remember all of them, and what is read of them. */
@@ -241,6 +257,7 @@ final class ClusterOptions {
                 + (watches == null ? "" : ", " + watches) + (leases == null ? "" : ", " + leases)
                 + (once == null ? "" : ", " + once) + (rotMax == 0 ? "" : ", rot")
                 + (longTurnOneIn == 0 ? "" : ", one turn in " + longTurnOneIn + " takes long")
-                + (hostsTell ? ", hosts tell of ends" : "");
+                + (hostsTell ? ", hosts tell of ends" : "") + (rolloutNs > 0 ? ", rolling upgrade" : "")
+                + (authChangeNs > 0 ? ", auth" : "");
     }
 }

@@ -48,6 +48,11 @@ public interface ClusterPorts {
         return electionMs;
     }
 
+    /** The value of {@code --feature-level-max}. */
+    default int featureLevelMax(int level) {
+        return level;
+    }
+
     /** What a member does besides, each time when its turn is over. */
     default void afterTurn(Node node) {}
 

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  */
 public final class ClusterSimulation {
     /** Seeds from here on draw from all that there is; those before mean what they did when they found something. */
-    public static final long FIRST_SEED_WITH_ALL = ClusterOptions.WEAR_SEEDS_FROM;
+    public static final long FIRST_SEED_WITH_ALL = ClusterOptions.LEVEL_SEEDS_FROM;
 
     private final ClusterWorld world;
     private final Nemesis nemesis;
@@ -51,9 +51,16 @@ public final class ClusterSimulation {
             for (SimMember member : world.members) {
                 member.boot();
             }
+            if (world.options.authChangeNs > 0) {
+                new AuthAdministrator(world).schedule();
+                for (int i = 0; i < AuthUser.COUNT; i++) {
+                    new AuthUser(world, i).schedule();
+                }
+            }
             Administrator administrator = world.options.reformNs == 0 ? null : new Administrator(world);
             world.runTo(world.time.nanoTime() + world.options.chaosNs);
             nemesis.end();
+            world.rollout.finish();
             new Recovery(world, administrator, world.random(Decision.FAULT, 11)).run();
             world.answers.checkHistories();
             return null;

@@ -21,10 +21,13 @@ import io.stele.simulator.check.DiskCheck;
 import io.stele.simulator.cluster.check.ClusterAnswers;
 import io.stele.simulator.cluster.check.Divergence;
 import io.stele.simulator.cluster.check.LeaseCheck;
+import io.stele.simulator.cluster.check.LevelCheck;
 import io.stele.simulator.cluster.check.LockCheck;
 import io.stele.simulator.cluster.check.RaftChecks;
 import io.stele.simulator.model.ReferenceModel;
 import io.stele.storage.file.StorageException;
+import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.HttpAccess;
 import io.stele.transport.peer.sim.SimPeerNetwork;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +42,10 @@ import java.util.function.Consumer;
  */
 public final class ClusterWorld {
     private static final long LEASE_LOOK_NS = 100 * SimTime.MS_NS;
+
+    /** The simulator has no gateway, so of these settings only the bcrypt cost has an effect. */
+    private static final FaceConfig CHEAP_BCRYPT =
+            new FaceConfig(new FaceSettings(4, false, 1, 1, 1, 1, HttpAccess.DEFAULT, false), List.of(), List.of());
 
     final Dice dice;
     final ClusterOptions options;
@@ -58,6 +65,8 @@ public final class ClusterWorld {
     final RaftChecks raft;
     final ClusterAnswers answers;
     final LeaseCheck leases;
+    final Rollout rollout;
+    final LevelCheck levels = new LevelCheck(coverage);
     final LockCheck locks = new LockCheck();
     private final Divergence divergence = new Divergence();
     private final List<InitialMember> initial = new ArrayList<>();
@@ -78,6 +87,7 @@ public final class ClusterWorld {
         timeline = new Timeline(time, listener);
         weather = new Weather(this, options.weather);
         network = new SimPeerNetwork(time, weather);
+        rollout = new Rollout(this);
         raft = new RaftChecks(this::memberById, coverage);
         ReferenceModel model =
                 options.once == null ? new ReferenceModel() : new ReferenceModel(options.once.sessionsMax);
@@ -173,24 +183,25 @@ public final class ClusterWorld {
             known.add(new InitialMember(member.name, peer));
         }
         return new ServerConfig(
-                member.name,
-                Path.of(member.name),
-                List.of(client),
-                List.of(client),
-                new ClusterConfig("sim", peer, peer, known, joins),
-                options.heartbeatMs,
-                ports.electionMs(options.electionMs),
-                NodeSettings.MAX_REQUEST_BYTES,
-                ServerConfig.MAX_TXN_OPS_DEFAULT,
-                ServerConfig.CHECKPOINT_BYTES_DEFAULT,
-                ServerConfig.WAL_SEGMENT_BYTES_DEFAULT,
-                0,
-                1,
-                ThreadingMode.INVOKER,
-                AutoCompaction.OFF,
-                ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT,
-                FaceConfig.DEFAULT,
-                "off");
+                        member.name,
+                        Path.of(member.name),
+                        List.of(client),
+                        List.of(client),
+                        new ClusterConfig("sim", peer, peer, known, joins),
+                        options.heartbeatMs,
+                        ports.electionMs(options.electionMs),
+                        NodeSettings.MAX_REQUEST_BYTES,
+                        ServerConfig.MAX_TXN_OPS_DEFAULT,
+                        ServerConfig.CHECKPOINT_BYTES_DEFAULT,
+                        ServerConfig.WAL_SEGMENT_BYTES_DEFAULT,
+                        0,
+                        1,
+                        ThreadingMode.INVOKER,
+                        AutoCompaction.OFF,
+                        ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT,
+                        CHEAP_BCRYPT,
+                        "off")
+                .with(builder -> builder.featureLevelMax(ports.featureLevelMax(member.build().reportedLevel)));
     }
 
     ObservedLink.Listener listener(SimMember member) {
@@ -224,6 +235,7 @@ public final class ClusterWorld {
         }
         member.rot.onOpened();
         raft.onOpened(member);
+        levels.onOpened(member);
         divergence.check(member);
         if (member.rot.isHarmed()) {
             noteHarm(member);
@@ -278,6 +290,7 @@ public final class ClusterWorld {
         onApplied(member, from, to);
         checkTrust(member);
         if (to != from && !member.node().isFenced()) { // else it may have met a damaged page in the midst of the next
+            levels.check(member);
             divergence.check(member);
         }
     }
@@ -286,10 +299,14 @@ public final class ClusterWorld {
     void onApplied(SimMember member, long from, long to) {
         for (long logIndex = from + 1; logIndex <= to; logIndex++) {
             if (prefix.onApplied(member.node().log(), logIndex)) {
-                answers.onApplied(logIndex, prefix.entry(logIndex));
-                leases.onApplied(prefix.entry(logIndex));
+                if (answers.onApplied(logIndex, prefix.entry(logIndex))) {
+                    leases.onApplied(prefix.entry(logIndex));
+                }
                 timeline.fold(logIndex);
             }
+        }
+        if (to > from) {
+            levels.onApplied(member, to == prefix.lastIndex());
         }
     }
 

@@ -81,6 +81,12 @@ final class Recovery {
             member.boot();
         }
         serve(all);
+        world.runUntil(
+                "the feature level that all members support",
+                PATIENCE_NS,
+                () -> all.stream()
+                        .allMatch(member -> member.isUp()
+                                && member.node().machine().featureLevel() == member.build().reportedLevel));
         readHistories(all);
         world.runUntil("the ends of all leases", LEASES_NS, world.leases::areAllOver);
     }

@@ -14,7 +14,9 @@ import io.stele.simulator.Sometimes;
 import io.stele.simulator.check.DiskCheck;
 import io.stele.simulator.cluster.check.LogWatch;
 import io.stele.simulator.cluster.check.Promises;
+import io.stele.simulator.workload.Identity;
 import io.stele.storage.file.StorageException;
+import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.storage.file.sim.SimCrash;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.transport.client.sim.SimClient;
@@ -45,6 +47,7 @@ public final class SimMember {
     private final SplittableRandom random;
     DiskTrouble trouble;
     private Node node;
+    private Build build;
     private MemberClock clock;
     private SimClientLink link;
     private int life;
@@ -82,6 +85,11 @@ public final class SimMember {
         return node;
     }
 
+    /** What its process runs, or ran last. */
+    public Build build() {
+        return build;
+    }
+
     public int life() {
         return life;
     }
@@ -114,13 +122,20 @@ public final class SimMember {
             return;
         }
         life++;
+        build = world.rollout.installedOn(this);
         trouble = new DiskTrouble(world, this);
         turn(() -> {
             rot.look();
             if (!rot.isHarmed()) {
                 DiskCheck.beforeStart(disk);
             }
-            open();
+            SimDisk before = disk.copy();
+            try {
+                open();
+            } catch (UnsupportedVersionException e) {
+                world.levels.onRefusedStart(this, before, e);
+                stopAsTooOld(e);
+            }
         });
     }
 
@@ -144,6 +159,7 @@ public final class SimMember {
         ObservedLink observed = new ObservedLink(newLink, world.listener(this));
         Node opened = Node.open(settings.tune(new NodeContext())
                 .config(world.config(this))
+                .featureLevel(build.supportedLevel)
                 .joining(() -> Optional.ofNullable(joining)
                         .orElseThrow(() -> new IllegalStateException("nobody is there to be asked")))
                 .files(world.ports.files(disk.mount(), place))
@@ -180,7 +196,7 @@ public final class SimMember {
     }
 
     SimClient connect() {
-        return link.connect();
+        return link.connect().caller(Identity.ROOT.caller());
     }
 
     /** Something has come for it. */
@@ -221,7 +237,16 @@ public final class SimMember {
             tellApplied();
             world.onStopped(this, e);
             endSuddenly();
+        } catch (UnsupportedVersionException e) {
+            tellApplied();
+            world.levels.onStopped(this, rot.isHarmed(), e);
+            stopAsTooOld(e);
         }
+    }
+
+    private void stopAsTooOld(UnsupportedVersionException e) {
+        world.rollout.onTooOld(this);
+        end("stops: " + e.getMessage(), disk::kill);
     }
 
     private boolean isLate(int place, long untilNs) {
@@ -248,6 +273,7 @@ public final class SimMember {
         observe();
         if (node.log().appendedPosition() != appendedPosition) {
             appendedPosition = node.log().appendedPosition();
+            world.levels.check(this);
             if (world.agenda.timeOf(syncPlace) == Agenda.NEVER) {
                 world.agenda.set(syncPlace, nowNs + ClusterOptions.around(random, world.options.forceNs));
             }

@@ -376,6 +376,8 @@ final class WatchClient implements Guest {
             world.coverage.note(Sometimes.WATCH_WITHOUT_LEADER);
         } else if (reason.equals(ApiError.UNHEALTHY.text()) && member.rot.isHarmed()) {
             world.coverage.note(Sometimes.WATCH_ENDED_BY_ROT);
+        } else if (reason.contains(ApiError.USER_NAME_EMPTY.text()) && world.options.authChangeNs > 0) {
+            say(watch.check + " was opened before authentication was enabled");
         } else {
             throw protocol(watch.check + " was ended: " + reason);
         }

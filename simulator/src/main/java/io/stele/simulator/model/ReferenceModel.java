@@ -65,6 +65,11 @@ public final class ReferenceModel implements Reference {
     }
 
     @Override
+    public void disownSessions() {
+        sessions.disownUpTo(entryIndex);
+    }
+
+    @Override
     public long revision() {
         return keys.revision;
     }

@@ -1,6 +1,7 @@
 package io.stele.simulator.model;
 
 import io.stele.transport.ApiError;
+import io.stele.transport.codec.AuthReplyEncoder;
 import io.stele.transport.codec.CloseSessionReplyEncoder;
 import io.stele.transport.codec.CompactReplyEncoder;
 import io.stele.transport.codec.DeleteRangeReplyEncoder;
@@ -57,6 +58,20 @@ final class Reply {
                 .raftTerm(0);
         e.code(ApiError.REPLY_LOST.code()).flags().clear().applied(true);
         e.text(ApiError.REPLY_LOST.text());
+        length = e.limit();
+    }
+
+    void auth(long correlationId, long revision, long authRevision, boolean isEnabled) {
+        AuthReplyEncoder e = new AuthReplyEncoder();
+        e.wrapAndApplyHeader(buffer, length, header)
+                .correlationId(correlationId)
+                .revision(revision)
+                .raftTerm(0);
+        e.authRevision(authRevision)
+                .enabled((short) (isEnabled ? 1 : 0))
+                .itemCount(0)
+                .flags()
+                .clear();
         length = e.limit();
     }
 

@@ -38,6 +38,8 @@ final class SessionModel {
     /** Indices of openings by id, those of forgotten sessions too. */
     private final Map<Long, Long> names = new HashMap<>();
 
+    private long disownedTo;
+
     SessionModel(int sessionsMax) {
         this.sessionsMax = sessionsMax;
     }
@@ -73,7 +75,12 @@ final class SessionModel {
 
     private Session session(long sessionId) {
         Long logIndex = names.get(sessionId);
-        return logIndex == null ? null : sessions.get(logIndex);
+        return logIndex == null || logIndex <= disownedTo ? null : sessions.get(logIndex);
+    }
+
+    /** Sessions opened up to that entry become unusable, but keep their place until they are evicted. */
+    void disownUpTo(long logIndex) {
+        disownedTo = logIndex;
     }
 
     boolean exists(long sessionId) {

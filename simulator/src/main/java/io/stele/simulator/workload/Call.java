@@ -27,6 +27,8 @@ public final class Call {
     public final byte[] request;
     public final int templateId;
 
+    public Identity identity = Identity.ROOT;
+
     /** For people. */
     public final String text;
 
@@ -56,6 +58,9 @@ public final class Call {
     public boolean isOfOwnKey;
 
     public boolean wasRefused;
+
+    /** Whether its log entry fails authorization, and so changes nothing. */
+    public boolean isDenied;
 
     /** Whether the answer said that it has no effect and never will. */
     public boolean hasNoEffect;
@@ -95,6 +100,9 @@ public final class Call {
 
     @Override
     public String toString() {
-        return "#" + correlationId + " " + text;
+        return "#" + correlationId + " " + text
+                + (identity.equals(Identity.ROOT)
+                        ? ""
+                        : " as '" + identity.user() + (identity.hasToken() ? "' by token" : "'"));
     }
 }

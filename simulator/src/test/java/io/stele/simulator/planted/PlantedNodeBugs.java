@@ -6,6 +6,7 @@ import io.stele.index.KeyRecord;
 import io.stele.simulator.Ports;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
+import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.codec.CompactRequestDecoder;
@@ -246,6 +247,11 @@ final class PlantedNodeBugs {
 
         PassingLink(ClientLink link) {
             this.link = link;
+        }
+
+        @Override
+        public Caller caller() {
+            return link.caller();
         }
 
         @Override

@@ -95,7 +95,7 @@ class PlantedWatchBugsTest {
     @Test
     void shouldFindThatRenewedLeasesAreWrittenDownAsOld() {
         Making ports = PlantedLeaseBugs::writesRenewedLeasesDownAsOld;
-        find("written down as old", ClusterSimulation.FIRST_SEED_WITH_ALL, 40, ports, List.of("lease"));
+        find("written down as old", 6_000_000, 40, ports, List.of("lease"));
     }
 
     private static void find(String name, long firstSeed, int seedsMax, Making ports, List<String> checks) {

@@ -1,6 +1,5 @@
 package io.stele.simulator.cluster.check;
 
-import io.stele.consensus.log.Entry;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
@@ -11,10 +10,7 @@ import io.stele.simulator.check.Reference.Moment;
 import io.stele.simulator.workload.Call;
 import io.stele.transport.ApiError;
 import io.stele.transport.ReplySplitter;
-import io.stele.transport.RequestFrame;
-import io.stele.transport.codec.AlarmRequestDecoder;
-import io.stele.transport.codec.LeaseCheckpointRequestDecoder;
-import io.stele.transport.codec.LeaseExpireRequestDecoder;
+import io.stele.transport.codec.AuthenticateRequestDecoder;
 import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
 import io.stele.transport.codec.OpenSessionRequestDecoder;
@@ -63,6 +59,7 @@ public final class ClusterAnswers {
     private final Coverage coverage;
     private final Long2ObjectHashMap<Call> calls = new Long2ObjectHashMap<>();
 
+    private final AccessCheck access;
     private long lastCall;
 
     /** The state after each entry. */
@@ -72,7 +69,12 @@ public final class ClusterAnswers {
         this.model = model;
         this.prefix = prefix;
         this.coverage = coverage;
+        access = new AccessCheck(model, coverage);
         moments.add(model.moment());
+    }
+
+    public AccessCheck access() {
+        return access;
     }
 
     public Reference model() {
@@ -97,29 +99,25 @@ public final class ClusterAnswers {
         }
     }
 
-    /** An entry is applied by anybody for the first time. */
-    public void onApplied(long logIndex, CommittedPrefix.Applied applied) {
-        if (applied.type() == Entry.COMMAND) {
+    /** An entry is applied for the first time by any member. Returns false if it fails authorization. */
+    public boolean onApplied(long logIndex, CommittedPrefix.Applied applied) {
+        boolean isAllowed = true;
+        if (applied.isRequest()) {
             model.beginEntry(logIndex, applied.term());
             coverage.entry();
-            if (isLeadersOwn(applied.payload())) {
-                model.apply(applied.payload());
+            if (applied.isInternal()) {
+                model.apply(applied.request());
+                access.onInternalEntry(logIndex, applied.request());
             } else {
-                onCommand(logIndex, applied.payload());
+                isAllowed = !onCommand(logIndex, applied).isDenied;
             }
         }
         moments.add(model.moment());
+        return isAllowed;
     }
 
-    /** Whether an entry is one that no client may ask for. */
-    private static boolean isLeadersOwn(byte[] payload) {
-        int templateId = RequestFrame.templateId(new UnsafeBuffer(payload), 0);
-        return templateId == LeaseExpireRequestDecoder.TEMPLATE_ID
-                || templateId == AlarmRequestDecoder.TEMPLATE_ID
-                || templateId == LeaseCheckpointRequestDecoder.TEMPLATE_ID;
-    }
-
-    private void onCommand(long logIndex, byte[] payload) {
+    private Call onCommand(long logIndex, CommittedPrefix.Applied applied) {
+        byte[] payload = applied.request();
         Call call = calls.get(ReplySplitter.correlationId(new UnsafeBuffer(payload), 0));
         if (call == null || !Arrays.equals(call.request, payload)) {
             throw new Violation("no phantom", "entry " + logIndex + " is a request that no client made");
@@ -135,10 +133,11 @@ public final class ClusterAnswers {
             throw new Violation("real time", call + " became entry " + logIndex + " before it was sent");
         }
         call.logIndex = logIndex;
-        call.expected = model.apply(call.request);
+        call.expected = access.apply(call, applied);
         if (call.outcome == Call.Outcome.UNKNOWN) {
             coverage.note(Sometimes.UNACKNOWLEDGED_WRITE_SURVIVED);
         }
+        return call;
     }
 
     /** A client has the whole answer. */
@@ -155,6 +154,15 @@ public final class ClusterAnswers {
             onRefused(call, error);
             return;
         }
+        if (call.templateId == AuthenticateRequestDecoder.TEMPLATE_ID) {
+            access.onLogin(call, error);
+            return;
+        }
+        if (error != null && call.logIndex == 0 && access.isDenial(call, error)) {
+            onRefused(call, error);
+            return;
+        }
+        call.wasRefused = call.isDenied;
         byte[] refusal = model.refusal(call.request);
         if (refusal != null) {
             compare(call, answer, refusal);
@@ -170,7 +178,7 @@ public final class ClusterAnswers {
 
     /** No two sessions have one id. */
     private void nameSession(Call call) {
-        if (call.templateId == OpenSessionRequestDecoder.TEMPLATE_ID) {
+        if (call.templateId == OpenSessionRequestDecoder.TEMPLATE_ID && !call.isDenied) {
             long id = Answer.openedSession(call.frames.get(0));
             if (!model.nameSession(call.logIndex, id)) {
                 throw new Violation("exactly once", call + " has opened session " + id + ", which another one is");
@@ -218,6 +226,7 @@ public final class ClusterAnswers {
                     call + " was answered from the state of entry " + to + ", it was sent when entry " + from
                             + " had been applied");
         }
+        access.requireAccess(call, from, to, Sometimes.USER_READ_ALLOWED);
         coverage.note(isSerializable ? Sometimes.SERIALIZABLE_READ : Sometimes.LINEARIZABLE_READ);
         byte[] newest = model.readAt(call.request, moments.get((int) to));
         if (Arrays.equals(answer, newest)) {

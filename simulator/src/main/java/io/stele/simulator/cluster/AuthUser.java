@@ -1,0 +1,159 @@
+package io.stele.simulator.cluster;
+
+import io.stele.simulator.Decision;
+import io.stele.simulator.Sometimes;
+import io.stele.simulator.check.Answer;
+import io.stele.simulator.workload.AuthRequests;
+import io.stele.simulator.workload.Call;
+import io.stele.simulator.workload.Identity;
+import io.stele.simulator.workload.WatchRequestWriter;
+import io.stele.simulator.workload.WatchSpec;
+import io.stele.simulator.workload.Workload;
+import io.stele.simulator.workload.WorkloadOptions;
+import io.stele.simulator.workload.WorkloadOptions.Kind;
+import io.stele.transport.ApiError;
+import io.stele.transport.RequestFrame;
+import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.codec.AuthenticateReplyDecoder;
+import io.stele.transport.codec.AuthenticateRequestDecoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.WatchCanceledReplyDecoder;
+import io.stele.transport.codec.WatchCreatedReplyDecoder;
+import io.stele.transport.codec.WatchEventsDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * A client without the root role. It reads, writes and watches by token, by certificate or anonymously, and carries its
+ * token from member to member. As a {@link Guest} it holds the connection of its watch.
+ */
+final class AuthUser implements Guest {
+    static final int COUNT = 2;
+
+    private static final int FIRST_CLIENT_NUMBER = 510;
+    private static final int CALLS_PER_AUTH_CHANGE = 2;
+    private static final byte[] WATCHED_KEY = "k001".getBytes(StandardCharsets.US_ASCII);
+
+    private final ClusterWorld world;
+    private final SplittableRandom random;
+    private final ClusterClient client;
+    private final Workload workload;
+    private final String user;
+    private Identity identity;
+    private SimMember watched;
+    private SimClient watch;
+
+    AuthUser(ClusterWorld world, int number) {
+        this.world = world;
+        random = world.dice.stream(Decision.AUTH, 1L + number, 0);
+        user = name(random);
+        identity = Identity.certificate(user);
+        client = new ClusterClient(world, FIRST_CLIENT_NUMBER + number);
+        client.stop();
+        client.listener(this::onAnswered);
+        world.clients.add(client);
+        WorkloadOptions options = WorkloadOptions.draw(random);
+        options.keyCount = 3;
+        options.valueLengthMax = 100;
+        options.sparedFrom = world.options.workload.sparedFrom;
+        for (Kind kind : List.of(Kind.COMPACT, Kind.LEASE, Kind.STATUS, Kind.ILL_FORMED)) {
+            options.weight(kind, 0);
+        }
+        workload = new Workload(options);
+    }
+
+    static String name(SplittableRandom random) {
+        return "user" + random.nextInt(COUNT);
+    }
+
+    void schedule() {
+        world.agenda.once(
+                world.time.nanoTime()
+                        + ClusterOptions.around(random, world.options.authChangeNs / CALLS_PER_AUTH_CHANGE),
+                this::turn);
+    }
+
+    private void turn() {
+        if (world.isPeaceful) {
+            return;
+        }
+        schedule();
+        if (!client.ensureConnected() || !client.isQuiet()) {
+            return;
+        }
+        switch (random.nextInt(32)) {
+            case 0 -> identity = Identity.certificate(user);
+            case 1 ->
+                client.send(id -> AuthRequests.login(
+                        id, user, AuthRequests.PASSWORDS.get(random.nextInt(AuthRequests.PASSWORDS.size()))));
+            case 2 -> send(Identity.ANONYMOUS);
+            case 3, 4 -> openWatch();
+            case 5, 6 -> client.cut();
+            default -> send(identity);
+        }
+    }
+
+    private void send(Identity sender) {
+        client.send(id -> {
+            Call call = workload.next(id, random, world.answers.model().revision());
+            call.identity = sender;
+            return call;
+        });
+    }
+
+    private void onAnswered(Call call) {
+        byte[] frame = call.frames.get(0);
+        if (call.templateId == AuthenticateRequestDecoder.TEMPLATE_ID && Answer.errorText(frame) == null) {
+            String token = new AuthenticateReplyDecoder()
+                    .wrapAndApplyHeader(new UnsafeBuffer(frame), 0, new MessageHeaderDecoder())
+                    .token();
+            identity = new Identity(user, token, call.invokedAtIndex, world.prefix.lastIndex());
+            client.cut(); // the token must work at once on any member
+        }
+    }
+
+    private void openWatch() {
+        if (watch == null) {
+            watched = client.member();
+            watched.guests.add(this);
+            watch = watched.connect().caller(identity.caller());
+            WatchSpec spec = new WatchSpec(WATCHED_KEY, new byte[0], 0, false, false, false, false, false);
+            byte[] request = new WatchRequestWriter().create(world.nextCorrelationId(), spec, 0, 0);
+            watch.send(new UnsafeBuffer(request), 0, request.length);
+            watched.wake(world.time.nanoTime());
+        }
+    }
+
+    @Override
+    public SimClient connection() {
+        return watch;
+    }
+
+    @Override
+    public void onFrame(byte[] frame) {
+        world.timeline.fold(frame);
+        UnsafeBuffer buffer = new UnsafeBuffer(frame);
+        int templateId = RequestFrame.templateId(buffer, 0);
+        if (templateId == WatchEventsDecoder.TEMPLATE_ID) {
+            world.answers.access().onEvent(user, WATCHED_KEY, Answer.revision(frame), watched.applied());
+        } else if (templateId != WatchCreatedReplyDecoder.TEMPLATE_ID) {
+            if (templateId == WatchCanceledReplyDecoder.TEMPLATE_ID
+                    && new WatchCanceledReplyDecoder()
+                            .wrapAndApplyHeader(buffer, 0, new MessageHeaderDecoder())
+                            .reason()
+                            .contains(ApiError.PERMISSION_DENIED.text())) {
+                world.coverage.note(Sometimes.WATCH_ENDED_BY_REVOCATION);
+            }
+            watch.cut();
+            lose();
+        }
+    }
+
+    @Override
+    public void lose() {
+        watched.guests.remove(this);
+        watch = null;
+    }
+}

@@ -1,0 +1,75 @@
+package io.stele.simulator.cluster;
+
+import io.stele.simulator.Decision;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/** An operator who upgrades members and rolls them back at random, even when it is too late for a rollback. */
+final class Rollout {
+    private final ClusterWorld world;
+    private final SplittableRandom random;
+    private final Map<Integer, Build> installed = new TreeMap<>();
+
+    Rollout(ClusterWorld world) {
+        this.world = world;
+        random = world.dice.stream(Decision.ROLLOUT, 0, 0);
+        if (world.options.rolloutNs > 0) {
+            schedule();
+        }
+    }
+
+    /** What the member runs at its next start. */
+    Build installedOn(SimMember member) {
+        if (!world.options.hasLevels) {
+            return Build.OLD;
+        }
+        if (world.options.rolloutNs == 0 || world.isPeaceful) {
+            return Build.NEW;
+        }
+        return installed.computeIfAbsent(member.number, number -> random.nextInt(3) == 0 ? Build.NEW : Build.OLD);
+    }
+
+    /** The member stopped because its release is too old. Sometimes it is restarted unchanged first. */
+    void onTooOld(SimMember member) {
+        if (random.nextInt(3) > 0) {
+            installed.put(member.number, Build.NEW);
+        }
+    }
+
+    /** Completes the upgrade, once the faults have ended. */
+    void finish() {
+        for (SimMember member : world.up()) {
+            if (member.build() != installedOn(member)) {
+                member.kill();
+                member.boot();
+            }
+        }
+    }
+
+    private void schedule() {
+        world.agenda.once(world.time.nanoTime() + ClusterOptions.around(random, world.options.rolloutNs), this::turn);
+    }
+
+    private void turn() {
+        if (world.isPeaceful) {
+            return;
+        }
+        schedule();
+        SimMember member = world.members.get(random.nextInt(world.members.size()));
+        Build build = switch (random.nextInt(8)) {
+            case 0 -> Build.OLD;
+            case 1 -> Build.HELD_BACK;
+            default -> Build.NEW;
+        };
+        if (installed.put(member.number, build) != build && member.isUp()) {
+            world.say(member + ": restarting with build " + build);
+            switch (random.nextInt(3)) {
+                case 0 -> member.kill();
+                case 1 -> member.powerCut();
+                default -> member.close();
+            }
+            member.boot();
+        }
+    }
+}

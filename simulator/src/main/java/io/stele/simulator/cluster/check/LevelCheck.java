@@ -1,0 +1,133 @@
+package io.stele.simulator.cluster.check;
+
+import io.stele.consensus.log.Entry;
+import io.stele.consensus.membership.Membership;
+import io.stele.server.machine.FeatureLevel;
+import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.auth.PrincipalEntry;
+import io.stele.server.machine.record.MemberRecord;
+import io.stele.server.node.DirectoryVersions;
+import io.stele.server.node.Node;
+import io.stele.simulator.Coverage;
+import io.stele.simulator.Sometimes;
+import io.stele.simulator.Violation;
+import io.stele.simulator.cluster.Build;
+import io.stele.simulator.cluster.SimMember;
+import io.stele.storage.file.FileStore;
+import io.stele.storage.file.UnsupportedVersionException;
+import io.stele.storage.file.sim.SimDisk;
+import io.stele.storage.wal.EntryView;
+import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.FeatureLevelRequestDecoder;
+import java.util.Arrays;
+import org.agrona.collections.LongHashSet;
+
+/**
+ * The rules of feature levels.
+ *
+ * <ul>
+ *   <li>The level rises only after every member, learners included, has reported support for it.
+ *   <li>A running member holds no state or log entry above its superblock's level, and supports that level.
+ *   <li>A member stops as too old only if it is. A refused start changes no byte on disk, and a member that stops while
+ *       running has stored nothing that its release cannot open.
+ * </ul>
+ */
+public final class LevelCheck {
+    private final Coverage coverage;
+    private final LongHashSet upgraded = new LongHashSet();
+    private final EntryView view = new EntryView();
+
+    /** The members as of the newest entry applied before the current turn. */
+    private Membership membership;
+
+    private boolean hasRisen;
+
+    public LevelCheck(Coverage coverage) {
+        this.coverage = coverage;
+    }
+
+    public void onOpened(SimMember member) {
+        if (member.build() == Build.NEW) {
+            upgraded.add(member.memberId());
+        } else if (member.build() == Build.OLD && upgraded.contains(member.memberId())) {
+            coverage.note(Sometimes.MEMBER_ROLLED_BACK);
+        }
+        check(member);
+    }
+
+    /** The member has applied entries; {@code isNewest} if no other member has applied more. */
+    public void onApplied(SimMember member, boolean isNewest) {
+        if (hasRisen || !isNewest) {
+            return;
+        }
+        StateMachine machine = member.node().machine();
+        hasRisen = machine.featureLevel() > FeatureLevel.BASE;
+        if (hasRisen) {
+            coverage.note(Sometimes.LEVEL_RAISED);
+            for (MemberRecord each : machine.members().members()) {
+                // A member that was added in this same turn may come after the level in the log.
+                if ((membership == null || membership.contains(each.memberId()))
+                        && !upgraded.contains(each.memberId())) {
+                    throw violation("the level rose, but " + each.peerUrls() + " has never reported support for it");
+                }
+            }
+        }
+        membership = machine.members().membership();
+    }
+
+    /** Call whenever the member's log or state has changed. */
+    public void check(SimMember member) {
+        Node node = member.node();
+        int level = node.superblock().featureLevel();
+        if (level > member.build().supportedLevel || node.machine().featureLevel() > level) {
+            throw violation(member + " runs build " + member.build() + " with its superblock at level " + level
+                    + " and its state at level " + node.machine().featureLevel());
+        }
+        if (level > FeatureLevel.BASE) {
+            return;
+        }
+        for (long logIndex = node.machine().appliedIndex() + 1; node.log().read(logIndex, view); logIndex++) {
+            if (view.type() == PrincipalEntry.TYPE
+                    || (view.type() == Entry.COMMAND
+                            && RequestFrame.templateId(view.buffer(), view.offset())
+                                    == FeatureLevelRequestDecoder.TEMPLATE_ID)) {
+                throw violation(member + " wrote entry " + logIndex + " before it raised its superblock");
+            }
+        }
+    }
+
+    /** The member refused to start; {@code before} is a copy of its disk from before the attempt. */
+    public void onRefusedStart(SimMember member, SimDisk before, UnsupportedVersionException e) {
+        requireTooOld(member, e);
+        if (!before.names().equals(member.disk.names())
+                || !before.names().stream()
+                        .allMatch(name -> Arrays.equals(before.bytes(name), member.disk.bytes(name)))) {
+            throw violation(member + " changed a data directory that it refused");
+        }
+        coverage.note(Sometimes.OLD_RELEASE_REFUSED_DIRECTORY);
+    }
+
+    /** The running member met an entry, snapshot or peer of a higher level. */
+    public void onStopped(SimMember member, boolean isDiskHarmed, UnsupportedVersionException e) {
+        requireTooOld(member, e);
+        check(member);
+        try (FileStore files = member.disk.copy().mount()) {
+            DirectoryVersions.check(files, member.build().supportedLevel);
+        }
+        if (member.applied() > 0 && !isDiskHarmed) {
+            // The real first release cannot stop itself, so it would now serve a cluster that it does not understand.
+            throw violation(member + " was still a working member when the level rose: " + e.getMessage());
+        }
+        coverage.note(Sometimes.OLD_RELEASE_COULD_NOT_JOIN);
+    }
+
+    private void requireTooOld(SimMember member, UnsupportedVersionException e) {
+        if (upgraded.isEmpty() || e.supported() != member.build().supportedLevel || e.found() <= e.supported()) {
+            throw violation(member + " stopped without cause: " + e.getMessage());
+        }
+    }
+
+    private static Violation violation(String message) {
+        return new Violation("feature level", message);
+    }
+}
