@@ -72,7 +72,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
     private State state = State.SNIFFING;
     private InetAddress address;
     private long id;
-    private Caller caller;
+    private Caller caller = Caller.ANONYMOUS;
     private boolean isCallerQueued;
     private int clientFrameLengthMax;
     private ByteBuf collected;
@@ -129,6 +129,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         lastReadNs = startedNs;
         lastWriteNs = startedNs;
         loop.add(this);
+        caller = ChannelCaller.of(channel, point.isPeerPort());
         address = AddressCounts.key(channel.remoteAddress());
         String refusal = link.limit(point).admit(address);
         if (refusal != null) {
@@ -142,6 +143,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         releaseCollected();
         loop.remove(this);
         unregister();
+        useToken("");
         link.limit(point).leave(address);
     }
 
@@ -318,7 +320,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         clientFrameLengthMax = (int) Math.min(hello.frameLengthMax(), FrameDescriptor.FRAME_LENGTH_CEILING);
         int wireVersion = Math.min(hello.wireVersion(), ClientHelloDecoder.SCHEMA_VERSION);
         hello.skipClientName();
-        caller = ChannelCaller.of(channel, point.isPeerPort()).withToken(Handshakes.token(hello));
+        if (!useToken(Handshakes.token(hello))) {
+            return true;
+        }
         long newId = link.table().add(this);
         assert newId != 0 : "admitted, and there is no place";
         if (!link.ingress().offer(Ingress.CONNECTED, id)) {
@@ -389,10 +393,19 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
             goodbye(
                     GoodbyeReason.MALFORMED,
                     "SetCredentials is malformed or longer than " + HANDSHAKE_FRAME_LENGTH_MAX + " bytes");
-        } else if (!token.equals(caller.token())) {
-            caller = caller.withToken(token);
-            isCallerQueued = false;
+        } else {
+            useToken(token);
         }
+    }
+
+    private boolean useToken(String token) {
+        if (!link.limit(point).replaceToken(caller.token(), token)) {
+            goodbye(GoodbyeReason.OVERLOADED, "the memory limit for long authentication tokens is reached");
+            return false;
+        }
+        isCallerQueued &= token.equals(caller.token());
+        caller = caller.withToken(token);
+        return true;
     }
 
     // ---- frames in pieces

@@ -8,10 +8,16 @@ final class ConnectionLimit {
     /** Sockets beyond the limit that may stay open while their clients are told why they were refused. */
     static final int REFUSALS_MAX = 64;
 
+    /** Every connection may hold a token of this length, which covers simple tokens and ordinary JWTs. */
+    private static final int TOKEN_CHARS_FREE = 1024;
+    /** What all longer tokens together may have beyond that. */
+    private static final int TOKEN_CHARS_SHARED = 4 * 1024 * 1024;
+
     private final int connectionsMax;
     private final int perAddressMax;
     private final AtomicInteger socketCount = new AtomicInteger();
     private final AtomicInteger connectionCount = new AtomicInteger();
+    private final AtomicInteger tokenChars = new AtomicInteger();
     private final AddressCounts addresses = new AddressCounts();
 
     ConnectionLimit(int connectionsMax, int perAddressMax) {
@@ -45,6 +51,16 @@ final class ConnectionLimit {
     void leave(InetAddress address) {
         addresses.remove(address);
         connectionCount.decrementAndGet();
+    }
+
+    /** Accounts for a connection's change of token. False: there is no memory for the new one, and the old stays. */
+    boolean replaceToken(String previous, String next) {
+        int growth = Math.max(next.length(), TOKEN_CHARS_FREE) - Math.max(previous.length(), TOKEN_CHARS_FREE);
+        if (tokenChars.addAndGet(growth) > TOKEN_CHARS_SHARED && growth > 0) {
+            tokenChars.addAndGet(-growth);
+            return false;
+        }
+        return true;
     }
 
     String refusal() {

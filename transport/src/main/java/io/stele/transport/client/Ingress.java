@@ -39,6 +39,8 @@ final class Ingress implements MessageHandler {
     private static final int RECEIVED_OFFSET = Long.BYTES;
     private static final int ATTACHMENT_OFFSET = 2 * Long.BYTES;
     private static final long NO_ATTACHMENT = 0;
+    private static final int CALLER_BYTES_MAX = 8 * 1024 * 1024;
+    private static final int CALLER_OVERHEAD_BYTES = 256;
 
     /** Either part may be null. */
     private record Attachment(Caller caller, DirectBuffer frame) {}
@@ -47,6 +49,9 @@ final class Ingress implements MessageHandler {
     private final RingBuffer ring;
     private final Map<Long, Attachment> attachments = new ConcurrentHashMap<>();
     private final AtomicLong lastAttachmentId = new AtomicLong();
+    /** The heap that queued callers take. Their tokens are unverified, and as long as a client likes. */
+    private final AtomicLong callerBytes = new AtomicLong();
+
     private final AtomicBoolean hasLongFrame = new AtomicBoolean();
 
     // The polling thread owns the rest.
@@ -87,6 +92,9 @@ final class Ingress implements MessageHandler {
 
     /** {@code newCaller}: the sender of this and all later requests of the connection; null if unchanged. */
     boolean offerRequest(long connectionId, Caller newCaller, long nowNs, DirectBuffer frame, int offset, int length) {
+        if (newCaller != null && callerBytes.get() > CALLER_BYTES_MAX) {
+            return false;
+        }
         if (RECORD_HEADER_LENGTH + length <= ring.maxMsgLength()) {
             Attachment attachment = newCaller == null ? null : new Attachment(newCaller, null);
             return write(connectionId, attachment, nowNs, frame, offset, length);
@@ -112,6 +120,7 @@ final class Ingress implements MessageHandler {
         long attachmentId = NO_ATTACHMENT;
         if (attachment != null) {
             attachmentId = lastAttachmentId.incrementAndGet();
+            callerBytes.addAndGet(heapBytes(attachment.caller()));
             attachments.put(attachmentId, attachment);
         }
         ring.buffer().putLong(index, connectionId);
@@ -145,6 +154,7 @@ final class Ingress implements MessageHandler {
         long attachmentId = buffer.getLong(index + ATTACHMENT_OFFSET);
         Attachment attachment = attachmentId == NO_ATTACHMENT ? null : attachments.remove(attachmentId);
         if (attachment != null && attachment.caller() != null) {
+            callerBytes.addAndGet(-heapBytes(attachment.caller()));
             callers.put(connectionId, attachment.caller());
         }
         caller = callers.getOrDefault(connectionId, Caller.ANONYMOUS);
@@ -158,5 +168,11 @@ final class Ingress implements MessageHandler {
         }
         caller = Caller.ANONYMOUS;
         receivedNs = 0;
+    }
+
+    private static int heapBytes(Caller caller) {
+        return caller == null
+                ? 0
+                : CALLER_OVERHEAD_BYTES + Character.BYTES * caller.token().length();
     }
 }

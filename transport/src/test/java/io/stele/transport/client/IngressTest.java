@@ -69,4 +69,16 @@ class IngressTest {
         ingress.poll(recorder, 10);
         assertEquals(List.of(1L, 2L, 3L), recorder.correlationIds);
     }
+
+    @Test
+    void shouldBoundTheMemoryOfQueuedTokens() {
+        recorder.connected.add(1L);
+        Caller caller = Caller.ANONYMOUS.withToken("t".repeat(4 << 20));
+        int length = Requests.put(buffer, 0, 1, "key", new byte[1]);
+        assertTrue(ingress.offerRequest(1, caller, 0, buffer, 0, length));
+        assertFalse(ingress.offerRequest(1, caller, 0, buffer, 0, length));
+        assertTrue(ingress.offerRequest(1, null, 0, buffer, 0, length));
+        ingress.poll(recorder, 10);
+        assertTrue(ingress.offerRequest(1, caller, 0, buffer, 0, length));
+    }
 }
