@@ -41,6 +41,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         context.getLogger("io.netty").setLevel(Level.WARN);
         // All that it warns of, with a stack trace, is connections that have left before they were served.
         context.getLogger("io.netty.bootstrap.ServerBootstrap").setLevel(Level.ERROR);
+        // It warns in a container without a MAC address, which it wants only for channel IDs.
+        context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
         context.getLogger("net.openhft").setLevel(Level.WARN);
         takeOver(java.util.logging.Logger.getLogger(""));
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

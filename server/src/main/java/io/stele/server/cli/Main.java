@@ -22,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -231,7 +232,8 @@ public final class Main implements Callable<Integer> {
         logStart(config);
         options.warnings().forEach(LOG::warn);
         if (!ignored.isEmpty()) {
-            LOG.warn("ignoring etcd flags that have no effect in Stele: {}", String.join(" ", ignored));
+            LOG.atLevel(ignored.stream().anyMatch(EtcdFlags::changesBehaviour) ? Level.WARN : Level.INFO)
+                    .log("ignoring etcd flags that have no effect in Stele: {}", String.join(" ", ignored));
         }
         for (String variable : EtcdFlags.unrecognized(System.getenv(), command)) {
             LOG.warn("ignoring the unrecognized environment variable {}", variable);

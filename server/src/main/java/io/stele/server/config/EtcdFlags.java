@@ -12,7 +12,7 @@ import picocli.CommandLine.ParseResult;
 
 /**
  * etcd's flags that this server has no use for: they parse, so that a command line or a configuration made for etcd
- * starts it, and each that is set is named in a warning. The flags of the discovery service are refused
+ * starts it, and each that is set is named in the log. The flags of the discovery service are refused
  * instead. Those that older versions had parse, too, and {@code --experimental-name} is {@code --name} since 3.6.
  */
 public final class EtcdFlags {
@@ -138,6 +138,11 @@ public final class EtcdFlags {
 
     static boolean isKnown(String name) {
         return SWITCHES.contains(name) || VALUES.contains(name) || REFUSED_VALUES.contains(name);
+    }
+
+    /** Whether an operator will miss what this ignored flag does. The others tune parts of etcd that Stele lacks. */
+    public static boolean changesBehaviour(String flag) {
+        return flag.matches("--(wal-dir|unsafe-no-fsync|proxy|enable-log-rotation|memory-mlock)");
     }
 
     static boolean isList(String name) {
