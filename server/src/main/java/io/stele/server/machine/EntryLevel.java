@@ -85,7 +85,7 @@ public final class EntryLevel {
             }
             at += partLength;
         }
-        return length > RequestLevel.BASE_LENGTH_MAX ? Math.max(level, FeatureLevel.AUTH) : level;
+        return level;
     }
 
     private static int measure(DirectBuffer buffer, int offset, int limit) {
