@@ -1,5 +1,7 @@
 package io.stele.server.auth;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -12,6 +14,7 @@ import com.nimbusds.jose.crypto.MACSigner;
 import com.nimbusds.jose.crypto.MACVerifier;
 import com.nimbusds.jose.crypto.RSASSASigner;
 import com.nimbusds.jose.crypto.RSASSAVerifier;
+import com.nimbusds.jose.util.Base64URL;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
 import io.stele.server.config.AuthConfig;
@@ -103,6 +106,11 @@ final class JwtKey {
         try {
             SignedJWT token = SignedJWT.parse(text);
             if (!algorithm.equals(token.getHeader().getAlgorithm()) || !token.verify(verifier)) {
+                return null;
+            }
+            // Nimbus skips stray characters. Endless spellings of one token would fill the cache of verified ones.
+            if (!text.equals(new String(token.getSigningInput(), UTF_8) + "."
+                    + Base64URL.encode(token.getSignature().decode()))) {
                 return null;
             }
             JWTClaimsSet claims = token.getJWTClaimsSet();

@@ -21,6 +21,8 @@ import io.stele.server.machine.model.Request;
 import io.stele.server.machine.request.RequestType;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Origin;
 import io.stele.transport.ApiError;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.client.Caller;
@@ -134,6 +136,16 @@ class AuthClusterTest {
         admin(change(AuthChange.ENABLE, "", ""), PUT);
         assertEquals(ApiError.USER_NAME_EMPTY.text(), cancelReason(anonymous));
         assertEquals(WatchEventsDecoder.TEMPLATE_ID, RequestFrame.templateId(next(certified), 0));
+    }
+
+    @Test
+    void shouldNotQueueALongInvalidToken() {
+        Envelope request = new Envelope()
+                .open(Origin.CLIENT, 1, GET, 0, GET.capacity(), 0)
+                .from(ROOT.withToken("x".repeat(16_000)), 0);
+        request.dropUnusedToken();
+        assertTrue(request.caller().token().length() < 100);
+        assertEquals(ApiError.INVALID_AUTH_TOKEN, ask(leader, request.caller(), GET));
     }
 
     @Test

@@ -70,6 +70,8 @@ class JwtTest {
         String claims = token.substring(token.indexOf('.'), token.lastIndexOf('.') + 1);
         for (String wrong : List.of(
                 confused,
+                token + "!!",
+                " " + token,
                 base64("{\"alg\":\"none\"}") + claims,
                 base64("null") + claims + "AA",
                 base64("{\"a\":" + "[".repeat(5000)) + claims + "AA",

@@ -28,6 +28,7 @@ public final class Envelope {
     /** Approximate heap bytes of an envelope with its head. */
     private static final int FOOTPRINT_BYTES = 416;
 
+    private static final int UNUSED_TOKEN_LENGTH_MAX = 64;
     private static final int STAGE_COUNT = Stage.values().length;
 
     private final UnsafeBuffer head = new UnsafeBuffer(new byte[HEAD_LENGTH]);
@@ -82,6 +83,16 @@ public final class Envelope {
             stageBeganNs = readNs;
         }
         return this;
+    }
+
+    /**
+     * Queues do not count a token's bytes, so a long one that proved nothing is replaced. The replacement is invalid
+     * rather than empty: a resubmitted request must not fall back to the client certificate.
+     */
+    public void dropUnusedToken() {
+        if (!principal.isUser() && caller.token().length() > UNUSED_TOKEN_LENGTH_MAX) {
+            caller = caller.withToken("invalid");
+        }
     }
 
     /** Sets the result of authentication. */
@@ -205,6 +216,7 @@ public final class Envelope {
     }
 
     void close() {
+        caller = Caller.ANONYMOUS;
         buffer = null;
     }
 

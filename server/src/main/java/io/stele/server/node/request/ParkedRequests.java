@@ -143,6 +143,6 @@ final class ParkedRequests {
 
     /** Each request may come with a token of its own. */
     private static int footprint(Envelope request) {
-        return request.footprint() + request.caller().token().length();
+        return request.footprint() + Character.BYTES * request.caller().token().length();
     }
 }

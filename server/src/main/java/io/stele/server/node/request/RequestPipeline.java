@@ -122,10 +122,13 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             ApiError refusal = admission.refusal(request);
             if (refusal != null) {
                 responder.fail(request, refusal);
-            } else if (!gate.allows(request)) {
-                gate.holdOrFail(request, time.nanoTime());
             } else if (access.admit(request, time.nanoTime())) {
-                route(request, time.nanoTime());
+                request.dropUnusedToken();
+                if (gate.allows(request)) {
+                    route(request, time.nanoTime());
+                } else {
+                    gate.holdOrFail(request, time.nanoTime());
+                }
             }
         } catch (StorageException e) {
             throw failOnDamage(request, e);
