@@ -21,7 +21,7 @@ public final class BTree {
     private final PageStore store;
     private final Pages pages;
     private final TreeRoot root;
-    private final TreePath path = new TreePath();
+    private final TreePath path;
     private final SearchKey searchKey = new SearchKey();
     private final TreeWriter writer;
     private final TreeShrinker shrinker;
@@ -42,6 +42,7 @@ public final class BTree {
         this.store = store;
         this.pages = store.pages();
         this.root = root;
+        this.path = new TreePath(pages, root);
         this.writer = new TreeWriter(store, root, path, pageBytes);
         this.shrinker = new TreeShrinker(store, root, path, writer);
         this.cursor = new Cursor(pages, root);
@@ -99,10 +100,14 @@ public final class BTree {
 
     private boolean put(DirectBuffer value, int valueOffset, int valueLength, int flags) {
         int entryBytes = TreeWriter.entryBytes(searchKey.length(), valueLength);
-        if (valueLength > RUN_REF_BYTES && isBetterInRun(entryBytes, valueLength)) {
-            return putRun(value, valueOffset, valueLength, flags | FLAG_OVERFLOW);
+        try {
+            if (valueLength > RUN_REF_BYTES && isBetterInRun(entryBytes, valueLength)) {
+                return putRun(value, valueOffset, valueLength, flags | FLAG_OVERFLOW);
+            }
+            return putEntry(value, valueOffset, valueLength, flags);
+        } finally {
+            pages.finishRewrites();
         }
-        return putEntry(value, valueOffset, valueLength, flags);
     }
 
     /** True if the key was present. */
@@ -120,9 +125,13 @@ public final class BTree {
         if (Page.isCounted(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf])) {
             writer.addWeight(-1);
         }
-        Page.remove(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf]);
+        writer.removeFromLeaf();
         root.entryCount--;
-        shrinker.shrink(leaf);
+        try {
+            shrinker.shrink(leaf);
+        } finally {
+            pages.finishRewrites();
+        }
         return true;
     }
 
@@ -227,7 +236,7 @@ public final class BTree {
 
     private void begin() {
         sought = false;
-        path.begin(pages, root.treeId, root.block, root.crc, root.height);
+        path.begin();
     }
 
     private boolean putRun(DirectBuffer value, int offset, int length, int flags) {
@@ -238,7 +247,7 @@ public final class BTree {
         b.putBytes(p, value, offset, length);
         runRef.putInt(RUN_BLOCK, block);
         runRef.putInt(RUN_LENGTH, length);
-        runRef.putInt(RUN_CRC, pages.checksum().of(b, p, length));
+        runRef.putInt(RUN_CRC, pages.checksum(block).of(b, p, length));
         runRef.putLong(RUN_EPOCH, store.epoch());
         try {
             return putEntry(runRef, 0, RUN_REF_BYTES, flags);
@@ -272,12 +281,10 @@ public final class BTree {
                 writer.addWeight(change);
             }
             if (fits) {
-                Page.flags(b, p, index, flags);
-                int entry = Page.entry(b, p, LEAF_SLOT_BYTES, index);
-                b.putBytes(Page.value(b, entry), value, valueOffset, valueLength);
+                writer.overwrite(value, valueOffset, valueLength, flags);
                 return false;
             }
-            Page.remove(b, p, index);
+            writer.removeFromLeaf();
         } else {
             root.entryCount++;
             if (weight != 0) {

@@ -12,14 +12,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>The node thread never writes to a frozen page, but it may copy one while its checksums are being filled in. So a
  * copy may hold a 0 where its original holds a checksum. That is harmless: 0 says "ask the child", and a child sealed
- * by an earlier checkpoint answers with the checksum in its own header. Nothing else is ever shared.
+ * by an earlier checkpoint has its checksum in the {@link ChecksumTable}. A damaged page is never sealed.
  */
 public final class Checkpoint {
     final MetaPage meta;
 
     private final PageFile file;
     private final Pages pages;
-    private final long sealedEpoch;
     private final long[] live;
     private final DirtySlices dirty;
     private int nextBlock;
@@ -27,12 +26,10 @@ public final class Checkpoint {
     private boolean published;
     private boolean done;
 
-    /** {@code sealedEpoch}: pages born up to here were sealed by an earlier checkpoint. */
-    Checkpoint(MetaPage meta, PageFile file, Pages pages, long sealedEpoch, long[] live, DirtySlices dirty) {
+    Checkpoint(MetaPage meta, PageFile file, Pages pages, long[] live, DirtySlices dirty) {
         this.meta = meta;
         this.file = file;
         this.pages = pages;
-        this.sealedEpoch = sealedEpoch;
         this.live = live;
         this.dirty = dirty;
     }
@@ -102,20 +99,25 @@ public final class Checkpoint {
     private int seal(int block, int level) {
         UnsafeBuffer b = pages.buffer(block);
         int p = pages.offset(block);
-        if (Page.epoch(b, p) <= sealedEpoch) {
-            assert Page.crc(b, p) != 0;
-            return Page.crc(b, p);
+        int known = pages.table().pageCrc(block);
+        if (known != 0) {
+            return known;
         }
         if (level > 0) {
+            pages.checkWhole(block);
             for (int i = 0, count = Page.count(b, p); i < count; i++) {
                 if (Page.childCrc(b, p, i) == 0) {
                     int crc = seal(Page.child(b, p, i), level - 1);
                     b.putInt(Page.slot(p, BRANCH_SLOT_BYTES, i) + SLOT_CHILD_CRC, crc);
+                } else if (!pages.isPlausibleCrc(Page.child(b, p, i), Page.childCrc(b, p, i))) {
+                    throw pages.changed(block);
                 }
             }
         }
         int crc = pages.checksumOf(block);
+        pages.checkWhole(block); // afterwards, so that the checksum is known to be of undamaged bytes
         b.putInt(p + PAGE_CRC, crc);
+        pages.table().pageCrc(block, crc);
         return crc;
     }
 
@@ -128,7 +130,7 @@ public final class Checkpoint {
                 b.putLong(p + offset, word < live.length ? live[word] : 0);
                 word++;
             }
-            meta.mapCrcs[i] = pages.checksum().of(b, p, meta.mapLengths[i]);
+            meta.mapCrcs[i] = pages.checksum(meta.mapBlocks[i]).of(b, p, meta.mapLengths[i]);
         }
         if (word < live.length) { // the next start would refuse such a root
             throw new IllegalStateException("the free map has no room for the file");

@@ -6,11 +6,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * A place in one tree, of the current state or of a pinned view. Allocates nothing after construction. Every mutation
  * of the store invalidates the cursors of its current state: seek again; a view's cursors stay good until it closes.
+ * A view's cursor allocates a buffer for each level, and its key and value are valid only until it moves.
  */
 public final class Cursor {
     private final Pages pages;
     private final TreeRoot root;
-    private final TreePath path = new TreePath();
+    private final TreePath path;
     private final SearchKey searchKey = new SearchKey();
     private final Slice key = new Slice();
     private final Slice value = new Slice();
@@ -19,6 +20,7 @@ public final class Cursor {
     Cursor(Pages pages, TreeRoot root) {
         this.pages = pages;
         this.root = root;
+        this.path = new TreePath(pages, root);
     }
 
     /** Goes to the first entry at or after the key; false if there is none. */
@@ -36,7 +38,7 @@ public final class Cursor {
     }
 
     public boolean first() {
-        path.begin(pages, root.treeId, root.block, root.crc, root.height);
+        path.begin();
         valid = root.height > 0;
         if (valid) {
             path.descendFirst(0);
@@ -46,7 +48,7 @@ public final class Cursor {
     }
 
     public boolean last() {
-        path.begin(pages, root.treeId, root.block, root.crc, root.height);
+        path.begin();
         valid = root.height > 0;
         if (valid) {
             path.descendLast(0);
@@ -76,6 +78,7 @@ public final class Cursor {
     public Slice key() {
         assert valid;
         int leaf = path.leaf();
+        path.guard(leaf).checkKey(path.indexes[leaf]);
         UnsafeBuffer b = path.buffers[leaf];
         int entry = Page.entry(b, path.offsets[leaf], PageDescriptor.LEAF_SLOT_BYTES, path.indexes[leaf]);
         return key.wrap(b, entry + PageDescriptor.ENTRY_KEY, Page.keyLength(b, entry));
@@ -84,12 +87,14 @@ public final class Cursor {
     public Slice value() {
         assert valid;
         int leaf = path.leaf();
+        path.guard(leaf).checkEntry(path.indexes[leaf]);
         return BTree.value(pages, path.buffers[leaf], path.offsets[leaf], path.indexes[leaf], value);
     }
 
     public boolean counted() {
         assert valid;
         int leaf = path.leaf();
+        path.guard(leaf).checkSlots(path.indexes[leaf], path.indexes[leaf] + 1);
         return Page.isCounted(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf]);
     }
 
@@ -101,7 +106,7 @@ public final class Cursor {
 
     private boolean descend(DirectBuffer keyBuffer, int offset, int length) {
         searchKey.set(keyBuffer, offset, Math.min(length, PageStoreContext.KEY_LENGTH_MAX));
-        path.begin(pages, root.treeId, root.block, root.crc, root.height);
+        path.begin();
         return path.descend(searchKey);
     }
 }

@@ -83,6 +83,11 @@ final class Page {
         return b.getInt(p + PAGE_PREFIX_LENGTH);
     }
 
+    /** Absolute offset of the heap's first byte. */
+    static int heap(UnsafeBuffer b, int p) {
+        return p + b.getInt(p + PAGE_HEAP_OFFSET);
+    }
+
     /** Bytes between the slots and the heap. */
     static int gap(UnsafeBuffer b, int p, int stride) {
         return b.getInt(p + PAGE_HEAP_OFFSET) - PAGE_HEADER_BYTES - count(b, p) * stride;

@@ -55,7 +55,8 @@ public final class PageCheck {
         try (PageFile file = PageFile.open(files, fileName, false)) {
             MetaPage meta = file.meta();
             int blocks = file.stepCount() * file.stepBlocks();
-            Pages pages = new Pages(file, meta.blockBytes, meta.regionBytes, new VerifiedBlocks());
+            ChecksumTable table = new ChecksumTable(meta.blockBytes, meta.regionBytes, 0);
+            Pages pages = new Pages(file, meta.blockBytes, meta.regionBytes, new VerifiedBlocks(), table, null);
             pages.buffers(file.buffers(), blocks);
             PageCheck check = new PageCheck(pages, blocks, true);
             check.meta(meta);

@@ -66,7 +66,8 @@ public final class PageStore implements AutoCloseable {
         this.durable = meta;
         this.epoch = meta.epoch + 1;
         this.map = new BlockMap(regionBlocks);
-        this.pages = new Pages(file, blockBytes, regionBytes, verified);
+        ChecksumTable table = new ChecksumTable(blockBytes, regionBytes, context.sectorChecksumBytesMax());
+        this.pages = new Pages(file, blockBytes, regionBytes, verified, table, map);
         this.scratch = new UnsafeBuffer(new byte[Math.min(512 * 1024, regionBytes)]);
         this.dirty = new DirtySlices(blockBytes, stepBlocks * blockBytes);
         this.space = new SpaceKeeper(files, file, map, blockBytes, regionBlocks);
@@ -147,7 +148,7 @@ public final class PageStore implements AutoCloseable {
         pins[at] = pinned;
         UnsafeBuffer stampCopy = new UnsafeBuffer(new byte[STAMP_BYTES]);
         stampCopy.putBytes(0, stamp, 0, STAMP_BYTES);
-        return new ReadView(this, pinned, pages.forView(durableEpoch()), copyRoots(), stampCopy);
+        return new ReadView(this, pinned, pages.forFrozenState(), copyRoots(), stampCopy);
     }
 
     /**
@@ -165,7 +166,6 @@ public final class PageStore implements AutoCloseable {
         }
         usedAtCheckpoint = map.usedCount();
         fitFile();
-        long sealedEpoch = durable.epoch;
         TreeRoot[] roots = copyRoots();
         System.arraycopy(roots, 0, meta.trees, 0, TREE_COUNT);
         meta.stamp.putBytes(0, stamp, 0, STAMP_BYTES);
@@ -177,7 +177,7 @@ public final class PageStore implements AutoCloseable {
         meta.removedBytes = reclaimer.removedBytes();
         meta.epoch = freeze();
         mutatedSinceBegin = false;
-        running = new Checkpoint(meta, file, pages.forThread(), sealedEpoch, map.copyLive(), dirty);
+        running = new Checkpoint(meta, file, pages.forFrozenState(), map.copyLive(), dirty);
         dirty = new DirtySlices(blockBytes, stepBlocks * blockBytes);
         return running;
     }
@@ -189,6 +189,7 @@ public final class PageStore implements AutoCloseable {
         }
         running = null;
         durable = checkpoint.meta;
+        pages.table().trim(durable.epoch);
         space.noteComplete();
         releaseFreed();
         noteUseAtRest();
@@ -416,6 +417,7 @@ public final class PageStore implements AutoCloseable {
     }
 
     void free(int block, int count, long bornEpoch) {
+        pages.onFreed(block);
         map.unlink(block, count);
         if (bornEpoch == epoch) {
             map.release(block, count);
@@ -483,6 +485,7 @@ public final class PageStore implements AutoCloseable {
         int blocks = file.stepCount() * stepBlocks;
         pages.buffers(file.buffers(), blocks);
         verified.capacity(blocks);
+        pages.table().capacity(blocks);
         map.capacity(blocks);
     }
 

@@ -23,6 +23,7 @@ public final class PageStoreContext {
     private String fileName = "pages";
     private int blockBytes = 4096;
     private int regionBytes = 8 * 1024 * 1024;
+    private long sectorChecksumBytesMax = Runtime.getRuntime().maxMemory() / 8;
 
     public PageStoreContext() {
         Arrays.fill(pageBytes, DEFAULT_PAGE_BYTES);
@@ -68,6 +69,16 @@ public final class PageStoreContext {
     /** Page length of one tree; a multiple of the block. Applies to pages written from now on. */
     public PageStoreContext pageBytes(int treeId, int bytes) {
         pageBytes[treeId] = bytes;
+        return this;
+    }
+
+    long sectorChecksumBytesMax() {
+        return sectorChecksumBytesMax;
+    }
+
+    /** Direct memory for the sector checksums of sealed pages. Pages beyond it are verified whole on every use. */
+    PageStoreContext sectorChecksumBytesMax(long bytes) {
+        sectorChecksumBytesMax = bytes;
         return this;
     }
 

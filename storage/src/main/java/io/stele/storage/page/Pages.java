@@ -11,61 +11,64 @@ import static io.stele.storage.page.PageDescriptor.TYPE_BRANCH;
 import static io.stele.storage.page.PageDescriptor.TYPE_LEAF;
 
 import io.stele.storage.file.StorageException;
+import java.util.Arrays;
+import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * From block to bytes, for one reader: the node thread's, or a view's own that may live on another thread.
  *
- * <p>What was on the disk when the store was opened is checked against the checksum in its parent on first touch. A
- * bit per block says that this has happened, or that the block was written since. A view checks what is durable each
- * time: what it reads becomes another member's state, or a backup, and may have left memory since it was checked.
+ * <p>A page that was on the disk when the store was opened is checked against the checksum in its parent on first
+ * touch. The file can change after that, so every use is verified against the {@link ChecksumTable} too: the bytes that
+ * an operation relies on by a {@link PageGuard}, and whole pages before they are copied, rewritten, sealed or read by a
+ * view.
  */
 final class Pages {
-    private static final long NONE = -1;
-
     private final PageFile file;
     private final int blockBytes;
     private final int regionShift;
     private final int blockShift;
     private final int regionMask;
     private final VerifiedBlocks verified;
-    /** A view's: the newest epoch that was durable when it was made. The node thread's own has none. */
-    private final long checkedAgainEpoch;
+    private final ChecksumTable table;
+    /** Null in a reader of a frozen state. */
+    private final BlockMap map;
 
-    private final PageChecksum checksum = new PageChecksum();
+    private final PageGuard guard = new PageGuard(this);
+    /** Pages that the current operation changes freely; their sector checksums are computed when it ends. */
+    private final IntArrayList rewriting = new IntArrayList();
+    /** One for each region, because switching buffers allocates. */
+    private PageChecksum[] checksums = new PageChecksum[0];
+
     private UnsafeBuffer[] buffers = new UnsafeBuffer[0];
     private int blockCount;
 
-    Pages(PageFile file, int blockBytes, int regionBytes, VerifiedBlocks verified) {
-        this(file, blockBytes, regionBytes, verified, NONE);
-    }
-
-    private Pages(PageFile file, int blockBytes, int regionBytes, VerifiedBlocks verified, long checkedAgainEpoch) {
+    Pages(PageFile file, int blockBytes, int regionBytes, VerifiedBlocks verified, ChecksumTable table, BlockMap map) {
         this.file = file;
         this.blockBytes = blockBytes;
         this.blockShift = Integer.numberOfTrailingZeros(blockBytes);
         this.regionShift = Integer.numberOfTrailingZeros(regionBytes / blockBytes);
         this.regionMask = regionBytes / blockBytes - 1;
         this.verified = verified;
-        this.checkedAgainEpoch = checkedAgainEpoch;
+        this.table = table;
+        this.map = map;
     }
 
-    /** Another reader of the same pages, for another thread. */
-    Pages forThread() {
-        return forView(NONE);
-    }
-
-    /** Likewise, for a view: what belongs to this epoch or an earlier one is checked each time. */
-    Pages forView(long durableEpoch) {
-        Pages view = new Pages(file, blockBytes, (regionMask + 1) * blockBytes, verified, durableEpoch);
+    /** A reader of a frozen state of the same pages, for any one thread. */
+    Pages forFrozenState() {
+        Pages view = new Pages(file, blockBytes, (regionMask + 1) * blockBytes, verified, table, null);
         view.buffers(buffers, blockCount);
         return view;
     }
 
     /** The regions, of which only so many blocks are there: to touch others of the last region is a fault. */
     void buffers(UnsafeBuffer[] newBuffers, int newBlockCount) {
-        buffers = newBuffers;
+        buffers = newBuffers.clone();
         blockCount = newBlockCount;
+        checksums = Arrays.copyOf(checksums, buffers.length);
+        if (offset(blockCount) > 0) { // a damaged offset must fail a bounds check, not raise SIGBUS
+            buffers[blockCount >>> regionShift] = new UnsafeBuffer(buffer(blockCount), 0, offset(blockCount));
+        }
     }
 
     int blockBytes() {
@@ -80,30 +83,120 @@ final class Pages {
         return (block & regionMask) << blockShift;
     }
 
-    PageChecksum checksum() {
-        return checksum;
+    PageChecksum checksum(int block) {
+        int region = block >>> regionShift;
+        if (checksums[region] == null) {
+            checksums[region] = new PageChecksum();
+        }
+        return checksums[region];
     }
 
-    /** Checks a page on first touch. Must precede every other look at it. */
+    ChecksumTable table() {
+        return table;
+    }
+
+    boolean isFrozen() {
+        return map == null;
+    }
+
+    /** Checks a reference to a page of the current state, and the page on first touch. Precedes every other use. */
     void check(int block, int crc, int treeId, int level) {
         if (block >= blockCount || block < 0) {
             throw corrupt(block, "lies outside of the file");
         }
+        if (!map.isLive(block)) {
+            throw corrupt(block, "is referenced but not in use");
+        }
         if (!verified.contains(block)) {
             verify(block, crc, treeId, level);
+            table.pageCrc(block, crc);
             verified.add(block, 1);
-        } else if (checkedAgainEpoch != NONE) {
-            checkAgain(block, checkedAgainEpoch);
         }
     }
 
-    /** Checks an overflow run on first touch. */
+    /** Verifies a whole page, touched before or not, that a verified parent refers to. Records nothing. */
+    void checkWhole(int block, int crc, int treeId, int level) {
+        if (block >= blockCount || block < 0) {
+            throw corrupt(block, "lies outside of the file");
+        }
+        if (verified.contains(block)) {
+            checkWhole(block);
+        } else {
+            verify(block, crc, treeId, level);
+        }
+    }
+
+    /** Verifies a whole page that was touched before. */
+    void checkWhole(int block) {
+        if (isRewriting(block)) {
+            return;
+        }
+        // In this order: another thread may seal the page and then drop its sector checksums.
+        boolean hasSums = guard.wrap(block).hasSums();
+        int crc = table.pageCrc(block);
+        if (crc == 0 && hasSums) {
+            guard.checkAll();
+        } else if (checksumOf(block) != crc || Page.crc(buffer(block), offset(block)) != crc) {
+            throw changed(block);
+        }
+    }
+
+    /** Verifies a whole page that may have left the page cache, so that a read error is reported as damage. */
+    void scrub(int block, int crc, int treeId, int level) {
+        int expected = verified.contains(block) ? table.pageCrc(block) : crc;
+        if (expected == 0) {
+            checkWhole(block);
+        } else {
+            verify(block, expected, treeId, level);
+        }
+    }
+
+    /** Whether a parent's checksum of a child agrees with what is known of that child. */
+    boolean isPlausibleCrc(int block, int crc) {
+        return !verified.contains(block) || table.pageCrc(block) == crc;
+    }
+
+    /** Verifies a writable page, which may then be changed freely until {@link #finishRewrites}. */
+    void beginRewrite(int block) {
+        if (!isRewriting(block)) {
+            checkWhole(block);
+            rewriting.addInt(block);
+        }
+    }
+
+    boolean isRewriting(int block) {
+        return !rewriting.isEmpty() && rewriting.containsInt(block);
+    }
+
+    void finishRewrites() {
+        while (!rewriting.isEmpty()) {
+            guard.wrap(rewriting.popInt()).updateAll();
+        }
+    }
+
+    void onNewPage(int block, long epoch) {
+        table.onNewPage(block, epoch);
+        rewriting.addInt(block);
+    }
+
+    void onCopied(int block, int copy, long epoch) {
+        table.onNewPage(copy, epoch);
+        guard.wrap(block).copyTo(copy);
+    }
+
+    void onFreed(int block) {
+        rewriting.fastUnorderedRemoveInt(block);
+    }
+
+    /** Verifies an overflow run. */
     void checkRun(int block, int length, int crc) {
         int count = length / blockBytes + (length % blockBytes > 0 ? 1 : 0);
         if (block < 0 || length < 0 || !isWithin(block, count)) {
             throw corrupt(block, "lies outside of the file");
         }
-        if (!verified.contains(block) || checkedAgainEpoch != NONE) {
+        if (verified.contains(block) && !isFrozen()) {
+            compareRun(block, length, crc);
+        } else {
             verifyRun(block, length, crc);
             verified.add(block, 1);
         }
@@ -111,7 +204,11 @@ final class Pages {
 
     void verifyRun(int block, int length, int crc) {
         checkReadable(block, length);
-        if (checksum.of(buffer(block), offset(block), length) != crc) {
+        compareRun(block, length, crc);
+    }
+
+    private void compareRun(int block, int length, int crc) {
+        if (checksum(block).of(buffer(block), offset(block), length) != crc) {
             throw corrupt(block, "does not match the checksum of its value");
         }
     }
@@ -138,19 +235,7 @@ final class Pages {
 
     int checksumOf(int block) {
         int p = offset(block);
-        return checksum.of(buffer(block), p + Integer.BYTES, pageBytes(block) - Integer.BYTES);
-    }
-
-    /**
-     * Checks a durable page once more, before its content gets another place and another checksum there. It may have
-     * left memory since it was first checked, and have come back from the disk as something else.
-     */
-    void checkAgain(int block, long durableEpoch) {
-        UnsafeBuffer b = buffer(block);
-        int p = offset(block);
-        if (Page.epoch(b, p) <= durableEpoch && checksumOf(block) != Page.crc(b, p)) {
-            throw corrupt(block, "has changed since it was read for the first time");
-        }
+        return checksum(block).of(buffer(block), p + Integer.BYTES, pageBytes(block) - Integer.BYTES);
     }
 
     void verify(int block, int crc, int treeId, int level) {
@@ -176,6 +261,10 @@ final class Pages {
                 || heap > bytes) {
             throw corrupt(block, "is not the page that its parent expects");
         }
+    }
+
+    StorageException changed(int block) {
+        return corrupt(block, "failed its checksum: it changed while the file was open");
     }
 
     StorageException corrupt(int block, String what) {

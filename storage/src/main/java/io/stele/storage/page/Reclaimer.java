@@ -96,7 +96,12 @@ final class Reclaimer {
             }
             TreeRoot root = store.tree(treeId).root();
             if (root.height > 0) {
-                int pagesSeen = group(store.tree(treeId), pageBudget - done);
+                int pagesSeen;
+                try {
+                    pagesSeen = group(store.tree(treeId), pageBudget - done);
+                } finally {
+                    pages.finishRewrites();
+                }
                 if (pagesSeen == 0) {
                     break; // no free block to work with: after the next checkpoint
                 }
@@ -161,9 +166,9 @@ final class Reclaimer {
     /** One group of neighbouring leaves; the pages looked at, or 0 if there is no room to work in. */
     private int group(BTree tree, int budget) {
         TreePath path = tree.path();
-        TreeRoot root = tree.root();
-        path.begin(pages, root.treeId, root.block, root.crc, root.height);
+        path.begin();
         path.descend(sweepKey);
+        path.checkWhole();
         int pageBlocks = tree.writer().pageBytes() / pages.blockBytes();
         if (!store.canReserve(GROUP_MAX + 2 * path.height(), Math.max(pageBlocks, longest(path)))) {
             return 0;
@@ -207,6 +212,7 @@ final class Reclaimer {
         while (count < GROUP_MAX && first + count < Page.count(parent, pp)) {
             int block = Page.child(parent, pp, first + count);
             pages.check(block, Page.childCrc(parent, pp, first + count), treeId, 0);
+            pages.checkWhole(block);
             if (pages.pageBytes(block) != pages.pageBytes(group[0])) {
                 break;
             }
@@ -244,13 +250,11 @@ final class Reclaimer {
         if (pageCount > pageCountMax || !separatorsFit(path, depth, count, pageCount)) {
             return false;
         }
-        for (int i = 0; i < count; i++) {
-            pages.checkAgain(group[i], store.durableEpoch());
-        }
         for (int d = 0; d <= depth; d++) {
             tree.writer().makeWritable(d);
         }
         store.noteMutation();
+        pages.beginRewrite(path.blocks[depth]);
         UnsafeBuffer parent = path.buffers[depth];
         int pp = path.offsets[depth];
         int index = path.indexes[depth];
@@ -436,6 +440,7 @@ final class Reclaimer {
                     tree.writer().makeWritable(depth);
                 }
                 if (mayMove(block, blockCount)) { // the path may have taken the place
+                    pages.beginRewrite(path.blocks[leaf]);
                     moveRun(path.buffers[leaf], path.offsets[leaf], i, block, blockCount);
                 }
                 moved += 1 + length / tree.writer().pageBytes();

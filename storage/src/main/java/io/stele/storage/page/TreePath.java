@@ -2,24 +2,64 @@ package io.stele.storage.page;
 
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** The pages from a root down to one leaf, with the slot taken in each. Depth 0 is the root. */
+/**
+ * The pages from a root down to one leaf, with the slot taken in each. Depth 0 is the root.
+ *
+ * <p>A search runs on unverified bytes and its result is verified. A key found in a live leaf of the tree, or missing
+ * between two of its entries, is in the right place whichever way led there; only a miss at a leaf's edge depends on
+ * the branches. A path of a frozen state may rest on a page for long, so it reads verified private copies instead.
+ */
 final class TreePath {
     final int[] blocks = new int[PageDescriptor.HEIGHT_MAX];
     final int[] offsets = new int[PageDescriptor.HEIGHT_MAX];
     final int[] indexes = new int[PageDescriptor.HEIGHT_MAX];
     final UnsafeBuffer[] buffers = new UnsafeBuffer[PageDescriptor.HEIGHT_MAX];
 
-    private Pages pages;
-    private int treeId;
+    private final PageGuard[] guards = new PageGuard[PageDescriptor.HEIGHT_MAX];
+    private final Pages pages;
+    private final TreeRoot root;
     private int height;
+    /** Depth of the page entered last. */
+    private int entered;
 
-    /** Starts at a root; {@code newHeight} 0 is an empty tree. */
-    void begin(Pages newPages, int newTreeId, int rootBlock, int rootCrc, int newHeight) {
-        pages = newPages;
-        treeId = newTreeId;
-        height = newHeight;
+    TreePath(Pages pages, TreeRoot root) {
+        this.pages = pages;
+        this.root = root;
+    }
+
+    /** Starts at the root, unless the tree is empty. */
+    void begin() {
+        height = root.height;
         if (height > 0) {
-            enter(0, rootBlock, rootCrc);
+            enter(0, root.block, root.crc);
+        }
+    }
+
+    /** The guard of a page that was visited; after a descent the leaf was. */
+    PageGuard guard(int depth) {
+        if (guards[depth] == null) {
+            guards[depth] = new PageGuard(pages);
+        }
+        return guards[depth];
+    }
+
+    /** Verifies the header of the page at {@code depth}. */
+    PageGuard visit(int depth) {
+        PageGuard guard = guard(depth);
+        if (!pages.isFrozen()) {
+            guard.visit(blocks[depth]);
+            if (buffers[depth].getByte(offsets[depth] + PageDescriptor.PAGE_TREE_ID) != root.treeId
+                    || Page.level(buffers[depth], offsets[depth]) != level(depth)) {
+                throw pages.corrupt(blocks[depth], "is not the page that its parent expects");
+            }
+        }
+        return guard;
+    }
+
+    /** Verifies the pages entered, whole. */
+    void checkWhole() {
+        for (int depth = 0; depth <= entered; depth++) {
+            pages.checkWhole(blocks[depth]);
         }
     }
 
@@ -47,10 +87,63 @@ final class TreePath {
 
     /** Goes to the leaf that holds or would hold the key; true if the key is there, at the leaf's index. */
     boolean descend(SearchKey key) {
-        int leaf = height - 1;
-        if (leaf < 0) {
+        if (height == 0) {
             return false;
         }
+        boolean found;
+        try {
+            found = search(key);
+        } catch (IndexOutOfBoundsException e) {
+            checkWhole();
+            throw e;
+        }
+        int leaf = leaf();
+        PageGuard guard = visit(leaf);
+        if (!found) {
+            checkMiss();
+            return false;
+        }
+        guard.checkEntry(indexes[leaf]);
+        if (!Page.isKey(buffers[leaf], offsets[leaf], PageDescriptor.LEAF_SLOT_BYTES, indexes[leaf], key)) {
+            throw pages.changed(blocks[leaf]); // the search took the common prefix from another entry
+        }
+        return true;
+    }
+
+    private void checkMiss() {
+        int leaf = leaf();
+        int index = indexes[leaf];
+        checkNeighbours(leaf, index);
+        if (index > 0 && (index < count(leaf) || blocks[leaf] == root.lastLeaf)) {
+            return;
+        }
+        for (int depth = 0; depth < leaf; depth++) {
+            visit(depth).checkSlots(indexes[depth], indexes[depth] + 1);
+            checkNeighbours(depth, indexes[depth] + 1);
+        }
+        if (isRightEdge(leaf)) {
+            root.lastLeaf = blocks[leaf];
+        }
+    }
+
+    /** A binary search that ends before {@code index} is right if the prefix and the keys on both sides are intact. */
+    private void checkNeighbours(int depth, int index) {
+        PageGuard guard = guard(depth);
+        int first = Page.firstKeyed(level(depth));
+        int count = count(depth);
+        if (first < count) {
+            guard.checkKey(first);
+        }
+        if (index > first) {
+            guard.checkKey(index - 1);
+        }
+        if (index < count) {
+            guard.checkKey(index);
+        }
+    }
+
+    private boolean search(SearchKey key) {
+        int leaf = height - 1;
         for (int depth = 0; depth < leaf; depth++) {
             indexes[depth] = Page.searchChild(buffers[depth], offsets[depth], key);
             enterChild(depth);
@@ -66,6 +159,19 @@ final class TreePath {
      * key that has been found is in its place, whichever way led there.
      */
     boolean guess(SearchKey key) {
+        try {
+            if (!searchWithoutPrefixes(key)) {
+                return false;
+            }
+        } catch (IndexOutOfBoundsException e) {
+            checkWhole();
+            throw e;
+        }
+        visit(leaf()).checkEntry(indexes[leaf()]);
+        return true;
+    }
+
+    private boolean searchWithoutPrefixes(SearchKey key) {
         int leaf = height - 1;
         for (int depth = 0; depth <= leaf; depth++) {
             UnsafeBuffer b = buffers[depth];
@@ -89,27 +195,32 @@ final class TreePath {
     /** Goes to the first entry below the page at {@code depth}. */
     void descendFirst(int depth) {
         for (int d = depth; d < height - 1; d++) {
+            visit(d);
             indexes[d] = 0;
-            enterChild(d);
+            enterCheckedChild(d);
         }
+        visit(height - 1);
         indexes[height - 1] = 0;
     }
 
     /** Goes to the last entry below the page at {@code depth}. */
     void descendLast(int depth) {
         for (int d = depth; d < height - 1; d++) {
+            visit(d);
             indexes[d] = count(d) - 1;
-            enterChild(d);
+            enterCheckedChild(d);
         }
+        visit(height - 1);
         indexes[height - 1] = count(height - 1) - 1;
     }
 
     /** From the end of a leaf to the next leaf's first entry; false if there is none. */
     boolean nextLeaf() {
         for (int depth = height - 2; depth >= 0; depth--) {
+            visit(depth);
             if (indexes[depth] + 1 < count(depth)) {
                 indexes[depth]++;
-                enterChild(depth);
+                enterCheckedChild(depth);
                 descendFirst(depth + 1);
                 return true;
             }
@@ -120,9 +231,10 @@ final class TreePath {
     /** From the start of a leaf to the previous leaf's last entry; false if there is none. */
     boolean previousLeaf() {
         for (int depth = height - 2; depth >= 0; depth--) {
+            visit(depth);
             if (indexes[depth] > 0) {
                 indexes[depth]--;
-                enterChild(depth);
+                enterCheckedChild(depth);
                 descendLast(depth + 1);
                 return true;
             }
@@ -143,6 +255,7 @@ final class TreePath {
     long rank() {
         long rank = 0;
         for (int d = 0; d < height; d++) {
+            visit(d).checkSlots(0, indexes[d]);
             rank += Page.weightOf(buffers[d], offsets[d], level(d), 0, indexes[d]);
         }
         return rank;
@@ -155,8 +268,31 @@ final class TreePath {
         enter(depth + 1, Page.child(b, p, index), Page.childCrc(b, p, index));
     }
 
+    private void enterCheckedChild(int depth) {
+        guard(depth).checkSlots(indexes[depth], indexes[depth] + 1);
+        enterChild(depth);
+    }
+
+    private void enterCopy(int depth, int block, int crc) {
+        if (blocks[depth] == block) {
+            return;
+        }
+        pages.checkWhole(block, crc, root.treeId, level(depth));
+        int bytes = pages.pageBytes(block);
+        if (buffers[depth] == null || buffers[depth].capacity() < bytes) {
+            buffers[depth] = new UnsafeBuffer(new byte[bytes]);
+        }
+        buffers[depth].putBytes(0, pages.buffer(block), pages.offset(block), bytes);
+        blocks[depth] = block;
+    }
+
     private void enter(int depth, int block, int crc) {
-        pages.check(block, crc, treeId, level(depth));
+        if (pages.isFrozen()) {
+            enterCopy(depth, block, crc);
+            return;
+        }
+        pages.check(block, crc, root.treeId, level(depth));
+        entered = depth;
         set(depth, block);
     }
 }

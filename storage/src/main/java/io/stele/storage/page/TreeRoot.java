@@ -8,6 +8,8 @@ final class TreeRoot {
     int height;
     long entryCount;
     long weight;
+    /** The leaf that a verified descent found to be the last one; 0 again when the tree gains or loses a page. */
+    int lastLeaf;
 
     TreeRoot(int treeId) {
         this.treeId = treeId;

@@ -14,6 +14,7 @@ final class TreeShrinker {
     private final TreeRoot root;
     private final TreePath path;
     private final TreeWriter writer;
+    private final PageGuard sibling;
 
     TreeShrinker(PageStore store, TreeRoot root, TreePath path, TreeWriter writer) {
         this.store = store;
@@ -21,6 +22,7 @@ final class TreeShrinker {
         this.root = root;
         this.path = path;
         this.writer = writer;
+        this.sibling = new PageGuard(pages);
     }
 
     /** Puts right what a removal from the (writable) page at {@code depth} left behind; invalidates the path. */
@@ -35,6 +37,7 @@ final class TreeShrinker {
                 return;
             }
             if (count == 0) {
+                pages.beginRewrite(path.blocks[d - 1]);
                 writer.free(path.blocks[d]);
                 Page.remove(path.buffers[d - 1], path.offsets[d - 1], path.indexes[d - 1]);
             } else if (!isThin(d) || !merge(d)) {
@@ -63,6 +66,7 @@ final class TreeShrinker {
             } else {
                 root.height--;
                 pages.check(root.block, root.crc, root.treeId, root.height - 1);
+                pages.checkWhole(root.block);
             }
             writer.free(old);
         }
@@ -74,6 +78,7 @@ final class TreeShrinker {
 
     /** Merges the page with its right or left neighbour below the same parent, if they fit comfortably together. */
     private boolean merge(int depth) {
+        path.visit(depth - 1);
         int index = path.indexes[depth - 1];
         if (index + 1 < path.count(depth - 1) && mergeNeighbours(depth, index)) {
             return true;
@@ -85,15 +90,21 @@ final class TreeShrinker {
         UnsafeBuffer parent = path.buffers[depth - 1];
         int pp = path.offsets[depth - 1];
         int level = path.level(depth);
+        path.guard(depth - 1).checkSlots(leftIndex, leftIndex + 2);
         int left = childAt(parent, pp, leftIndex, level);
         int right = childAt(parent, pp, leftIndex + 1, level);
+        int longer = Math.max(pages.pageBytes(left), pages.pageBytes(right));
+        if (!isComfortable(longer, level, used(left, level) + used(right, level), 0)) {
+            return false; // the usual case, decided from the headers
+        }
+        pages.checkWhole(left);
+        pages.checkWhole(right);
+        pages.beginRewrite(path.blocks[depth - 1]);
         int separator = Page.entry(parent, pp, BRANCH_SLOT_BYTES, leftIndex + 1);
         int bytes = bytesForBoth(left, right, level, Page.keyLength(parent, separator));
         if (bytes == 0) {
             return false;
         }
-        pages.checkAgain(left, store.durableEpoch());
-        pages.checkAgain(right, store.durableEpoch());
         UnsafeBuffer b = pages.buffer(left);
         int p = pages.offset(left);
         int target = left;
@@ -106,6 +117,7 @@ final class TreeShrinker {
             writer.free(left);
             Page.child(parent, pp, leftIndex, target);
         }
+        pages.beginRewrite(target);
         join(target, right, level, parent, separator);
         Page.weight(parent, pp, leftIndex, Page.weight(parent, pp, leftIndex) + Page.weight(parent, pp, leftIndex + 1));
         Page.remove(parent, pp, leftIndex + 1);
@@ -175,6 +187,7 @@ final class TreeShrinker {
     private int childAt(UnsafeBuffer parent, int pp, int index, int level) {
         int block = Page.child(parent, pp, index);
         pages.check(block, Page.childCrc(parent, pp, index), root.treeId, level);
+        sibling.visit(block);
         return block;
     }
 }

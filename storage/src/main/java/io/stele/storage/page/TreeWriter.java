@@ -35,6 +35,10 @@ final class TreeWriter {
     private int longestBytes;
     private UnsafeBuffer valueBuffer;
     private int valueOffset;
+    /** The leaf's guard while its new entry waits for the value; null if the leaf is being rewritten. */
+    private PageGuard valueGuard;
+
+    private int valueEntry;
 
     TreeWriter(PageStore store, TreeRoot root, TreePath path, int pageBytes) {
         this.store = store;
@@ -88,14 +92,17 @@ final class TreeWriter {
 
     void makePathWritable() {
         store.noteMutation();
+        if (Page.epoch(path.buffers[path.leaf()], path.offsets[path.leaf()]) == store.epoch()) {
+            return; // the pages above a writable page are writable
+        }
         for (int depth = 0, height = path.height(); depth < height; depth++) {
             makeWritable(depth);
-            longestBytes = Math.max(longestBytes, bytesOf(depth));
         }
     }
 
     /** Copies the page at {@code depth} unless it was born in this epoch; its parent must be writable. */
     void makeWritable(int depth) {
+        path.visit(depth);
         if (Page.epoch(path.buffers[depth], path.offsets[depth]) != store.epoch()) {
             replace(depth, copyOf(path.blocks[depth]));
         }
@@ -103,7 +110,7 @@ final class TreeWriter {
 
     /** A copy of a page, of the current epoch, in a place of its own. The page itself is freed. */
     int copyOf(int block) {
-        pages.checkAgain(block, store.durableEpoch());
+        pages.checkWhole(block);
         UnsafeBuffer b = pages.buffer(block);
         int p = pages.offset(block);
         int blockCount = Page.blockCount(b, p);
@@ -114,11 +121,14 @@ final class TreeWriter {
         target.putInt(t + PAGE_CRC, 0);
         target.putInt(t + PAGE_BLOCK, copy);
         target.putLong(t + PAGE_EPOCH, store.epoch());
-        store.free(block, blockCount, Page.epoch(b, p));
+        pages.onCopied(block, copy, store.epoch());
+        longestBytes = Math.max(longestBytes, blockCount * pages.blockBytes());
+        free(block);
         return copy;
     }
 
     void free(int block) {
+        root.lastLeaf = 0;
         UnsafeBuffer b = pages.buffer(block);
         int p = pages.offset(block);
         store.free(block, Page.blockCount(b, p), Page.epoch(b, p));
@@ -129,19 +139,59 @@ final class TreeWriter {
         if (depth == 0) {
             root.page(block);
         } else {
-            Page.child(path.buffers[depth - 1], path.offsets[depth - 1], path.indexes[depth - 1], block);
+            int index = path.indexes[depth - 1];
+            PageGuard parent = path.visit(depth - 1);
+            parent.checkSlots(index, index + 1);
+            Page.child(path.buffers[depth - 1], path.offsets[depth - 1], index, block);
+            parent.updateSlots(index, index + 1);
         }
         path.set(depth, block);
+        path.visit(depth);
     }
 
     void addWeight(long change) {
         root.weight += change;
         for (int depth = 0; depth < path.leaf(); depth++) {
-            UnsafeBuffer b = path.buffers[depth];
-            int p = path.offsets[depth];
-            int index = path.indexes[depth];
-            Page.weight(b, p, index, Page.weight(b, p, index) + change);
+            addWeight(depth, change);
         }
+    }
+
+    private void addWeight(int depth, long change) {
+        UnsafeBuffer b = path.buffers[depth];
+        int p = path.offsets[depth];
+        int index = path.indexes[depth];
+        PageGuard guard = path.visit(depth);
+        guard.checkSlots(index, index + 1);
+        Page.weight(b, p, index, Page.weight(b, p, index) + change);
+        guard.updateSlots(index, index + 1);
+    }
+
+    /** Replaces the value of the path's entry with one of the same length. */
+    void overwrite(DirectBuffer value, int offset, int length, int flags) {
+        int leaf = path.leaf();
+        UnsafeBuffer b = path.buffers[leaf];
+        int p = path.offsets[leaf];
+        int index = path.indexes[leaf];
+        PageGuard guard = path.guard(leaf);
+        guard.checkEntry(index);
+        if ((Page.word(b, p, LEAF_SLOT_BYTES, index) & ~PageDescriptor.OFFSET_MASK) != flags) {
+            Page.flags(b, p, index, flags);
+            guard.updateSlots(index, index + 1);
+        }
+        int at = Page.value(b, Page.entry(b, p, LEAF_SLOT_BYTES, index));
+        b.putBytes(at, value, offset, length);
+        guard.update(at, length);
+    }
+
+    /** Removes the path's entry. */
+    void removeFromLeaf() {
+        int leaf = path.leaf();
+        int index = path.indexes[leaf];
+        int count = path.count(leaf);
+        PageGuard guard = path.guard(leaf);
+        guard.checkSlots(index, count);
+        Page.remove(path.buffers[leaf], path.offsets[leaf], index);
+        guard.updateHeaderAndSlots(index, count);
     }
 
     /** Fails now, if at all, for want of space: afterwards one entry can be inserted whatever splits it causes. */
@@ -153,6 +203,7 @@ final class TreeWriter {
         if (Page.free(b, p, LEAF_SLOT_BYTES) >= entryBytes && entryBytes <= entryBytesMax(0, bytesOf(leaf))) {
             return;
         }
+        pages.beginRewrite(path.blocks[leaf]);
         // Each level may split and may need longer pages for a longer key, and a root may be added. The key that goes
         // up from a leaf may be any of the leaf's; one from a branch needs no longer a page than that branch is.
         int separator = keyLength;
@@ -162,6 +213,7 @@ final class TreeWriter {
         int longest = Math.max(
                 bytesFor(0, entryBytes, pageBytes), bytesFor(1, ENTRY_KEY + separator + BRANCH_SLOT_BYTES, pageBytes));
         for (int depth = 0; depth <= leaf; depth++) {
+            path.visit(depth);
             longest = Math.max(longest, bytesOf(depth));
         }
         store.reserve(2 * path.height() + 2, longest / pages.blockBytes());
@@ -183,6 +235,11 @@ final class TreeWriter {
         int level = path.level(depth);
         int stride = Page.stride(level);
         int need = ENTRY_KEY + keyLength + valueLength + stride;
+        boolean isLocal = prepareLocalInsert(depth, index, need, key, keyOffset, keyLength);
+        if (!isLocal) {
+            pages.beginRewrite(path.blocks[depth]);
+        }
+        valueGuard = null;
         if (need > entryBytesMax(level, bytesOf(depth))) {
             lengthen(depth, bytesFor(level, need, pageBytes));
         }
@@ -197,10 +254,46 @@ final class TreeWriter {
         }
         int room = Page.insert(b, p, index, key, keyOffset, keyLength, valueLength);
         fill(b, p, level, index, room, word, weight);
+        if (isLocal) {
+            PageGuard guard = path.guard(depth);
+            guard.updateHeaderAndSlots(index, path.count(depth));
+            if (level == 0) {
+                valueGuard = guard;
+                valueEntry = Page.heap(b, p);
+            } else {
+                guard.update(Page.heap(b, p), need - stride);
+            }
+        }
+    }
+
+    /**
+     * Whether an insertion changes only the header, the slots from {@code index} on and the gap of a visited page.
+     * If so, the sectors that it will write to have been verified.
+     */
+    private boolean prepareLocalInsert(int depth, int index, int need, UnsafeBuffer key, int keyOffset, int keyLength) {
+        UnsafeBuffer b = path.buffers[depth];
+        int p = path.offsets[depth];
+        int level = path.level(depth);
+        int stride = Page.stride(level);
+        int first = Page.firstKeyed(level);
+        int count = path.count(depth);
+        if (count <= first || Page.gap(b, p, stride) < need || need > entryBytesMax(level, bytesOf(depth))) {
+            return false;
+        }
+        PageGuard guard = path.guard(depth);
+        guard.checkKey(first);
+        guard.checkSlots(Math.min(index, count - 1), count);
+        guard.check(Page.heap(b, p), 1);
+        int prefix = Page.prefixLength(b, p);
+        int firstKey = Page.entry(b, p, stride, first) + ENTRY_KEY;
+        return SearchKey.commonPrefix(key, keyOffset, keyLength, b, firstKey, prefix) == prefix;
     }
 
     void fillValue(DirectBuffer value, int offset, int length) {
         valueBuffer.putBytes(valueOffset, value, offset, length);
+        if (valueGuard != null) {
+            valueGuard.update(valueEntry, valueOffset + length - valueEntry);
+        }
     }
 
     int newPage(int level, int bytes) {
@@ -209,6 +302,8 @@ final class TreeWriter {
         int block = store.allocate(blockCount);
         Page.init(
                 pages.buffer(block), pages.offset(block), root.treeId, level, store.epoch(), block, blockCount, bytes);
+        pages.onNewPage(block, store.epoch());
+        root.lastLeaf = 0;
         return block;
     }
 
@@ -302,15 +397,13 @@ final class TreeWriter {
             fill(tb, tp, level + 1, 0, 0, path.blocks[0], root.weight - weight);
             root.page(top);
             root.height++;
-            path.begin(pages, root.treeId, root.block, root.crc, root.height);
+            path.begin();
+            path.visit(0);
             path.indexes[0] = 0;
             insert(0, 1, rb, first + ENTRY_KEY, keyLength, 0, right, weight);
         } else {
-            UnsafeBuffer pb = path.buffers[depth - 1];
-            int pp = path.offsets[depth - 1];
-            int index = path.indexes[depth - 1];
-            Page.weight(pb, pp, index, Page.weight(pb, pp, index) - weight);
-            insert(depth - 1, index + 1, rb, first + ENTRY_KEY, keyLength, 0, right, weight);
+            addWeight(depth - 1, -weight);
+            insert(depth - 1, path.indexes[depth - 1] + 1, rb, first + ENTRY_KEY, keyLength, 0, right, weight);
         }
     }
 

@@ -3,9 +3,9 @@ package io.stele.storage.page;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Blocks whose first page or run need not be checked again. Bits are set by any reading thread and never cleared, so a
- * bit that is lost when the node thread replaces the array by a longer one costs a second check only: the node thread's
- * own bits, of pages without a checksum yet, cannot be lost.
+ * Blocks whose page or run was written, or has passed its first-touch check, since the store was opened. Bits are never
+ * cleared. The node thread sets those of pages. Any reader sets those of runs, and one that is lost while the array
+ * grows only costs a second check.
  */
 final class VerifiedBlocks {
     private volatile AtomicLongArray bits = new AtomicLongArray(0);
@@ -26,7 +26,7 @@ final class VerifiedBlocks {
     boolean contains(int block) {
         AtomicLongArray array = bits;
         int word = block >>> 6;
-        return word < array.length() && (array.getOpaque(word) & (1L << block)) != 0;
+        return word < array.length() && (array.getAcquire(word) & (1L << block)) != 0;
     }
 
     void add(int block, int count) {

@@ -104,7 +104,12 @@ final class PageCheckTest {
 
     private void shouldFind(String expected, Consumer<BTree> damage) {
         fill();
+        TreePath path = store.tree(0).path();
+        for (int depth = 0; depth < path.height(); depth++) {
+            store.pages().beginRewrite(path.blocks[depth]); // like a bug in the writer, which checksums cannot find
+        }
         damage.accept(store.tree(0));
+        store.pages().finishRewrites();
         assertFinds(expected, PageCheck.check(store).problems());
         store.checkpoint();
         assertFinds(expected, PageCheck.check(files, "pages").problems());

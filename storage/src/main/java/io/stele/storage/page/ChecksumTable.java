@@ -1,0 +1,109 @@
+package io.stele.storage.page;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Checksums kept off heap, outside the page file, of the pages read or written since the store was opened: one for
+ * each sealed page, and one for each sector of {@value #SECTOR_BYTES} bytes. 0 means unknown.
+ *
+ * <p>Sector checksums take 1/64 of a region. Beyond the limit only regions with unsealed pages have them. The node
+ * thread writes the table, except that a checkpoint records the pages it seals; any thread reads it.
+ */
+final class ChecksumTable {
+    static final int SECTOR_SHIFT = 8;
+    static final int SECTOR_BYTES = 1 << SECTOR_SHIFT;
+
+    private final int regionShift;
+    private final int regionMask;
+    private final int sectorTableBytes;
+    private final long sectorTablesMax;
+    private volatile Region[] regions = new Region[0];
+    private int sectorTableCount;
+
+    ChecksumTable(int blockBytes, int regionBytes, long sectorBytesMax) {
+        regionShift = Integer.numberOfTrailingZeros(regionBytes / blockBytes);
+        regionMask = regionBytes / blockBytes - 1;
+        sectorTableBytes = regionBytes / SECTOR_BYTES * Integer.BYTES;
+        sectorTablesMax = sectorBytesMax / sectorTableBytes;
+    }
+
+    void capacity(int blocks) {
+        Region[] old = regions;
+        int count = (blocks + regionMask) >>> regionShift;
+        if (count > old.length) {
+            Region[] grown = Arrays.copyOf(old, count);
+            for (int i = old.length; i < count; i++) {
+                grown[i] = new Region(allocate((regionMask + 1) * Integer.BYTES));
+            }
+            regions = grown;
+        }
+    }
+
+    int pageCrc(int block) {
+        return region(block).pageCrcs.getIntVolatile((block & regionMask) * Integer.BYTES);
+    }
+
+    void pageCrc(int block, int crc) {
+        region(block).pageCrcs.putIntVolatile((block & regionMask) * Integer.BYTES, crc);
+    }
+
+    /** The sector checksums of the block's region, or null. */
+    UnsafeBuffer sectors(int block) {
+        return region(block).sectors;
+    }
+
+    /** Gives the block's region sector checksums if the limit allows; returns whether it has them. */
+    boolean tryAddSectors(int block) {
+        if (sectorTableCount < sectorTablesMax) {
+            addSectors(region(block));
+        }
+        return sectors(block) != null;
+    }
+
+    void onNewPage(int block, long epoch) {
+        Region region = region(block);
+        addSectors(region);
+        region.writtenEpoch = epoch;
+        pageCrc(block, 0);
+    }
+
+    /** Returns to the limit by dropping the sector checksums of regions whose pages are all sealed. */
+    void trim(long sealedEpoch) {
+        for (Region region : regions) {
+            if (sectorTableCount <= sectorTablesMax) {
+                return;
+            }
+            if (region.sectors != null && region.writtenEpoch <= sealedEpoch) {
+                region.sectors = null;
+                sectorTableCount--;
+            }
+        }
+    }
+
+    private void addSectors(Region region) {
+        if (region.sectors == null) {
+            region.sectors = allocate(sectorTableBytes);
+            sectorTableCount++;
+        }
+    }
+
+    private Region region(int block) {
+        return regions[block >>> regionShift];
+    }
+
+    private static UnsafeBuffer allocate(int bytes) {
+        return new UnsafeBuffer(ByteBuffer.allocateDirect(bytes));
+    }
+
+    private static final class Region {
+        final UnsafeBuffer pageCrcs;
+        volatile UnsafeBuffer sectors;
+        long writtenEpoch;
+
+        Region(UnsafeBuffer pageCrcs) {
+            this.pageCrcs = pageCrcs;
+        }
+    }
+}
