@@ -134,6 +134,8 @@ final class MetricsPage {
                 state.commitDurations());
         histogram("stele_checkpoint_duration_seconds", "Whole checkpoints, with their pauses.", counters.checkpoints());
         page.gauge("stele_disk_free_bytes", "Free bytes on the data disk.", state.diskFreeBytes());
+        page.counter("stele_scrub_bytes_total", "Bytes of the page file verified by the scrub.", state.scrubbedBytes());
+        page.counter("stele_scrub_passes_total", "Completed scrubs of the page file.", state.scrubPassCount());
     }
 
     private void requests() {

@@ -16,9 +16,13 @@ import io.stele.storage.page.ReadView;
 import io.stele.storage.wal.EntryView;
 import io.stele.storage.wal.Superblock;
 import org.agrona.concurrent.NanoClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Owns the applied state: pages, key index, state machine, digests and fencing. Used by the node's thread. */
 public final class StateStore implements StateView, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StateStore.class);
+
     /** Background steps taken at once: compacted versions, index entries, pages. */
     private static final int BACKGROUND_STEPS = 8;
 
@@ -33,6 +37,7 @@ public final class StateStore implements StateView, AutoCloseable {
     private final StateIntegrity integrity;
     private final DigestHistory digests = new DigestHistory();
     private final BackgroundPace pace;
+    private final BackgroundScrub scrub;
     private OpenState current;
     private PageStore store;
     private StateMachine machine;
@@ -56,6 +61,7 @@ public final class StateStore implements StateView, AutoCloseable {
         this.clock = clock;
         integrity = new StateIntegrity(superblock);
         pace = new BackgroundPace(clock.nanoTime());
+        scrub = new BackgroundScrub(clock);
         adopt(recovered);
         durableMemberChanges = machine.members().changeCount();
     }
@@ -137,6 +143,16 @@ public final class StateStore implements StateView, AutoCloseable {
         return checkpointAgent.stepDurations();
     }
 
+    @Override
+    public long scrubbedBytes() {
+        return scrub.verifiedBytes();
+    }
+
+    @Override
+    public long scrubPassCount() {
+        return scrub.passCount();
+    }
+
     public StateIntegrity integrity() {
         return integrity;
     }
@@ -203,7 +219,16 @@ public final class StateStore implements StateView, AutoCloseable {
 
     /** Returns true once for each checkpoint that has become durable. */
     public boolean pollCheckpoint() {
-        Checkpoint done = checkpointAgent.pollDone();
+        Checkpoint done;
+        try {
+            done = checkpointAgent.pollDone();
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.CORRUPT || !isFenced()) {
+                throw e;
+            }
+            LOG.warn("abandoned a checkpoint of the fenced state: {}", e.getMessage());
+            return false;
+        }
         if (done == null) {
             return false;
         }
@@ -212,7 +237,7 @@ public final class StateStore implements StateView, AutoCloseable {
         return true;
     }
 
-    /** Compaction, index warm-up and page reclamation, in a bounded share of a busy node's time. */
+    /** Compaction, index warm-up, page reclamation and the scrub, in a bounded share of a busy node's time. */
     public int doBackgroundWork(boolean isNodeBusy, long nowNs) {
         if (spaceAgent.isWanted()) {
             spaceAgent.wake();
@@ -223,6 +248,7 @@ public final class StateStore implements StateView, AutoCloseable {
         if (isFenced() || !pace.isDue(nowNs)) {
             return pace.mustStayAwake() ? 1 : 0;
         }
+        scrub.poll(nowNs);
         long beginNs = clock.nanoTime();
         int budget = BACKGROUND_STEPS;
         if (space.isExhausted()) {
@@ -256,6 +282,7 @@ public final class StateStore implements StateView, AutoCloseable {
     private void adopt(OpenState state) {
         current = state;
         store = state.store();
+        scrub.restart(store);
         machine = state.machine();
         machine.pulse(applyYield);
         digests.clear();

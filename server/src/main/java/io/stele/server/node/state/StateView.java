@@ -50,4 +50,10 @@ public interface StateView {
 
     /** The time of each write and sync of the page file. */
     Durations commitDurations();
+
+    /** Bytes that the background scrub has verified since the start. */
+    long scrubbedBytes();
+
+    /** Passes that the background scrub has completed since the start. */
+    long scrubPassCount();
 }

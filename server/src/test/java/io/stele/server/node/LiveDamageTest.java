@@ -1,0 +1,112 @@
+package io.stele.server.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.server.machine.StateCheck;
+import io.stele.server.machine.model.Reply;
+import io.stele.server.machine.model.Request;
+import io.stele.storage.file.StorageException;
+import io.stele.transport.peer.sim.SimPeerWeather;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** A byte of the page file changes under a running member, which must not serve it. */
+final class LiveDamageTest {
+    private static final String KEY = "account";
+    private static final String VALUE = "balance=1000";
+    private static final int COMPARE_VALUE = 3;
+
+    private final Random random = new Random(1);
+
+    @Test
+    void shouldRefuseReadsOfDamageAndRepairFromPeers() {
+        Request.Compare compare = new Request.Compare(KEY, "", COMPARE_VALUE, 0, 0, VALUE);
+        try (SimCluster cluster = filled(3)) {
+            for (Request read : List.of(
+                    Request.get(KEY),
+                    Request.range("a", "b"),
+                    Request.rangeAt(KEY, "", 2),
+                    new Request.Txn(List.of(compare), List.of(), List.of()))) {
+                assertEquals("ok", cluster.leader().putNow(KEY, VALUE));
+                SimCluster.Member victim = random.nextBoolean() ? cluster.leader() : cluster.follower();
+                damage(victim);
+                assertInstanceOf(Reply.Refusal.class, victim.ask(read), read.toString());
+                assertRepaired(cluster, victim);
+            }
+        }
+    }
+
+    @Test
+    void shouldNeitherReturnNorCopyDamageInAWrite() {
+        try (SimCluster cluster = filled(3)) {
+            for (Request write : List.of(
+                    new Request.Put(KEY, VALUE, 0, true, false, false),
+                    new Request.Put(KEY, "", 0, false, true, false))) {
+                SimCluster.Member victim = cluster.leader();
+                damage(victim);
+                assertInstanceOf(Reply.Refusal.class, victim.ask(write), write.toString());
+                assertRepaired(cluster, victim);
+            }
+        }
+    }
+
+    @Test
+    void shouldFindUnreadDamageByScrubbing() {
+        try (SimCluster cluster = filled(3)) {
+            SimCluster.Member victim = cluster.follower();
+            assertEquals(VALUE, victim.getNow(KEY, false));
+            victim.node.store().checkpoint();
+            damage(victim);
+            cluster.until("fenced", victim.node::isFenced);
+            assertRepaired(cluster, victim);
+        }
+    }
+
+    @Test
+    void shouldStopASoleVoterAndReplayTheUndamagedLog() {
+        try (SimCluster cluster = filled(1)) {
+            SimCluster.Member alone = cluster.leader();
+            damage(alone);
+            StorageException failure = assertThrows(StorageException.class, () -> alone.getNow(KEY, false));
+            assertEquals(StorageException.Kind.CORRUPT, failure.kind());
+            alone.kill();
+            alone.start();
+            assertEquals(VALUE, cluster.leader().getNow(KEY, false));
+        }
+    }
+
+    private static SimCluster filled(int memberCount) {
+        SimCluster cluster = new SimCluster(memberCount, SimPeerWeather.FAIR);
+        cluster.expectsFences = true;
+        assertEquals("ok", cluster.leader().putNow(KEY, VALUE));
+        return cluster;
+    }
+
+    /** Flips a bit in the key or value of every version, after the member has served the key. */
+    private void damage(SimCluster.Member member) {
+        assertEquals(VALUE, member.getNow(KEY, false));
+        String pages = new String(member.disk.bytes("pages"), StandardCharsets.ISO_8859_1);
+        String version = KEY + VALUE;
+        assertTrue(pages.contains(version));
+        for (int at = pages.indexOf(version); at >= 0; at = pages.indexOf(version, at + 1)) {
+            member.disk.flipBit("pages", at + (long) random.nextInt(version.length()), random.nextInt(8));
+        }
+    }
+
+    private static void assertRepaired(SimCluster cluster, SimCluster.Member victim) {
+        cluster.until(
+                "repaired",
+                () -> !victim.node.isFenced() && victim.node.machine().isIndexComplete());
+        for (SimCluster.Member member : cluster.members) {
+            assertEquals(VALUE, member.getNow(KEY, false));
+            assertFalse(member.node.isFenced());
+            assertEquals(List.of(), StateCheck.run(member.node.machine()));
+        }
+    }
+}
