@@ -61,6 +61,10 @@ final class LiveDamageTest {
         try (SimCluster cluster = filled(3)) {
             SimCluster.Member victim = cluster.follower();
             assertEquals(VALUE, victim.getNow(KEY, false));
+            cluster.until(
+                    "no checkpoint in progress",
+                    () -> victim.node.store().durableEpoch()
+                            == victim.node.store().epoch() - 1);
             victim.node.store().checkpoint();
             damage(victim);
             cluster.until("fenced", victim.node::isFenced);
