@@ -106,7 +106,7 @@ final class SlowRequestLog {
                 nowNs,
                 RequestText.operation(request.type()),
                 RequestText.range(request.buffer(), request.offset(), request.availableLength()),
-                request.length(),
+                request.type() == RequestType.AUTHENTICATE ? 0 : request.length(), // would reveal a password's length
                 client,
                 GrpcCodes.label(outcome.value()),
                 request.totalNs(),
