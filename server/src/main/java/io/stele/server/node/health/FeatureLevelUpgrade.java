@@ -57,7 +57,7 @@ public final class FeatureLevelUpgrade {
         int current = state.machine().featureLevel();
         if (current > loggedLevel) {
             loggedLevel = current;
-            LOG.info("the cluster's feature level is now {}; releases below that level can no longer be used", current);
+            LOG.info("the cluster's feature level is now {}", current);
         }
         if (!raft.isLeader()) {
             followLeader();

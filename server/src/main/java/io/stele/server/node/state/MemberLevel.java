@@ -4,12 +4,16 @@ import io.stele.consensus.log.Entry;
 import io.stele.server.machine.EntryLevel;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.storage.wal.Superblock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This member's feature level. The superblock records a level before anything of that level is written, so that a
  * release that cannot read it refuses the directory.
  */
 public final class MemberLevel {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLevel.class);
+
     private final Superblock superblock;
     private final int supported;
     private final int configuredMax;
@@ -45,6 +49,7 @@ public final class MemberLevel {
         require(subject, level);
         if (level > onDisk()) {
             superblock.raiseFeatureLevel(level);
+            LOG.info("the data directory is now at feature level {}; releases below that level cannot open it", level);
         }
     }
 
