@@ -3,6 +3,7 @@ package io.stele.client;
 import static io.stele.transport.codec.MessageHeaderDecoder.ENCODED_LENGTH;
 
 import io.stele.transport.ApiError;
+import io.stele.transport.HeapBuffer;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
@@ -14,8 +15,6 @@ import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.RangeReplyDecoder;
 import io.stele.transport.codec.SnapshotReplyDecoder;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * One request of the future kind: keeps its encoded form, to be able to send it again, and gathers its reply.
@@ -24,7 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 abstract class Call<T> implements ReplyHandler {
     final SteleClient client;
-    final UnsafeBuffer request;
+    final HeapBuffer request;
     final boolean isWrite;
     final ReplyFuture<T> future;
     volatile ServerIdentity identity;
@@ -57,13 +56,13 @@ abstract class Call<T> implements ReplyHandler {
     private boolean isUncertain;
 
     /** A long reply's messages so far, without Continuations. */
-    private ExpandableArrayBuffer gathered;
+    private HeapBuffer gathered;
 
     private int gatheredLength;
 
     Call(SteleClient client, byte[] request, boolean isWrite) {
         this.client = client;
-        this.request = new UnsafeBuffer(request);
+        this.request = new HeapBuffer(request);
         this.isWrite = isWrite;
         future = new ReplyFuture<>(client.networkThreadTest());
     }
@@ -133,7 +132,7 @@ abstract class Call<T> implements ReplyHandler {
     private void gather(DirectBuffer buffer, int offset, int length) {
         int skipped = 0;
         if (gathered == null) {
-            gathered = new ExpandableArrayBuffer(2 * length);
+            gathered = new HeapBuffer();
         }
         if (RequestFrame.templateId(buffer, offset) == ContinuationDecoder.TEMPLATE_ID) {
             skipped = ENCODED_LENGTH + ContinuationDecoder.BLOCK_LENGTH;

@@ -238,7 +238,7 @@ public final class ClientContext {
         return this;
     }
 
-    /** Whether to use Linux epoll instead of the JDK's selector where available. Default: true. */
+    /** Whether to use Linux epoll instead of the JDK's selector, on Java 23 and older. Default: true. */
     public ClientContext useEpoll(boolean value) {
         useEpoll = value;
         return this;

@@ -1,11 +1,11 @@
 package io.stele.client;
 
+import io.stele.transport.HeapBuffer;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.TimingsFlag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** Reads, writes and transactions. Futures fail with a {@link SteleException}. */
 public sealed class KvClient permits NamespacedKv {
@@ -29,7 +29,7 @@ public sealed class KvClient permits NamespacedKv {
     private byte[] encoded(Op op) {
         byte[] request = client.writer().request(op);
         if (timed) {
-            TimingsFlag.set(new UnsafeBuffer(request), 0);
+            TimingsFlag.set(new HeapBuffer(request), 0);
         }
         return request;
     }

@@ -1,13 +1,13 @@
 package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
+import io.stele.transport.HeapBuffer;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Dialer;
 import io.stele.transport.codec.ErrorCode;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * One place for a connection: keeps it connected, going round the endpoints, waiting longer after each failure in a
@@ -41,7 +41,7 @@ final class Lane {
     private final ClientContext context;
     private final Dialer dialer;
     private final Endpoints endpoints;
-    private final UnsafeBuffer membersRequest = new UnsafeBuffer(new RequestWriter().memberList(false));
+    private final HeapBuffer membersRequest = new HeapBuffer(new RequestWriter().memberList(false));
     private int turn;
     private int failureCount;
     private boolean isClosed;

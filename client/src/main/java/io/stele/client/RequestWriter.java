@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.transport.HeapBuffer;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.AlarmRequestEncoder;
 import io.stele.transport.codec.AuthChangeRequestEncoder;
@@ -30,11 +31,10 @@ import io.stele.transport.codec.StatusRequestEncoder;
 import io.stele.transport.codec.TxnRequestEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.agrona.ExpandableArrayBuffer;
 
 /** Encodes requests, with correlation id 0: the connection puts in the real one. One per thread. */
 final class RequestWriter {
-    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
+    private final HeapBuffer buffer = new HeapBuffer();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final PutRequestEncoder put = new PutRequestEncoder();
     private final RangeRequestEncoder range = new RangeRequestEncoder();

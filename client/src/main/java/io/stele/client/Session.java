@@ -3,6 +3,7 @@ package io.stele.client;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.client.ClientContext.Endpoint;
+import io.stele.transport.HeapBuffer;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
@@ -15,12 +16,10 @@ import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PutReplyDecoder;
 import io.stele.transport.codec.PutRequestEncoder;
+import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
-import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * One connection's life, and the requests that wait for its replies.
@@ -34,6 +33,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class Session implements ServerHandler {
     private static final int RENEWALS_MAX = 64;
+    private static final int RAW_PUT_LENGTH_MAX = 64 * 1024;
     private static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
     /** All replies have their term at one place. */
@@ -41,8 +41,6 @@ final class Session implements ServerHandler {
             MessageHeaderDecoder.ENCODED_LENGTH + PutReplyDecoder.raftTermEncodingOffset();
 
     private static final int VARIABLE_HEADER_LENGTH = PutRequestEncoder.keyHeaderLength();
-    /** A put's header and block, its correlation id still 0. */
-    private static final DirectBuffer PUT_START = putStart();
 
     private static final class Pending {
         long correlationId;
@@ -65,17 +63,22 @@ final class Session implements ServerHandler {
     private final int inFlightMax;
     private final Pending[] pendings;
     private final int slotMask;
-    private final ManyToManyConcurrentArrayQueue<Pending> freeSlots;
+    private final ArrayDeque<Pending> freeSlots;
 
     /**
      * Only for renewals of leases, when nothing else is free: requests that follow one another in callbacks take each
      * place again at once, and a lease has its time.
      */
-    private final ManyToManyConcurrentArrayQueue<Pending> renewalSlots;
+    private final ArrayDeque<Pending> renewalSlots;
 
     /** The lane's: to ask a server that has been given all it takes whether it lives. */
     private final Pending reserved;
 
+    /** For raw puts, whose fixed fields stay zero. Guards the two encoders. */
+    private final HeapBuffer putBuffer = new HeapBuffer();
+
+    private final PutRequestEncoder putEncoder = new PutRequestEncoder();
+    private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final ErrorReplyDecoder errorDecoder = new ErrorReplyDecoder();
 
@@ -108,8 +111,8 @@ final class Session implements ServerHandler {
         this.inFlightMax = inFlightMax;
         pendings = new Pending[BitUtil.findNextPositivePowerOfTwo(inFlightMax + 1 + RENEWALS_MAX)];
         slotMask = pendings.length - 1;
-        freeSlots = new ManyToManyConcurrentArrayQueue<>(pendings.length);
-        renewalSlots = new ManyToManyConcurrentArrayQueue<>(pendings.length);
+        freeSlots = new ArrayDeque<>(pendings.length);
+        renewalSlots = new ArrayDeque<>(pendings.length);
         for (int slot = 0; slot < pendings.length; slot++) {
             pendings[slot] = new Pending(slot);
             offer(pendings[slot]);
@@ -134,9 +137,12 @@ final class Session implements ServerHandler {
     /** Sends a request that is encoded but for its correlation id. Returns a SendResult. */
     int send(DirectBuffer request, int offset, int length, boolean isWrite, ReplyHandler handler, long token) {
         if (length > identity.frameLengthMax()) {
-            throw new IllegalArgumentException("request of " + length + " bytes");
+            throw new IllegalArgumentException("a request of " + length + " bytes exceeds the server's limit");
         }
         request.boundsCheck(offset, length);
+        if (length < MessageHeaderEncoder.ENCODED_LENGTH + Long.BYTES) {
+            throw new IllegalArgumentException("a request of " + length + " bytes has no correlation ID");
+        }
         Pending pending = take(isWrite, handler, token);
         return pending == null ? SendResult.BACK_PRESSURED : send(request, offset, length, pending);
     }
@@ -162,7 +168,7 @@ final class Session implements ServerHandler {
         return result;
     }
 
-    /** Sends a put without options, put together where it leaves from: no encoder, no object. */
+    /** Sends a put without options and without allocating. */
     int put(
             DirectBuffer key,
             int keyOffset,
@@ -172,34 +178,28 @@ final class Session implements ServerHandler {
             int valueLength,
             ReplyHandler handler,
             long token) {
-        int length = PUT_START.capacity() + 2 * VARIABLE_HEADER_LENGTH + keyLength + valueLength;
-        if (length > connection.claimLengthMax()) {
+        int length = MessageHeaderEncoder.ENCODED_LENGTH
+                + PutRequestEncoder.BLOCK_LENGTH
+                + 2 * VARIABLE_HEADER_LENGTH
+                + keyLength
+                + valueLength;
+        if (length > RAW_PUT_LENGTH_MAX) {
             throw new IllegalArgumentException("too long for a raw put: encode it and use send");
         }
-        // Now, for a claim that is neither committed nor given back would hold up all that follows.
+
         key.boundsCheck(keyOffset, keyLength);
         value.boundsCheck(valueOffset, valueLength);
         Pending pending = take(true, handler, token);
         if (pending == null) {
             return SendResult.BACK_PRESSURED;
         }
-        int presented = presentToken(pending);
-        int index = presented == SendResult.QUEUED ? connection.claim(length) : presented;
-        if (index < 0) {
-            giveBack(pending);
-            return index;
+        synchronized (putBuffer) {
+            putEncoder
+                    .wrapAndApplyHeader(putBuffer, 0, headerEncoder)
+                    .putKey(key, keyOffset, keyLength)
+                    .putValue(value, valueOffset, valueLength);
+            return send(putBuffer, 0, length, pending);
         }
-        MutableDirectBuffer buffer = connection.buffer();
-        buffer.putBytes(index, PUT_START, 0, PUT_START.capacity());
-        buffer.putLong(index + MessageHeaderEncoder.ENCODED_LENGTH, pending.correlationId, LITTLE_ENDIAN);
-        int keyIndex = index + PUT_START.capacity() + VARIABLE_HEADER_LENGTH;
-        buffer.putInt(keyIndex - VARIABLE_HEADER_LENGTH, keyLength, LITTLE_ENDIAN);
-        buffer.putBytes(keyIndex, key, keyOffset, keyLength);
-        int valueIndex = keyIndex + keyLength + VARIABLE_HEADER_LENGTH;
-        buffer.putInt(valueIndex - VARIABLE_HEADER_LENGTH, valueLength, LITTLE_ENDIAN);
-        buffer.putBytes(valueIndex, value, valueOffset, valueLength);
-        connection.commit(index);
-        return SendResult.QUEUED;
     }
 
     private int presentToken(Pending pending) {
@@ -208,16 +208,7 @@ final class Session implements ServerHandler {
         return result;
     }
 
-    private static DirectBuffer putStart() {
-        UnsafeBuffer start =
-                new UnsafeBuffer(new byte[MessageHeaderEncoder.ENCODED_LENGTH + PutRequestEncoder.BLOCK_LENGTH]);
-        PutRequestEncoder encoder = new PutRequestEncoder().wrapAndApplyHeader(start, 0, new MessageHeaderEncoder());
-        encoder.correlationId(0).sessionId(0).sequence(0).lease(0);
-        encoder.flags().clear();
-        return start;
-    }
-
-    private Pending take(boolean isWrite, ReplyHandler handler, long token) {
+    private synchronized Pending take(boolean isWrite, ReplyHandler handler, long token) {
         Pending pending = freeSlots.poll();
         if (pending == null && handler instanceof Call<?> call && call.hasPriority) {
             pending = renewalSlots.poll();
@@ -237,23 +228,12 @@ final class Session implements ServerHandler {
         offer(pending);
     }
 
-    private void offer(Pending pending) {
+    private synchronized void offer(Pending pending) {
         int slot = (int) pending.correlationId & slotMask;
         if (slot < inFlightMax) {
-            offer(pending, freeSlots);
+            freeSlots.push(pending);
         } else if (slot > inFlightMax) {
-            offer(pending, renewalSlots);
-        }
-    }
-
-    /**
-     * There is room for all. But the queue says that it is full, too, when it has come round to a place that a thread
-     * is just taking something out of: for as long as that one is kept from its processor.
-     */
-    @SuppressWarnings("ThreadPriorityCheck")
-    private static void offer(Pending pending, ManyToManyConcurrentArrayQueue<Pending> slots) {
-        while (!slots.offer(pending)) {
-            Thread.yield();
+            renewalSlots.push(pending);
         }
     }
 

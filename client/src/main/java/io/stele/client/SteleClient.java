@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.transport.ApiError;
+import io.stele.transport.HeapBuffer;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.Dialer;
 import io.stele.transport.client.DialerContext;
@@ -22,7 +23,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A thread-safe client of a Stele cluster. One instance per process is enough.
@@ -37,7 +37,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  * ClientContext#callbackExecutor}.
  */
 public final class SteleClient implements ClientView, AutoCloseable {
-    static final String JVM_FLAG = "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED";
 
     private static final long RETRY_MIN_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long RETRY_MAX_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -46,7 +45,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private static final long FULL_PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
     /** For requests whose replies nobody needs. */
-    private static final ReplyHandler IGNORANT = new ReplyHandler() {
+    static final ReplyHandler IGNORE_REPLY = new ReplyHandler() {
         @Override
         public void onReply(long token, DirectBuffer buffer, int offset, int length) {}
 
@@ -102,7 +101,6 @@ public final class SteleClient implements ClientView, AutoCloseable {
      * @throws IllegalArgumentException if a setting is invalid or a TLS file cannot be used
      */
     public static SteleClient connect(ClientContext context) {
-        checkJvm();
         context.conclude();
         SteleClient client = new SteleClient(context, null);
         try {
@@ -114,13 +112,6 @@ public final class SteleClient implements ClientView, AutoCloseable {
         } catch (RuntimeException e) {
             client.close();
             throw e;
-        }
-    }
-
-    /** Else an IllegalAccessError would come from the depths of the buffers, and say nothing of a flag. */
-    private static void checkJvm() {
-        if (!Object.class.getModule().isExported("jdk.internal.misc", UnsafeBuffer.class.getModule())) {
-            throw new IllegalStateException("Stele's client needs the JVM flag " + JVM_FLAG);
         }
     }
 
@@ -305,8 +296,8 @@ public final class SteleClient implements ClientView, AutoCloseable {
             return;
         }
         for (long id : once.ids()) {
-            UnsafeBuffer request = new UnsafeBuffer(writer().closeSession(id));
-            session.send(request, 0, request.capacity(), true, IGNORANT, 0);
+            HeapBuffer request = new HeapBuffer(writer().closeSession(id));
+            session.send(request, 0, request.capacity(), true, IGNORE_REPLY, 0);
         }
     }
 

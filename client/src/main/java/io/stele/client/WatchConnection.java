@@ -2,6 +2,7 @@ package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
 import io.stele.transport.ApiError;
+import io.stele.transport.HeapBuffer;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
@@ -22,7 +23,6 @@ import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -318,7 +318,7 @@ final class WatchConnection implements ServerHandler {
     }
 
     private void ping() {
-        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(32);
+        HeapBuffer buffer = new HeapBuffer();
         PingRequestEncoder ping = new PingRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
         ping.correlationId(0);
         connection.send(buffer, 0, ping.limit(), ++lastCorrelationId);

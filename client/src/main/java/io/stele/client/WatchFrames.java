@@ -2,6 +2,7 @@ package io.stele.client;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.stele.transport.HeapBuffer;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.ServerIdentity;
 import io.stele.transport.codec.EventFlagsDecoder;
@@ -15,7 +16,6 @@ import io.stele.transport.codec.WatchProgressRequestEncoder;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 
 /** Reads and writes the messages of watches. */
 final class WatchFrames {
@@ -24,7 +24,7 @@ final class WatchFrames {
     private final WatchEventDecoder event = new WatchEventDecoder();
     private final KeyValueDecoder pair = new KeyValueDecoder();
     private final EventFlagsDecoder flags = new EventFlagsDecoder();
-    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(512);
+    private final HeapBuffer buffer = new HeapBuffer();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final WatchCreateRequestEncoder create = new WatchCreateRequestEncoder();
     private final WatchCancelRequestEncoder cancel = new WatchCancelRequestEncoder();

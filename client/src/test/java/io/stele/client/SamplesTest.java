@@ -51,17 +51,21 @@ class SamplesTest {
     }
 
     @Test
-    void shouldNameTheFlagThatTheJvmWasNotGiven() throws Exception {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        PutGet.class.getName())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(1, process.waitFor(), output);
-        assertTrue(output.contains("Stele's client needs the JVM flag " + SteleClient.JVM_FLAG), output);
+    void shouldRunWithoutJvmFlags() throws Exception {
+        try (FakeServer server = new FakeServer()) {
+            Process process = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            PutGet.class.getName(),
+                            server.endpoint())
+                    .redirectErrorStream(true)
+                    .start();
+            String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+            assertEquals(0, process.waitFor(), output);
+            assertTrue(output.contains("greeting/fr = bonjour"), output);
+        }
     }
 
     @Test

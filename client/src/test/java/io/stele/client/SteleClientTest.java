@@ -17,6 +17,7 @@ import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.PutReplyDecoder;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -263,15 +264,14 @@ class SteleClientTest {
     }
 
     @Test
-    void shouldNotStallWhereTheRequestRingEnds() {
+    void shouldSendARawRequestFromOffHeapMemory() {
         try (FakeServer server = new FakeServer();
                 SteleClient client = SteleClient.connect(server.endpoint())) {
-            // Alone in the ring, a request is at times preceded by nothing but padding. Some megabytes: several ends.
-            Bytes value = Bytes.of(new byte[40_000]);
-            for (int i = 0; i < 200; i++) {
-                client.kv().put(key(i % 10), value).join();
-            }
-            assertEquals(200, server.puts.get());
+            byte[] request = client.writer().request(Op.put(key(1), key(2)));
+            UnsafeBuffer direct = new UnsafeBuffer(ByteBuffer.allocateDirect(request.length + 3));
+            direct.putBytes(3, request);
+            client.raw().send(direct, 3, request.length, SteleClient.IGNORE_REPLY, 0);
+            assertEquals(key(2), client.blocking().get(key(1)).first().value());
         }
     }
 

@@ -24,13 +24,19 @@ import java.util.function.Consumer;
 public final class Dialer implements AutoCloseable {
     private static final long FAREWELL_MS = 1000;
 
+    /** From this Java release on, loading the epoll library prints a warning. */
+    private static final int JNI_WARNING_RELEASE = 24;
+
     private final NetworkThreads threads;
     private final DialerContext context;
 
     public Dialer(DialerContext context) {
         this.context = context;
         threads = new NetworkThreads(
-                "stele-client", context.loopCount, context.useEpoll, () -> new ReplyWait(context.replyWaitNs));
+                "stele-client",
+                context.loopCount,
+                context.useEpoll && Runtime.version().feature() < JNI_WARNING_RELEASE,
+                () -> new ReplyWait(context.replyWaitNs));
     }
 
     /** Starts to connect and returns at once; how it goes is told to the handler. */
@@ -49,13 +55,7 @@ public final class Dialer implements AutoCloseable {
     }
 
     private void start(SocketAddress target, String host, int port, TlsContext tls, ServerHandler handler) {
-        ServerConnection connection;
-        try {
-            connection = new ServerConnection(context, handler);
-        } catch (OutOfMemoryError e) { // perhaps there is some when it is tried again
-            execute(() -> handler.onClosed(NetworkThreads.describe(target) + ": " + e.getMessage()));
-            return;
-        }
+        ServerConnection connection = new ServerConnection(context, handler);
         Bootstrap bootstrap = new Bootstrap()
                 .group(threads.group())
                 .channel(threads.channelType(target))

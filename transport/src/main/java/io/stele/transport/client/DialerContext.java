@@ -2,10 +2,8 @@ package io.stele.transport.client;
 
 import io.stele.transport.tls.TlsContext;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
-import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /** How a client's connections are to be. */
@@ -15,8 +13,6 @@ public final class DialerContext {
     long connectTimeoutNs = TimeUnit.SECONDS.toNanos(5);
     int frameLengthMax = 4 * 1024 * 1024;
     int ringCapacity = 1024 * 1024;
-    /** Memory that its owner never frees. */
-    IntFunction<ByteBuffer> allocator = ByteBuffer::allocateDirect;
 
     Supplier<String> credentials = () -> "";
     TlsContext tls;
@@ -54,7 +50,7 @@ public final class DialerContext {
         return this;
     }
 
-    /** Bytes, a power of two: requests of all threads on their way to one connection's network thread. */
+    /** The bytes of requests that may wait for one connection's network thread. */
     public DialerContext ringCapacity(int value) {
         ringCapacity = value;
         return this;

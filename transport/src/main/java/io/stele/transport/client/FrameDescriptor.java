@@ -2,9 +2,9 @@ package io.stele.transport.client;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.stele.transport.HeapBuffer;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * What is on the wire, from the first byte of a connection.
@@ -36,7 +36,7 @@ public final class FrameDescriptor {
     public static final int FRAME_LENGTH_CEILING = 512 * 1024 * 1024;
 
     private static final DirectBuffer PREFACE =
-            new UnsafeBuffer(new byte[] {'S', 'T', 'E', 'L', 'E', 0, WIRE_VERSION, '\n'});
+            new HeapBuffer(new byte[] {'S', 'T', 'E', 'L', 'E', 0, WIRE_VERSION, '\n'});
 
     private FrameDescriptor() {}
 

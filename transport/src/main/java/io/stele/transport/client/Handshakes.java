@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.stele.transport.HeapBuffer;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
@@ -17,11 +18,11 @@ import io.stele.transport.codec.PingReplyEncoder;
 import io.stele.transport.codec.ServerHelloEncoder;
 import io.stele.transport.codec.SetCredentialsDecoder;
 import io.stele.transport.codec.SetCredentialsEncoder;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** The messages that the network layer itself speaks. One per network thread; rare, so they are copied freely. */
 final class Handshakes {
@@ -64,16 +65,16 @@ final class Handshakes {
     }
 
     static DirectBuffer setCredentials(String token) {
-        MutableDirectBuffer message = new ExpandableArrayBuffer();
+        MutableDirectBuffer message = new HeapBuffer();
         byte[] bytes = token.getBytes(UTF_8);
         SetCredentialsEncoder encoder =
                 new SetCredentialsEncoder().wrapAndApplyHeader(message, 0, new MessageHeaderEncoder());
         encoder.putCredentials(bytes, 0, bytes.length);
-        return new UnsafeBuffer(message, 0, encoder.limit());
+        return new HeapBuffer(Arrays.copyOf(message.byteArray(), encoder.limit()));
     }
 
     static ByteBuf clientHello(ByteBufAllocator allocator, int frameLengthMax, String clientName, String token) {
-        MutableDirectBuffer message = new ExpandableArrayBuffer();
+        MutableDirectBuffer message = new HeapBuffer();
         ClientHelloEncoder encoder =
                 new ClientHelloEncoder().wrapAndApplyHeader(message, 0, new MessageHeaderEncoder());
         encoder.wireVersion(ClientHelloEncoder.SCHEMA_VERSION).frameLengthMax(frameLengthMax);

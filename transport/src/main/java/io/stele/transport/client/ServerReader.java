@@ -7,6 +7,7 @@ import static io.stele.transport.client.FrameDescriptor.LENGTH_LENGTH;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.stele.transport.HeapBuffer;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
@@ -16,18 +17,22 @@ import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.ServerHelloDecoder;
 import io.stele.transport.tls.TlsFailures;
 import java.util.concurrent.TimeUnit;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** Reads a server's frames: the hello, then replies. Does not trust what it reads any more than a server would. */
 @SuppressWarnings("FutureReturnValueIgnored") // what became of a write or a close comes as an event
 final class ServerReader extends ChannelInboundHandlerAdapter {
+    /** A receive buffer that one large frame has grown beyond this is dropped afterwards. */
+    private static final int RETAINED_LENGTH_MAX = 8 * 1024 * 1024;
+
     private final ServerConnection connection;
     private final DialerContext context;
     private final ServerHandler handler;
-    private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
+    private final HeapBuffer view = new HeapBuffer(new byte[0]);
     private final MessageSequence sequence = new MessageSequence();
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
-    private ByteBuf collected;
+    private HeapBuffer received = new HeapBuffer();
+    private int position;
+    private int limit;
     private boolean isOpen;
     private boolean isTlsFailure;
     private String ending = "the server closed the connection";
@@ -56,7 +61,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext channelContext) {
-        releaseCollected();
+
         String text = NetworkThreads.describe(channelContext.channel().remoteAddress()) + ": " + ending;
         if (isTlsFailure) {
             handler.onTlsFailure(text);
@@ -81,37 +86,44 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext channelContext, Object message) {
-        ByteBuf in = DirectBuffers.offHeap((ByteBuf) message, channelContext.alloc());
-        if (collected != null) {
-            in = collect(channelContext, in);
+        ByteBuf in = (ByteBuf) message;
+        try {
+            int length = in.readableBytes();
+            received.checkLimit(limit + length);
+            in.readBytes(received.byteArray(), limit, length);
+            limit += length;
+        } finally {
+            in.release();
         }
         try {
-            while (frame(channelContext, in)) {
+            while (frame(channelContext)) {
                 // one after the other
             }
         } catch (MalformedMessageException e) {
-            fail(channelContext, "not understood: " + e.getMessage());
+            fail(channelContext, "protocol error: " + e.getMessage());
         }
-        if (in.isReadable() && channelContext.channel().isActive()) {
-            collected = in;
-        } else {
-            in.release();
+        if (position > 0) {
+            HeapBuffer next = received.capacity() > RETAINED_LENGTH_MAX ? new HeapBuffer() : received;
+            next.putBytes(0, received, position, limit - position);
+            received = next;
+            limit -= position;
+            position = 0;
         }
     }
 
-    private boolean frame(ChannelHandlerContext channelContext, ByteBuf in) {
-        if (in.readableBytes() < LENGTH_LENGTH || !channelContext.channel().isActive()) {
+    private boolean frame(ChannelHandlerContext channelContext) {
+        if (limit - position < LENGTH_LENGTH || !channelContext.channel().isActive()) {
             return false;
         }
-        int length = in.getIntLE(in.readerIndex());
+        int length = FrameDescriptor.frameLength(received, position);
         if (length < FRAME_LENGTH_MIN || length > FRAME_LENGTH_CEILING) {
             throw new MalformedMessageException(isOpen ? "frame length " + length : "not a Stele server");
         }
-        if (in.readableBytes() < LENGTH_LENGTH + length) {
+        if (limit - position < LENGTH_LENGTH + length) {
             return false;
         }
-        view.wrap(in.memoryAddress() + in.readerIndex() + LENGTH_LENGTH, length);
-        in.skipBytes(LENGTH_LENGTH + length);
+        view.wrap(received, position + LENGTH_LENGTH, length);
+        position += LENGTH_LENGTH + length;
         sequence.wrap(view, 0, length);
         sequence.next();
         int templateId = RequestFrame.templateId(view, 0);
@@ -157,30 +169,8 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
                 hello.wireVersion());
     }
 
-    private ByteBuf collect(ChannelHandlerContext channelContext, ByteBuf in) {
-        ByteBuf all = collected;
-        collected = null;
-        if (in.readableBytes() > all.writableBytes()) {
-            int needed = all.readableBytes() + in.readableBytes();
-            ByteBuf larger = channelContext.alloc().directBuffer(Math.max(needed, 2 * all.readableBytes()));
-            larger.writeBytes(all);
-            all.release();
-            all = larger;
-        }
-        all.writeBytes(in);
-        in.release();
-        return all;
-    }
-
     private void fail(ChannelHandlerContext channelContext, String text) {
         ending = text;
         channelContext.close();
-    }
-
-    private void releaseCollected() {
-        if (collected != null) {
-            collected.release();
-            collected = null;
-        }
     }
 }

@@ -37,20 +37,6 @@ class DialerTest {
         }
     }
 
-    /** Else nobody would try again. */
-    @Test
-    void shouldSayThatThereIsNoMemoryForAConnection() throws Exception {
-        DialerContext context = new DialerContext();
-        context.allocator = length -> {
-            throw new OutOfMemoryError("none left");
-        };
-        try (Dialer dialer = new Dialer(context)) {
-            Refused handler = new Refused();
-            dialer.dial("127.0.0.1", 1, handler);
-            assertEquals("127.0.0.1:1: none left", handler.reason.get(20, TimeUnit.SECONDS));
-        }
-    }
-
     @Test
     void shouldGoOnWhileANameIsLookedUp() throws Exception {
         CountDownLatch answer = new CountDownLatch(1);
