@@ -23,6 +23,8 @@
     <module>transport</module>
     <module>server</module>
     <module>client</module>
+    <module>ctl</module>
+    <module>testkit</module>
     <module>gateway</module>
     <module>simulator</module>
     <module>perf</module>
@@ -212,6 +214,11 @@
       <dependency>
         <groupId>io.stele</groupId>
         <artifactId>stele-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stele</groupId>
+        <artifactId>stele-ctl</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -18,7 +18,7 @@
 set -euo pipefail
 
 stele_root=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
-stele_modules=(consensus storage index transport server client gateway simulator perf)
+stele_modules=(consensus storage index transport server client ctl gateway simulator perf)
 
 stele_die() {
     echo "${0##*/}: $1" >&2
@@ -97,7 +97,7 @@ stele_build() {
             if [[ -f $jar ]]; then cp -p "$jar" "$jar.new" && mv -f "$jar.new" "$jar"; fi
         done
         # The server's first user needs stelectl next, and a second Maven run costs more than compiling it now.
-        local projects=${module/gateway/gateway,client} log=$stele_root/target/build.log
+        local projects=${module/gateway/gateway,ctl} log=$stele_root/target/build.log
         # Maven inherits the lock, and keeps it if this shell is killed.
         (cd "$stele_root" && mvn -B -Pquick -pl "$projects" -am package) 2>&1 </dev/null | tee "$log" |
             stele_show_progress || { tail -n 40 "$log" >&2; stele_die "the build failed: see $log"; }

@@ -19,7 +19,7 @@
     </dependency>
     <dependency>
       <groupId>io.stele</groupId>
-      <artifactId>stele-client</artifactId>
+      <artifactId>stele-ctl</artifactId>
     </dependency>
     <dependency>
       <groupId>io.stele</groupId>
@@ -30,10 +30,6 @@
       <groupId>io.stele</groupId>
       <artifactId>stele-perf</artifactId>
       <version>${project.version}</version>
-    </dependency>
-    <dependency><!-- of stelectl's shell; the client library does without -->
-      <groupId>org.jline</groupId>
-      <artifactId>jline</artifactId>
     </dependency>
   </dependencies>
 

@@ -25,6 +25,11 @@
       <groupId>io.stele</groupId>
       <artifactId>stele-client</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-ctl</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- For etcd's stubs: the peer is spoken to in its own protocol. -->
     <dependency>
       <groupId>io.stele</groupId>

@@ -24,18 +24,27 @@ class ArchitectureTest {
     }
 
     @Test
-    void shouldKeepTheLibraryFreeOfTheCommandLine() {
+    void shouldKeepMicrometerOptional() {
         noClasses()
                 .that()
-                .resideInAPackage("io.stele.client")
+                .resideOutsideOfPackage("io.stele.client.metrics")
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.stele.client.cli..", "picocli..", "org.jline..", "com.fasterxml..")
+                .resideInAnyPackage("io.micrometer..")
                 .check(classes);
     }
 
     @Test
     void shouldHaveNoCycles() {
         slices().matching("io.stele.(**)").should().beFreeOfCycles().check(classes);
+    }
+
+    @Test
+    void shouldAvoidAgronaClassesThatNeedAJvmFlag() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("org.agrona.(concurrent|Expandable|Unsafe|BufferUtil).*")
+                .check(classes);
     }
 }

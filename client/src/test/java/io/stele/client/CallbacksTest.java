@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.stele.client.metrics.MicrometerMetrics;
+import io.stele.transport.ApiError;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -145,6 +148,25 @@ final class CallbacksTest {
                     List.of(states.take(), states.take(), states.take()));
         }
         assertEquals(ConnectionState.CLOSED, states.take());
+    }
+
+    @Test
+    void shouldPublishMetrics() {
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        try (SteleClient client = SteleClient.connect(MicrometerMetrics.bind(context, registry))) {
+            client.blocking().put("a", "1");
+            server.refuseOnce(ApiError.COMPACTED);
+            assertThrows(SteleException.class, () -> client.blocking().get("a"));
+        }
+        assertEquals(
+                1,
+                registry.timer("stele.client.requests", "operation", "Put", "code", "OK")
+                        .count());
+        assertEquals(
+                1,
+                registry.timer("stele.client.requests", "operation", "Range", "code", "OUT_OF_RANGE")
+                        .count());
+        assertEquals(0, registry.get("stele.client.connected").gauge().value());
     }
 
     private static LeaseListener onRenewed(Runnable action) {

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
 /** What a watch makes of the frames of a server. */
@@ -78,5 +80,22 @@ final class WatchTest {
         assertEquals(List.of("a1+", ""), told());
         assertTrue(heard.get(1).events().isEmpty());
         assertEquals(3, watch.nextRevision());
+    }
+
+    @Test
+    void shouldLogAnAbnormalEndByDefault() {
+        List<Level> logged = new ArrayList<>();
+        Logger logger = Logger.getLogger(WatchListener.class.getName());
+        logger.setFilter(record -> {
+            logged.add(record.getLevel());
+            return false;
+        });
+        try {
+            watch.listener.onEnd(new WatchEnd(WatchEnd.Cause.CANCELED, "closed", 0));
+            watch.onEnd(new WatchEnd(WatchEnd.Cause.COMPACTED, WatchClient.COMPACTED, 5));
+        } finally {
+            logger.setFilter(null);
+        }
+        assertEquals(List.of(Level.WARNING), logged);
     }
 }

@@ -4,6 +4,7 @@ import io.stele.perf.load.Reason;
 import io.stele.perf.load.Scenario;
 import io.stele.perf.report.Comparison;
 import io.stele.perf.report.Summary;
+import io.stele.server.config.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "stele-bench",
         mixinStandardHelpOptions = true,
-        version = "stele-bench 0.1.0-SNAPSHOT",
+        version = "stele-bench " + Version.NUMBER,
         synopsisSubcommandLabel = "COMMAND",
         description = "Measures a Stele or etcd cluster, or compares two measurements.")
 public final class BenchCommand implements Callable<Integer> {

@@ -1,0 +1,44 @@
+package io.stele.client.metrics;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import io.stele.client.ClientContext;
+import io.stele.client.ConnectionState;
+import io.stele.transport.codec.ErrorCode;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+
+/**
+ * Publishes a client's metrics to Micrometer, which the application must provide.
+ *
+ * <p>The timer {@code stele.client.requests} has the tags {@code operation} and {@code code}. The gauge {@code
+ * stele.client.connected} is 1 or 0.
+ */
+public final class MicrometerMetrics {
+    private record Series(String operation, ErrorCode code) {}
+
+    private MicrometerMetrics() {}
+
+    /**
+     * Adds the metrics to a context, before connecting, and returns the context.
+     *
+     * @param tags extra key and value pairs; clients that share a registry need different ones
+     */
+    public static ClientContext bind(ClientContext context, MeterRegistry registry, String... tags) {
+        Tags common = Tags.of(tags);
+        AtomicInteger connected = new AtomicInteger();
+        Gauge.builder("stele.client.connected", connected::get).tags(common).register(registry);
+        Map<Series, Timer> timers = new ConcurrentHashMap<>();
+        Function<Series, Timer> register = series -> registry.timer(
+                "stele.client.requests", common.and("operation", series.operation, "code", series.code.name()));
+        return context.connectionListener(state -> connected.set(state == ConnectionState.CONNECTED ? 1 : 0))
+                .requestListener(
+                        (operation, code, durationNs) -> timers.computeIfAbsent(new Series(operation, code), register)
+                                .record(durationNs, TimeUnit.NANOSECONDS));
+    }
+}
