@@ -1,6 +1,7 @@
 package io.stele.perf.target;
 
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -54,6 +55,9 @@ final class EtcdTarget implements Target {
                         .getVersion();
                 return "etcd " + version;
             } catch (StatusRuntimeException e) {
+                if (e.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
+                    return "etcd (only root may read its version)";
+                }
                 refused = e;
             } finally {
                 channel.shutdownNow();
