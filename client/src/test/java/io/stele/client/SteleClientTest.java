@@ -505,8 +505,8 @@ class SteleClientTest {
             for (int i = 0; i < 8; i++) {
                 putAgainAndAgain(client);
             }
-            BlockingQueue<Long> renewed = new LinkedBlockingQueue<>();
-            for (long leaseId = 60; leaseId < 80; leaseId++) { // which are their seconds, too
+            for (long leaseId = 60; leaseId < 80; leaseId++) { // the ID is also the TTL
+                BlockingQueue<Long> renewed = new LinkedBlockingQueue<>();
                 client.lease().keepAlive(leaseId, new LeaseListener() {
                     @Override
                     public void onRenewed(long ttl) {

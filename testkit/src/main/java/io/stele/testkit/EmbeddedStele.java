@@ -101,7 +101,9 @@ public final class EmbeddedStele implements AutoCloseable {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);
         while (deadlineNs - System.nanoTime() > 0 && !isClosed && failure == null) {
             for (int member = 0; member < servers.length; member++) {
-                if (servers[member] != null && servers[member].node().status().leads()) {
+                if (servers[member] != null
+                        && (servers.length == 1
+                                || servers[member].node().status().leads())) {
                     return member;
                 }
             }
