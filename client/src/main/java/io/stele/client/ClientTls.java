@@ -2,6 +2,7 @@ package io.stele.client;
 
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsException;
+import io.stele.transport.tls.TlsProvider;
 import io.stele.transport.tls.TlsSettings;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -13,15 +14,18 @@ import java.util.Objects;
  */
 public final class ClientTls {
     /** Verifies servers against the JVM's trust store and presents no client certificate. */
-    public static final ClientTls DEFAULT = new ClientTls(null, null, null, "", false);
+    public static final ClientTls DEFAULT = new ClientTls(null, null, null, "", false, false);
 
     private final Path caFile;
     private final Path certFile;
     private final Path keyFile;
     private final String serverName;
     private final boolean skipsVerification;
+    private final boolean isNative;
 
-    private ClientTls(Path caFile, Path certFile, Path keyFile, String serverName, boolean skipsVerification) {
+    private ClientTls(
+            Path caFile, Path certFile, Path keyFile, String serverName, boolean skipsVerification, boolean isNative) {
+        this.isNative = isNative;
         this.caFile = caFile;
         this.certFile = certFile;
         this.keyFile = keyFile;
@@ -31,7 +35,7 @@ public final class ClientTls {
 
     /** Trusts only the certificate authorities in this bundle, like {@code etcdctl --cacert}. */
     public ClientTls withTrustedCa(Path file) {
-        return new ClientTls(Objects.requireNonNull(file), certFile, keyFile, serverName, skipsVerification);
+        return new ClientTls(Objects.requireNonNull(file), certFile, keyFile, serverName, skipsVerification, isNative);
     }
 
     /** Presents this certificate to servers (mutual TLS), like {@code etcdctl --cert --key}. */
@@ -41,27 +45,38 @@ public final class ClientTls {
                 Objects.requireNonNull(certificate),
                 Objects.requireNonNull(key),
                 serverName,
-                skipsVerification);
+                skipsVerification,
+                isNative);
     }
 
     /** Expects this name in server certificates instead of the endpoint's host. */
     public ClientTls withServerName(String name) {
-        return new ClientTls(caFile, certFile, keyFile, Objects.requireNonNull(name), skipsVerification);
+        return new ClientTls(caFile, certFile, keyFile, Objects.requireNonNull(name), skipsVerification, isNative);
     }
 
     /** Accepts any server certificate. Traffic is encrypted, but the server can be impersonated. */
     public ClientTls withInsecureSkipVerify() {
-        return new ClientTls(caFile, certFile, keyFile, serverName, true);
+        return new ClientTls(caFile, certFile, keyFile, serverName, true, isNative);
+    }
+
+    /**
+     * Encrypts with the bundled BoringSSL on Linux, and with the JDK elsewhere. From Java 24 on, loading it prints a
+     * warning unless the JVM runs with {@code --enable-native-access=ALL-UNNAMED}.
+     */
+    public ClientTls withNativeProvider() {
+        return new ClientTls(caFile, certFile, keyFile, serverName, skipsVerification, true);
     }
 
     TlsContext load() {
         try {
-            return TlsContext.forClient(TlsSettings.builder()
-                    .trustedCaFile(caFile)
-                    .certificate(certFile, keyFile)
-                    .serverName(serverName)
-                    .insecureSkipVerify(skipsVerification)
-                    .build());
+            return TlsContext.forClient(
+                    TlsSettings.builder()
+                            .trustedCaFile(caFile)
+                            .certificate(certFile, keyFile)
+                            .serverName(serverName)
+                            .insecureSkipVerify(skipsVerification)
+                            .build(),
+                    isNative ? TlsProvider.NATIVE : TlsProvider.JDK);
         } catch (TlsException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

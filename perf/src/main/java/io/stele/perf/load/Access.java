@@ -43,6 +43,7 @@ public record Access(
         if (usesTls) {
             ClientTls tls = caFile == null ? ClientTls.DEFAULT : ClientTls.DEFAULT.withTrustedCa(caFile);
             tls = certFile == null ? tls : tls.withCertificate(certFile, keyFile);
+            tls = tls.withNativeProvider(); // BoringSSL, which the gRPC client also uses
             context.tls(skipsVerification ? tls.withInsecureSkipVerify() : tls);
         }
         return user == null ? context : context.credentials(user, password);
