@@ -33,6 +33,7 @@ import io.stele.client.WatchOptions;
 import io.stele.client.recipes.Election;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.client.recipes.Mutex;
+import io.stele.transport.ApiError;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.SortOrder;
@@ -289,6 +290,10 @@ final class ClientStore implements Store {
 
     @Override
     public Reply.Downgrade downgrade(int action, String target) {
+        if (action != MaintenanceCommands.OPERATION_CANCEL && featureLevels().member() == 1) {
+            // Release 0.1.0 would report success without being able to downgrade.
+            throw new CliException(CliException.ERROR, ApiError.DOWNGRADE_UNSUPPORTED.text());
+        }
         DowngradeResult result = await(client().maintenance().downgrade(action, target));
         return new Reply.Downgrade(header(result.header()), Octets.utf8(result.clusterVersion()));
     }

@@ -29,7 +29,7 @@ final class MaintenanceCommands {
 
     private static final int OPERATION_VALIDATE = 0;
     private static final int OPERATION_ENABLE = 1;
-    private static final int OPERATION_CANCEL = 2;
+    static final int OPERATION_CANCEL = 2;
     private static final long PROGRESS_BYTES = 64L * 1024 * 1024;
 
     private MaintenanceCommands() {}
