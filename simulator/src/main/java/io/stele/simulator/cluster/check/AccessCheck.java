@@ -138,7 +138,9 @@ public final class AccessCheck {
         } else if (error.equals(ApiError.AUTH_OLD_REVISION.text())) {
             hasReason = isRevokedSince(identity.user(), identity.hasToken() ? identity.loginFrom() : from);
         } else if (error.equals(ApiError.INVALID_AUTH_TOKEN.text())) {
-            hasReason = identity.hasToken() && isRevokedSince(identity.user(), identity.loginFrom());
+            // Without a leader, a member judges a serializable read by its own state, which may lack the token.
+            boolean mayLag = keys.isLocal(call.request) && from < identity.loginTo();
+            hasReason = identity.hasToken() && (mayLag || isRevokedSince(identity.user(), identity.loginFrom()));
             situation = Sometimes.TOKEN_REVOKED;
         } else if (error.startsWith(ApiError.FEATURE_LEVEL_TOO_LOW.text())) {
             hasReason = call.templateId == AuthChangeRequestDecoder.TEMPLATE_ID && from < levelRaisedAt;
