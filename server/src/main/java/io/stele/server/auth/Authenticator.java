@@ -112,14 +112,14 @@ public final class Authenticator {
         tokens.onTick(nowNs);
     }
 
+    /** A certificate does not depend on the auth state, so no revision makes it old, however far this member lags. */
     private Principal certificateUser(String name) {
-        long revision = host.machine().auth().revision();
         Principal principal = byCertificate.get(name);
-        if (principal == null || principal.authRevision() != revision) {
+        if (principal == null) {
             if (!Principal.isValidName(name)) {
                 return Principal.ANONYMOUS;
             }
-            principal = Principal.user(name, revision);
+            principal = Principal.user(name, Long.MAX_VALUE);
             byCertificate.put(name, principal);
         }
         return principal;

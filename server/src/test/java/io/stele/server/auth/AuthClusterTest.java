@@ -103,6 +103,18 @@ class AuthClusterTest {
     }
 
     @Test
+    void shouldKeepThePrincipalWhileMembersReplayFromLevelOne() {
+        cluster.members.forEach(Member::kill);
+        cluster.members.forEach(Member::start);
+        assertEquals(FeatureLevel.BASE, follower.node.machine().featureLevel());
+        List<SimClient> clients =
+                cluster.members.stream().map(member -> send(member, ROOT, PUT)).toList();
+        for (SimClient client : clients) {
+            assertNull(AuthRequests.error(next(client)));
+        }
+    }
+
+    @Test
     void shouldDenyARevokedUserOnALaggingMember() {
         Caller user = loginAt(follower);
         assertNull(ask(follower, user, GET));

@@ -119,8 +119,9 @@ final class ForwardedRequests {
                 .term(raft.term())
                 .bootId(config.bootId());
         requestEncoder.putFrame(envelope.buffer(), envelope.offset(), envelope.length());
-        boolean hasPrincipal =
-                featureLevel >= FeatureLevel.AUTH && envelope.principal().kind() != Principal.Kind.ANONYMOUS;
+        // The leader's own level counts too: this member may not have applied the cluster's yet.
+        boolean hasPrincipal = Math.max(featureLevel, peers.featureLevel(leaderId)) >= FeatureLevel.AUTH
+                && envelope.principal().kind() != Principal.Kind.ANONYMOUS;
         requestEncoder.hasPrincipal((short) (hasPrincipal ? 1 : 0));
         if (hasPrincipal) {
             int frameAt = requestEncoder.limit() - envelope.length();

@@ -70,6 +70,10 @@ final class Proposals {
 
     /** Proposes a request whose reply is awaited, or holds or fails it. */
     void propose(Envelope request, long nowNs) {
+        if (request.principal().isUser() && isLevelUncertain()) {
+            held.hold(request, ApiError.NO_LEADER, nowNs);
+            return;
+        }
         // Forwarded requests bypass the back pressure on clients, so the ring can be full.
         ApiError refusal = pending.isFull() ? ApiError.TOO_MANY_REQUESTS : refusal(request);
         if (refusal != null) {
@@ -121,6 +125,12 @@ final class Proposals {
         }
         boolean fitsOnDisk = !state.isDiskFull() || diskFull.allows(buffer, offset, length);
         return fitsOnDisk && !quota.refuses(buffer, offset, length) ? null : ApiError.NO_SPACE;
+    }
+
+    /** A new leader's unapplied entries may raise the level and enable authentication. */
+    private boolean isLevelUncertain() {
+        return state.machine().featureLevel() < FeatureLevel.AUTH
+                && state.machine().appliedTerm() != raft.term();
     }
 
     private long append(Envelope request) {
