@@ -10,9 +10,19 @@ const WINDOW_MIN_SECONDS = 20;
 const WINDOW_MAX_SECONDS = 300;
 const HEIGHT = 200;
 
+// Stages range from microseconds to seconds, so latency is plotted in whole decades.
+const LOG_SCALE = {
+  distr: 3,
+  range: (_, min, max) => [10 ** Math.floor(Math.log10(min ?? 1e4)), 10 ** Math.floor(Math.log10(max ?? 1e6) + 1)],
+};
+const LOG_AXIS = {
+  splits: (_, axis, min, max) => Array.from({length: Math.round(Math.log10(max / min)) + 1}, (_, i) => min * 10 ** i),
+  filter: (_, ticks) => ticks,
+};
+
 const themeColor = name => () => getComputedStyle(document.body).getPropertyValue(name);
 
-function plot(container, colors, format, yScale) {
+function plot(container, colors, format, yScale, yAxis = {}) {
   const axis = {stroke: themeColor('--muted'), grid: {stroke: themeColor('--line'), width: 1}, ticks: {show: false}};
   // Without a cursor on the plot, the legend shows the newest value.
   const value = (chart, hovered, series, index) => format(index == null ? chart.data?.[series]?.at(-1) : hovered);
@@ -22,8 +32,8 @@ function plot(container, colors, format, yScale) {
     cursor: {y: false, drag: {x: false}},
     scales: {x: {range: (_, min, max) => [Math.min(min, max - WINDOW_MIN_SECONDS), max]}, y: yScale},
     axes: [
-      {...axis, size: 26, space: 90, values: (_, ticks) => ticks.map(seconds => clock(seconds * 1000))},
-      {...axis, size: 60, values: (_, ticks) => ticks.map(tick => tick == null ? '' : format(tick))},
+      {...axis, size: 28, gap: 10, space: 90, values: (_, ticks) => ticks.map(seconds => clock(seconds * 1000))},
+      {...axis, ...yAxis, size: 60, values: (_, ticks) => ticks.map(tick => tick == null ? '' : format(tick))},
     ],
     series: [{}, ...Object.entries(colors).map(([label, stroke]) =>
       ({label, stroke, value, width: 2, points: {show: true, size: 3, fill: stroke}}))],
@@ -41,7 +51,7 @@ export class Charts {
 
   constructor(throughput, latency, quantile) {
     this.#throughput = plot(throughput, REQUEST_COLORS, count, {range: (_, min, max) => [0, Math.max(5, max * 1.1)]});
-    this.#latency = plot(latency, STAGE_COLORS, duration, {range: (_, min, max) => [0, (max || 1e6) * 1.1]});
+    this.#latency = plot(latency, STAGE_COLORS, duration, LOG_SCALE, LOG_AXIS);
     this.#quantile = quantile;
     quantile.addEventListener('change', () => this.#draw());
   }
@@ -70,6 +80,6 @@ export class Charts {
       ...Object.keys(colors).map(name => this.#samples.map(sample => pick(sample, name))),
     ]);
     show(this.#throughput, REQUEST_COLORS, ({rates}, kind) => rates[kind] ?? null);
-    show(this.#latency, STAGE_COLORS, ({stages}, name) => stages[name]?.count ? stages[name][this.#quantile.value] : null);
+    show(this.#latency, STAGE_COLORS, ({stages}, name) => stages[name]?.[this.#quantile.value] || null);
   }
 }

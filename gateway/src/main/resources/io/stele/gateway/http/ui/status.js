@@ -110,7 +110,8 @@ function memberRow(data, member) {
     element('code', {}, member.id),
     member.id === data.leaderId ? badge('leader', 'leader') : role,
     member.id === data.memberId ? muted('this member') : connection,
-    count(member.lag < 0 ? null : member.lag),
+    // A leader knows nothing about a member's log until that member has replied in this term.
+    member.lag > 0 && member.matchIndex === 0 ? muted('unknown') : count(member.lag < 0 ? null : member.lag),
     member.release || '–',
     member.featureLevel || '–',
     statusLink(member),
@@ -139,7 +140,7 @@ function stageBar(stages) {
 
 function renderEvents(data) {
   fill('leader-changes', table(['When', 'Term', 'Leader', 'Cause'], newestFirst(data.leaderChanges).map(change =>
-    [`${age(change.ageMs)} ago`, count(change.term), memberName(data, change.leader), change.cause])));
+    [`${age(change.ageMs)} ago`, count(change.term), change.leader, change.cause])));
   fill('slow-requests', table(
     ['When', 'Operation', 'Key range', 'Size', 'Client', 'Total', 'Longest stage', 'Outcome'],
     newestFirst(data.slowRequests).map(request => [
