@@ -10,6 +10,11 @@ public interface ReplyHandler {
 
     void onFailure(Status status);
 
+    /** A failure that the node reported, with its revision and term at the time. */
+    default void onError(Status status, long revision, long raftTerm) {
+        onFailure(status);
+    }
+
     /** A frame of a long range that is not its last; others are put together before {@link #onReply}. */
     default void onRangePart(MessageSequence part) {
         throw new IllegalStateException("no range was asked for");

@@ -137,8 +137,13 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
 
             @Override
             public void onFailure(Status status) {
+                onError(status, 0, 0);
+            }
+
+            @Override
+            public void onError(Status status, long revision, long raftTerm) {
                 creatingCount--;
-                onNotCreated(status);
+                onNotCreated(status, revision, raftTerm);
             }
         });
     }
@@ -182,12 +187,12 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     }
 
     /** A watch that is denied, or is one too many, does not end the other watches of the stream. */
-    private void onNotCreated(Status status) {
+    private void onNotCreated(Status status, long revision, long raftTerm) {
         if (status.getCode() != Status.Code.RESOURCE_EXHAUSTED && !Statuses.isAuthFailure(status)) {
             fail(status);
             return;
         }
-        send(response(0, 0, NO_WATCH)
+        send(response(revision, raftTerm, NO_WATCH)
                 .setCreated(true)
                 .setCanceled(true)
                 .setCancelReason(cancelReason(String.valueOf(status.getDescription()))));
