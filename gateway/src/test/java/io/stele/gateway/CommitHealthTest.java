@@ -1,0 +1,88 @@
+package io.stele.gateway;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.transport.ReplySplitter;
+import io.stele.transport.SendResult;
+import io.stele.transport.client.ClientHandler;
+import io.stele.transport.client.ClientLinkContext;
+import io.stele.transport.client.FaceContext;
+import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.NettyClientLink;
+import io.stele.transport.client.PortUse;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.StatusReplyEncoder;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The test plays a member that has a leader and serves reads, but reports that it cannot commit. */
+@Timeout(60)
+final class CommitHealthTest implements ClientHandler {
+    private static final String REASON = "stele: cannot commit: no follower acknowledges entries";
+
+    private final EtcdFace face = new EtcdFace();
+    private final NettyClientLink link = new NettyClientLink(new ClientLinkContext()
+            .address(
+                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                    PortUse.CLIENTS,
+                    face.protocols(PortUse.CLIENTS)));
+    private final HttpClient client = HttpClient.newHttpClient();
+
+    @AfterEach
+    void close() {
+        face.close();
+        link.close();
+    }
+
+    @Test
+    void shouldFailHealthAndReadinessButStayLive() throws Exception {
+        face.start(new FaceContext(link, 1, 2, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}));
+        for (String path : List.of("/health", "/readyz")) {
+            HttpResponse<String> response = get(path);
+            assertEquals(503, response.statusCode());
+            assertTrue(response.body().contains(REASON), response.body());
+        }
+        assertEquals(200, get("/livez").statusCode());
+        assertEquals(200, get("/health?serializable=true").statusCode());
+    }
+
+    private HttpResponse<String> get(String path) throws Exception {
+        var response = client.sendAsync(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + link.ports()[0] + path))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+        while (!response.isDone() && !Thread.currentThread().isInterrupted()) {
+            link.poll(this, 10);
+            link.flush();
+            Thread.onSpinWait();
+        }
+        return response.get();
+    }
+
+    /** A read check takes any reply that is not an error as success, so the status serves for both. */
+    @Override
+    public void onRequest(long connectionId, DirectBuffer request, int offset, int length) {
+        ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        StatusReplyEncoder reply = new StatusReplyEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        reply.correlationId(ReplySplitter.correlationId(request, offset)).leaderId(2);
+        reply.serverVersion("").storageVersion("").errors(REASON);
+        assertEquals(SendResult.QUEUED, link.send(connectionId, buffer, 0, reply.limit()));
+    }
+
+    @Override
+    public void onConnected(long connectionId) {}
+
+    @Override
+    public void onDisconnected(long connectionId) {}
+}
