@@ -106,10 +106,11 @@ final class DifferentialCommand implements Callable<Integer> {
                 .println("compared with etcd " + result.etcdVersion()
                         + (auth ? "; permission denied: " + Figures.count(result.denied()) : ""));
         result.omissions().forEach(omission -> console.out().println("omitted  " + omission));
+        result.explained().forEach((cause, count) -> console.out().println("known    " + count + " times: " + cause));
         result.differences().forEach(difference -> console.out().println("differs  " + difference));
         console.out()
                 .println((result.differences().isEmpty() ? "PASS" : "FAIL") + "  " + Figures.count(sent)
                         + " requests of seed " + seed + ", "
-                        + result.differences().size() + " differences");
+                        + result.differences().size() + " unexplained differences");
     }
 }

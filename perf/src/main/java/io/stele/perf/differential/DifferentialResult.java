@@ -10,7 +10,8 @@ import java.util.Map;
  * @param sent requests by type
  * @param refused of those, the ones that Stele refused
  * @param denied requests refused with "permission denied"
- * @param differences the first few: once the stores differ, most responses do
+ * @param explained differences with a known cause, counted by cause
+ * @param differences the first few others: once the stores differ, most responses do
  * @param omissions what could not be compared with this version of etcd
  */
 public record DifferentialResult(
@@ -18,5 +19,6 @@ public record DifferentialResult(
         Map<String, Integer> sent,
         Map<String, Integer> refused,
         int denied,
+        Map<String, Integer> explained,
         List<String> differences,
         List<String> omissions) {}

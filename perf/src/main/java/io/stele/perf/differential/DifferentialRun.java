@@ -32,6 +32,8 @@ public final class DifferentialRun {
     private final ServerCalls ours;
     private final ServerCalls theirs;
     private final DataRequests data;
+    private final EtcdVersion version;
+    private final Map<String, Integer> explained = new TreeMap<>();
     private final Map<String, Integer> sent = new TreeMap<>();
     private final Map<String, Integer> refused = new TreeMap<>();
     private final List<String> differences = new ArrayList<>();
@@ -42,6 +44,7 @@ public final class DifferentialRun {
         this.ours = ours;
         this.theirs = theirs;
         data = new DataRequests(plan.seed());
+        version = new EtcdVersion(((StatusResponse) require(theirs, StatusRequest.getDefaultInstance())).getVersion());
         this.plan = plan;
         this.progress = progress;
     }
@@ -79,8 +82,7 @@ public final class DifferentialRun {
     }
 
     private DifferentialResult compareAll() {
-        EtcdVersion version =
-                new EtcdVersion(((StatusResponse) require(theirs, StatusRequest.getDefaultInstance())).getVersion());
+
         Random random = new Random(~plan.seed());
         UserRequests users = new UserRequests(random);
         Identities identities = new Identities(random, version);
@@ -108,7 +110,7 @@ public final class DifferentialRun {
         }
 
         return new DifferentialResult(
-                version.text(), sent, refused, deniedCount, differences, version.omissions(plan.auth()));
+                version.text(), sent, refused, deniedCount, explained, differences, version.omissions(plan.auth()));
     }
 
     private boolean isDone() {
@@ -142,7 +144,11 @@ public final class DifferentialRun {
         Object found = call.apply(ours);
         String expectedText = String.valueOf(ComparedAnswer.of(request, expected));
         String foundText = String.valueOf(ComparedAnswer.of(request, found));
-        if (!expectedText.equals(foundText)) {
+        boolean differs = !expectedText.equals(foundText);
+        String cause = differs ? KnownDifferences.explain(version, request, expected, found) : null;
+        if (cause != null) {
+            explained.merge(cause, 1, Integer::sum);
+        } else if (differs) {
             differences.add("request " + sentCount + (user.isEmpty() ? "" : " as " + user) + ": " + kind + " "
                     + oneLine(request) + ": etcd answers " + oneLine(expectedText) + ", stele " + oneLine(foundText));
         }

@@ -1,0 +1,47 @@
+package io.stele.perf.differential;
+
+import com.google.protobuf.Message;
+import io.stele.gateway.etcdserverpb.StatusRequest;
+import io.stele.gateway.etcdserverpb.TxnRequest;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Differences in authorization that have a known cause and leave both stores unchanged. A run counts each. */
+final class KnownDifferences {
+    private static final String DENIED = "PERMISSION_DENIED: etcdserver: permission denied";
+    private static final String ANONYMOUS = "INVALID_ARGUMENT: etcdserver: user name is empty";
+    private static final Set<Object> DENIALS = Set.of(DENIED, ANONYMOUS);
+    private static final Map<Object, String> UNCONVERTED =
+            Map.of("UNKNOWN: auth: permission denied", DENIED, "UNKNOWN: auth: user name is empty", ANONYMOUS);
+    private static final Set<Object> INVALID = Set.of(
+            "INVALID_ARGUMENT: etcdserver: given member URLs are invalid",
+            "INVALID_ARGUMENT: etcdserver: role name is empty");
+
+    private KnownDifferences() {}
+
+    /** The cause of two different answers, or null if none is known. */
+    static String explain(EtcdVersion version, Message request, Object etcd, Object stele) {
+        boolean isOld = !version.isAtLeast(7, 0);
+        if (isOld && request instanceof StatusRequest && DENIED.equals(etcd) && stele instanceof Message) {
+            return "Status needs root in this etcd, and any user in etcd 3.7 and Stele";
+        }
+        if (isOld && stele.equals(UNCONVERTED.get(etcd))) {
+            return "this etcd denies some maintenance calls with code Unknown, unlike etcd 3.7 and Stele";
+        }
+        if ((DENIALS.contains(etcd) && INVALID.contains(stele))
+                || (INVALID.contains(etcd) && DENIALS.contains(stele))) {
+            return "a request is both invalid and not permitted, and the servers report different ones of the two";
+        }
+        if (request instanceof TxnRequest txn && namesNoKey(txn) && ANONYMOUS.equals(stele)) {
+            return "Stele needs a user even for a transaction that names no key";
+        }
+        return null;
+    }
+
+    private static boolean namesNoKey(TxnRequest txn) {
+        return txn.getCompareCount() == 0
+                && Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                        .allMatch(operation -> operation.hasRequestTxn() && namesNoKey(operation.getRequestTxn()));
+    }
+}
