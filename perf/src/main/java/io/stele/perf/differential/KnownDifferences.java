@@ -1,13 +1,14 @@
 package io.stele.perf.differential;
 
 import com.google.protobuf.Message;
+import io.stele.gateway.etcdserverpb.AlarmResponse;
 import io.stele.gateway.etcdserverpb.StatusRequest;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Differences in authorization that have a known cause and leave both stores unchanged. A run counts each. */
+/** Differences that have a known cause and leave both stores unchanged. A run counts each. */
 final class KnownDifferences {
     private static final String DENIED = "PERMISSION_DENIED: etcdserver: permission denied";
     private static final String ANONYMOUS = "INVALID_ARGUMENT: etcdserver: user name is empty";
@@ -32,6 +33,16 @@ final class KnownDifferences {
         if ((DENIALS.contains(etcd) && INVALID.contains(stele))
                 || (INVALID.contains(etcd) && DENIALS.contains(stele))) {
             return "a request is both invalid and not permitted, and the servers report different ones of the two";
+        }
+        if (!version.isAtLeast(5, 0)
+                && stele instanceof AlarmResponse alarms
+                && etcd.equals(alarms.toBuilder().clearHeader().build())) {
+            return "etcd 3.4 sends alarms without a header";
+        }
+        if (request.getDescriptorForType().getName().startsWith("Member")
+                && etcd.equals("UNAVAILABLE: etcdserver: request timed out")
+                && stele.equals("NOT_FOUND: etcdserver: member not found")) {
+            return "etcd timed out on a change to an unknown member, which Stele refused";
         }
         if (request instanceof TxnRequest txn && namesNoKey(txn) && ANONYMOUS.equals(stele)) {
             return "Stele needs a user even for a transaction that names no key";

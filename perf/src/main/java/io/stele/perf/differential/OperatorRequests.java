@@ -25,11 +25,6 @@ final class OperatorRequests {
     static List<Message> all(long revision) {
         return List.of(
                 StatusRequest.getDefaultInstance(),
-                AlarmRequest.getDefaultInstance(),
-                AlarmRequest.newBuilder()
-                        .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
-                        .setAlarm(AlarmType.NOSPACE)
-                        .build(),
                 HashRequest.getDefaultInstance(),
                 HashKVRequest.getDefaultInstance(),
                 HashKVRequest.newBuilder().setRevision(revision).build(),
@@ -39,7 +34,13 @@ final class OperatorRequests {
                 MemberAddRequest.getDefaultInstance(),
                 MemberAddRequest.newBuilder().addPeerURLs("no URL").build(),
                 MemberRemoveRequest.newBuilder().setID(UNKNOWN_MEMBER).build(),
+                // Other proposals go between membership changes: Raft drops one while the previous is pending.
+                AlarmRequest.getDefaultInstance(),
                 MemberPromoteRequest.newBuilder().setID(UNKNOWN_MEMBER).build(),
+                AlarmRequest.newBuilder()
+                        .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
+                        .setAlarm(AlarmType.NOSPACE)
+                        .build(),
                 MemberUpdateRequest.newBuilder()
                         .setID(UNKNOWN_MEMBER)
                         .addPeerURLs("http://127.0.0.1:1")

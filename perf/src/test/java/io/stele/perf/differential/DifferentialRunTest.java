@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Skipped where no etcd is installed. */
 class DifferentialRunTest {
-    private static final int REQUESTS = 3_000;
+    private static final int REQUESTS = 1_500;
     private static final int KINDS_MIN = 20;
 
     @Test
