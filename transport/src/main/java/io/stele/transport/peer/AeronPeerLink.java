@@ -430,6 +430,9 @@ public final class AeronPeerLink implements PeerLink {
     @Override
     public void flush() {
         if (hasUnflushed) {
+            for (int i = 0; i < inOrder.size(); i++) {
+                inOrder.get(i).route.goOn();
+            }
             drive();
         }
     }

@@ -1,9 +1,9 @@
 package io.stele.transport.peer;
 
 /**
- * The layout of an encrypted piece. Little endian. The plaintext is a whole piece of {@link PeerFrameDescriptor}, with
- * its header. The first 32 bytes are the additional authenticated data of AES-256-GCM; the nonce is the sequence number
- * and four zero bytes.
+ * The layout of an encrypted piece. Little endian. The plaintext is one piece of {@link PeerFrameDescriptor} or several
+ * whole frames, each with its header. The first 32 bytes are the additional authenticated data of AES-256-GCM; the
+ * nonce is the sequence number and four zero bytes.
  *
  * <pre>
  *   +---------------------------------------------------------------+

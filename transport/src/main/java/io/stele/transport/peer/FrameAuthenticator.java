@@ -50,7 +50,7 @@ final class FrameAuthenticator {
             long sender = buffer.getLong(offset + SENDER_OFFSET, LITTLE);
             PeerRefusal refusal = decrypt(sender, buffer, offset, length, nowNs);
             if (refusal == null) {
-                gate.onPiece(view, 0, view.capacity(), piece.getInt(FRAME_NUMBER_OFFSET, LITTLE), nowNs, handler);
+                deliver(sender, nowNs, handler);
             } else {
                 gate.refuse(refusal, sender, 0);
             }
@@ -70,6 +70,26 @@ final class FrameAuthenticator {
         }
     }
 
+    /** Passes on the pieces in the view. Each must name the process that the keys were exchanged with. */
+    private void deliver(long sender, long nowNs, PeerHandler handler) {
+        int frameNumber = piece.getInt(FRAME_NUMBER_OFFSET, LITTLE);
+        int at = 0;
+        while (at < view.capacity()) {
+            int rest = view.capacity() - at - PeerFrameDescriptor.HEADER_LENGTH;
+            if (rest <= 0
+                    || view.getLong(at + PeerFrameDescriptor.SENDER_OFFSET, LITTLE) != sender
+                    || view.getLong(at + PeerFrameDescriptor.BOOT_OFFSET, LITTLE)
+                            != delivering.peer().bootId()) {
+                gate.refuse(PeerRefusal.NOT_AUTHENTIC, sender, 0);
+                return;
+            }
+            int frameLength = Math.max(0, view.getInt(at + PeerFrameDescriptor.FRAME_LENGTH_OFFSET, LITTLE));
+            int length = PeerFrameDescriptor.HEADER_LENGTH + Math.min(rest, frameLength);
+            gate.onPiece(view, at, length, frameNumber, nowNs, handler);
+            at += length;
+        }
+    }
+
     /** Decrypts into the view; returns why the piece is rejected, or null. */
     private PeerRefusal decrypt(long sender, DirectBuffer buffer, int offset, int length, long nowNs) {
         PeerKeys peer = peers.apply(sender);
@@ -86,10 +106,7 @@ final class FrameAuthenticator {
             return PeerRefusal.NOT_AUTHENTIC;
         }
         PeerLane lane = PeerLane.of(piece.getByte(LANE_OFFSET));
-        if (lane == null
-                || plaintext.getLong(PeerFrameDescriptor.SENDER_OFFSET, LITTLE) != sender
-                || plaintext.getLong(PeerFrameDescriptor.BOOT_OFFSET, LITTLE)
-                        != keys.peer().bootId()) {
+        if (lane == null) {
             return PeerRefusal.NOT_AUTHENTIC;
         }
         if (!keys.advance(lane, piece.getLong(SEQUENCE_OFFSET, LITTLE))) {

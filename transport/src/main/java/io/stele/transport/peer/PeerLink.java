@@ -35,7 +35,8 @@ public interface PeerLink extends AutoCloseable {
 
     /**
      * Moves what is under way and delivers at most so many frames, URGENT ones first; returns how much was done. What
-     * the handler throws comes out here, and nothing is delivered after it.
+     * the handler throws comes out here, and nothing is delivered after it. Frames that were encrypted together
+     * count as one.
      */
     int poll(PeerHandler handler, int limit);
 

@@ -6,11 +6,15 @@ import io.stele.transport.SendResult;
 import java.util.Collection;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** One lane to one peer. A frame that is too long for one message goes in pieces, as fast as they are taken. */
 final class PeerStream {
     private static final int ATTEMPTS = 4;
+
+    /** Small BULK frames are encrypted together up to this length, because each use of the cipher has a fixed cost. */
+    private static final int BATCH_LENGTH_MAX = 8000;
 
     private final long receiver;
     private final PeerLane lane;
@@ -18,6 +22,8 @@ final class PeerStream {
     private final FrameEncrypter encrypter;
     private final PeerKeys keys;
     private final UnsafeBuffer unfinished = new UnsafeBuffer(0, 0);
+    private final ExpandableArrayBuffer batch = new ExpandableArrayBuffer();
+    private int batchLength;
     private ExclusivePublication publication;
     private int pieceLengthMax;
     private int frameNumber;
@@ -64,6 +70,44 @@ final class PeerStream {
         if (isUnfinished) {
             return SendResult.BACK_PRESSURED;
         }
+        int pieceLength = PeerFrameDescriptor.HEADER_LENGTH + length;
+        boolean isBatched = lane == PeerLane.BULK && pieceLength <= BATCH_LENGTH_MAX && keys.forSending() != null;
+        if (!isBatched || batchLength + pieceLength > BATCH_LENGTH_MAX) {
+            int flushed = flush();
+            if (flushed != SendResult.QUEUED) {
+                return flushed;
+            }
+        }
+        return isBatched ? addToBatch(buffer, offset, length) : sendAlone(buffer, offset, length);
+    }
+
+    private int addToBatch(DirectBuffer buffer, int offset, int length) {
+        if (!publication.isConnected()) {
+            return SendResult.NOT_CONNECTED;
+        }
+        sealer.seal(receiver, lane, length, 0, buffer, offset, length);
+        batch.putBytes(batchLength, sealer.header(), 0, PeerFrameDescriptor.HEADER_LENGTH);
+        batch.putBytes(batchLength + PeerFrameDescriptor.HEADER_LENGTH, buffer, offset, length);
+        batchLength += PeerFrameDescriptor.HEADER_LENGTH + length;
+        return SendResult.QUEUED;
+    }
+
+    /** Offers the batch. It is kept under back pressure, and lost if the peer or its keys are gone. */
+    private int flush() {
+        if (batchLength == 0) {
+            return SendResult.QUEUED;
+        }
+        int bodyAt = PeerFrameDescriptor.HEADER_LENGTH;
+        int result = keys.forSending() == null
+                ? SendResult.NOT_CONNECTED
+                : offer(batch, batch, bodyAt, batchLength - bodyAt);
+        if (result != SendResult.BACK_PRESSURED) {
+            batchLength = 0;
+        }
+        return result;
+    }
+
+    private int sendAlone(DirectBuffer buffer, int offset, int length) {
         frameNumber = encrypter.nextFrameNumber();
         int first = Math.min(length, pieceLengthMax);
         int result = offer(length, 0, buffer, offset, first);
@@ -88,10 +132,10 @@ final class PeerStream {
         sealer.sealQuestion(receiver, kind, number);
         Collection<SessionKeys> processes = keys.forEachProcess();
         for (SessionKeys session : processes) {
-            publish(session, sealer.question(), 0, PeerFrameDescriptor.QUESTION_LENGTH);
+            publish(session, sealer.header(), sealer.question(), 0, PeerFrameDescriptor.QUESTION_LENGTH);
         }
         if (processes.isEmpty()) {
-            publish(null, sealer.question(), 0, PeerFrameDescriptor.QUESTION_LENGTH);
+            publish(null, sealer.header(), sealer.question(), 0, PeerFrameDescriptor.QUESTION_LENGTH);
         }
     }
 
@@ -99,9 +143,9 @@ final class PeerStream {
         return publication != null && publication.registrationId() == registrationId;
     }
 
-    /** Sends more of an unfinished frame; returns how many pieces. */
+    /** Sends the batch, or more of an unfinished frame; returns how many pieces. */
     int goOn() {
-        int pieces = 0;
+        int pieces = batchLength > 0 && flush() == SendResult.QUEUED ? 1 : 0;
         while (isUnfinished) {
             int length = Math.min(unfinished.capacity() - sent, pieceLengthMax);
             int result = offer(unfinished.capacity(), sent, unfinished, sent, length);
@@ -124,8 +168,12 @@ final class PeerStream {
 
     private int offer(int frameLength, int pieceAt, DirectBuffer buffer, int offset, int length) {
         sealer.seal(receiver, lane, frameLength, pieceAt, buffer, offset, length);
+        return offer(sealer.header(), buffer, offset, length);
+    }
+
+    private int offer(DirectBuffer header, DirectBuffer buffer, int offset, int length) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            long result = publish(keys.forSending(), buffer, offset, length);
+            long result = publish(keys.forSending(), header, buffer, offset, length);
             if (result > 0) {
                 return SendResult.QUEUED;
             }
@@ -143,22 +191,22 @@ final class PeerStream {
         return SendResult.BACK_PRESSURED;
     }
 
-    /** Offers the sealer's header and a body, in plaintext if there are no keys and that is allowed. */
-    private long publish(SessionKeys session, DirectBuffer body, int offset, int length) {
+    /** Offers a header and a body, in plaintext if there are no keys and that is allowed. */
+    private long publish(SessionKeys session, DirectBuffer header, DirectBuffer body, int offset, int length) {
         if (session == null) {
             return keys.allowsPlaintext()
-                    ? publication.offer(
-                            sealer.header(), 0, PeerFrameDescriptor.HEADER_LENGTH, body, offset, length, null)
+                    ? publication.offer(header, 0, PeerFrameDescriptor.HEADER_LENGTH, body, offset, length, null)
                     : Publication.NOT_CONNECTED;
         }
         if (!publication.isClosed() && publication.availableWindow() <= 0) { // do not encrypt what cannot be sent
             return publication.isConnected() ? Publication.BACK_PRESSURED : Publication.NOT_CONNECTED;
         }
-        int pieceLength = encrypter.encrypt(session, lane, frameNumber, sealer.header(), body, offset, length);
+        int pieceLength = encrypter.encrypt(session, lane, frameNumber, header, body, offset, length);
         return publication.offer(encrypter.piece(), 0, pieceLength);
     }
 
     void close() {
+        batchLength = 0;
         forget();
         CloseHelper.quietClose(publication);
         publication = null;

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -72,6 +73,7 @@ class EncryptedPeerLinkTest {
         assertTrue(one.link.isConnected(2), "the conversion interrupts replication");
         awaitKeysNewerThan(one, two, TimeUnit.MINUTES.toNanos(1));
         deliver(one, two, "secret".repeat(100_000));
+        deliverBurst(one, two);
 
         skippedNs.addAndGet(SessionKeys.REKEY_AGE_NS);
         deliver(two, one, "secret during the rekey");
@@ -158,6 +160,21 @@ class EncryptedPeerLinkTest {
         until(() -> from.link.isConnected(to.id) && from.send(to.id, text) == SendResult.QUEUED);
         until(() -> !to.received.frames.isEmpty());
         assertEquals(text, new String(to.received.frames.remove(0), StandardCharsets.UTF_8));
+    }
+
+    /** Frames that are batched and frames that are not, through back pressure and the end of an Aeron term. */
+    private void deliverBurst(Member from, Member to) throws IOException {
+        List<String> texts = new Random(1)
+                .ints(1500, 0, 100)
+                .mapToObj(n -> "secret" + "x".repeat(n * n))
+                .toList();
+        for (String text : texts) {
+            until(() -> from.send(to.id, text) == SendResult.QUEUED);
+        }
+        until(() -> to.received.frames.size() == texts.size());
+        for (String text : texts) {
+            assertEquals(text, new String(to.received.frames.remove(0), StandardCharsets.UTF_8));
+        }
     }
 
     private void until(BooleanSupplier condition) throws IOException {
