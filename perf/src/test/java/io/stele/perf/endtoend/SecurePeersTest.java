@@ -50,7 +50,7 @@ class SecurePeersTest {
                         "a",
                         "--listen-peer-urls=" + first + "," + firstPlaintext,
                         "--initial-advertise-peer-urls=" + first);
-                SteleClient client = connect(a.clientUrls().get(0).toString());
+                SteleClient client = enableAuth(a.clientUrls().get(0).toString());
                 SteleClient peerPort = connect(firstPlaintext)) {
             wire = new FutureTask<>(() -> relay(tap, ports[3]));
             new Thread(wire).start();
@@ -91,12 +91,27 @@ class SecurePeersTest {
                 "--peer-cert-file=" + files.certFile(),
                 "--peer-key-file=" + files.keyFile(),
                 "--peer-trusted-ca-file=" + ca.certFile(),
-                "--peer-client-cert-auth");
+                "--peer-client-cert-auth",
+                "--bcrypt-cost=4");
         ServerOptions options = CommandLine.populateCommand(
                 new ServerOptions(), Stream.concat(common, Stream.of(flags)).toArray(String[]::new));
         return Server.launch(options.toConfig(), (agent, cause) -> {
             throw new IllegalStateException(agent + " failed", cause);
         });
+    }
+
+    /** Returns a client of the root user. The joining member has no user. */
+    private static SteleClient enableAuth(String endpoint) throws InterruptedException {
+        try (SteleClient anonymous = connect(endpoint)) {
+            anonymous.auth().addUser("root", "secret").join();
+            anonymous.auth().grantRole("root", "root").join();
+            while (anonymous.maintenance().version().join().clusterFeatureLevel() < 2) {
+                Thread.sleep(1);
+            }
+            anonymous.auth().enable().join();
+        }
+        return SteleClient.connect(
+                new ClientContext().endpoints(endpoint).cluster(false).credentials("root", "secret"));
     }
 
     private static SteleClient connect(String endpoint) {
