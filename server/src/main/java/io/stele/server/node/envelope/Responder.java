@@ -2,6 +2,7 @@ package io.stele.server.node.envelope;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.server.machine.kv.ReplyEncoder;
+import io.stele.server.machine.request.RequestType;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import io.stele.transport.ReplySplitter;
@@ -36,6 +37,7 @@ public final class Responder {
     private final ReplyEncoder refusal = new ReplyEncoder();
 
     private final ReplySplitter splitter = new ReplySplitter();
+    private ErrorCode streamOutcome = ErrorCode.OK;
 
     public Responder(
             ClientLink link,
@@ -111,6 +113,10 @@ public final class Responder {
     }
 
     public void fail(Envelope request, ApiError error) {
+        if (request.type() == RequestType.CANCEL) { // a reply would pass for that of its target
+            release(request, error.code());
+            return;
+        }
         beginRefusal().error(error, request.correlationId(), state.machine().revision());
         complete(request, refusal.buffer(), 0, refusal.length());
     }
@@ -136,7 +142,15 @@ public final class Responder {
                 && link.send(connectionId, frame, offset, length) != SendResult.BACK_PRESSURED;
     }
 
+    /** Starts a stream; returns the code of the error that it sent with {@link #sendError}, or OK. */
+    public ErrorCode outcomeOf(Runnable start) {
+        streamOutcome = ErrorCode.OK;
+        start.run();
+        return streamOutcome;
+    }
+
     public void sendError(long connectionId, long correlationId, ApiError error) {
+        streamOutcome = error.code();
         beginRefusal().error(error, correlationId, state.machine().revision());
         replies.send(connectionId, refusal.buffer(), 0, refusal.length());
     }

@@ -29,6 +29,7 @@ final class Handlers {
             MemberRequests members,
             LinearizableReads reads,
             HeldRequests held,
+            HeldRequests heldChanges,
             AccessControl access) {}
 
     Handlers(
@@ -78,8 +79,9 @@ final class Handlers {
             case WATCH_CREATE -> stream(request, () -> shared.watches.create(request, nowNs));
             case WATCH_CANCEL -> stream(request, () -> shared.watches.cancel(connectionId, buffer, offset));
             case WATCH_PROGRESS -> stream(request, () -> shared.watches.progress(connectionId, buffer, offset, nowNs));
-            case SNAPSHOT -> stream(request, () -> snapshots.start(connectionId, request.correlationId(), nowNs));
-            case HASH_KV -> stream(request, () -> hashes.start(connectionId, buffer, offset));
+            case SNAPSHOT ->
+                refusableStream(request, () -> snapshots.start(connectionId, request.correlationId(), nowNs));
+            case HASH_KV -> refusableStream(request, () -> hashes.start(connectionId, buffer, offset));
             case CANCEL -> stream(request, () -> cancel(connectionId, request.correlationId()));
             case PUT,
                     DELETE_RANGE,
@@ -128,10 +130,18 @@ final class Handlers {
         responder.release(request, ErrorCode.OK);
     }
 
+    /** The same for a handler that may send an error at once, which the audit log and the metrics must see. */
+    private void refusableStream(Envelope request, Runnable handler) {
+        responder.release(request, responder.outcomeOf(handler));
+    }
+
     private void cancel(long connectionId, long correlationId) {
         Envelope waiting = shared.reads.remove(connectionId, correlationId);
         if (waiting == null) {
             waiting = shared.held.remove(connectionId, correlationId);
+        }
+        if (waiting == null) {
+            waiting = shared.heldChanges.remove(connectionId, correlationId);
         }
         if (waiting != null) {
             responder.fail(waiting, ApiError.CANCELLED);

@@ -51,6 +51,10 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private final PendingProposals pending = new PendingProposals(RaftSetup.PENDING_MAX);
     private final LinearizableReads reads;
     private final HeldRequests held;
+
+    /** Administrative changes can wait for seconds under a healthy leader, and must not delay other requests. */
+    private final HeldRequests heldChanges;
+
     private final FeatureGate gate;
     private final Proposals proposals;
     private final ForwardedRequests forwarded;
@@ -90,7 +94,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         access = new AccessControl(config, raft, state, responder, time, this::submit);
         reads = new LinearizableReads(config.bootId());
         held = new HeldRequests(raft, peers, pending, responder, this::submit);
-        gate = new FeatureGate(raft, log.level(), state, peers, held, responder);
+        heldChanges = new HeldRequests(raft, peers, pending, responder, this::submit);
+        gate = new FeatureGate(raft, log.level(), state, peers, heldChanges, responder);
         proposals = new Proposals(state, pending, held, responder, config, log);
         compactions = new CompactionReplies(state, responder);
         forwarded = new ForwardedRequests(config, raft, peers, responder, this::submit, connections, compactions);
@@ -100,7 +105,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         leases = new LeaseRequests(state, leaseKeeper, reads, responder, counters, this::submit);
         watches = new WatchRequests(config, raft, state, responder);
         handlers = new Handlers(
-                new Handlers.Shared(watches, leases, members, reads, held, access),
+                new Handlers.Shared(watches, leases, members, reads, held, heldChanges, access),
                 diagnostics.reports(responder, watches.hub(), pending::count),
                 responder,
                 counters,
@@ -185,7 +190,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         if (!isLeader && !members.takesOverFirst(request, nowNs)) {
             forward(request, nowNs);
         } else if (!isLeader || !members.change(request, nowNs)) {
-            held.hold(request, ApiError.NO_LEADER, nowNs);
+            heldChanges.hold(request, ApiError.NO_LEADER, nowNs);
         }
     }
 
@@ -223,7 +228,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Resubmits waiting requests, and requests one read index for this cycle's linearizable reads. */
     public int dispatch(long nowNs) {
-        int workCount = held.doWork(nowNs) + access.doWork(nowNs) + leases.doWork(nowNs);
+        int workCount = held.doWork(nowNs) + heldChanges.doWork(nowNs) + access.doWork(nowNs) + leases.doWork(nowNs);
         if (reads.wantsClosing()) {
             raft.requestRead(reads.closeBatch(nowNs));
             workCount++;
