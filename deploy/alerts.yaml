@@ -1,0 +1,121 @@
+# Prometheus alert rules for scrape jobs with "stele" in their name. See docs/monitoring.md.
+groups:
+  - name: stele
+    rules:
+      - alert: SteleMemberDown
+        expr: up{job=~".*stele.*"} == 0
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot be scraped. Check its process and exit code."
+
+      - alert: SteleNoLeader
+        expr: etcd_server_has_leader{job=~".*stele.*"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has no leader. It is cut off, or the cluster has lost its quorum."
+
+      - alert: SteleCannotCommit
+        expr: stele_commit_stalled{job=~".*stele.*"} == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot commit writes. Its log and /health give the reason."
+
+      - alert: StelePeerUnreachable
+        expr: etcd_network_active_peers{job=~".*stele.*"} < etcd_network_known_peers{job=~".*stele.*"}
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach a peer. Check UDP and TCP on the peer port."
+
+      - alert: SteleFollowerLagging
+        expr: stele_follower_lag_entries{job=~".*stele.*"} > 10000
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} leads member {{ $labels.To }} by {{ $value }} entries."
+
+      - alert: SteleFrequentElections
+        expr: increase(etcd_server_leader_changes_seen_total{job=~".*stele.*"}[30m]) > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} sees frequent leader changes. Its log gives each cause."
+
+      - alert: SteleSlowDisk
+        expr: increase(stele_slow_fsyncs_total{job=~".*stele.*"}[2m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps seeing WAL fsyncs of over 500 ms."
+
+      - alert: SteleProcessPauses
+        expr: increase(stele_process_pauses_total{job=~".*stele.*"}[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps pausing. Check CPU limits and swap."
+
+      - alert: SteleSlowRequests
+        expr: |
+          rate(stele_slow_requests_total{job=~".*stele.*"}[5m])
+          > 0.05 * sum without (type, result) (rate(stele_requests_total{job=~".*stele.*"}[5m]))
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} serves over 5% of requests slowly. Its log names the slow stage."
+
+      - alert: SteleFailingRequests
+        expr: |
+          sum without (type, result) (rate(stele_requests_total{job=~".*stele.*", result=~"Unavailable|DeadlineExceeded|Internal|DataLoss"}[5m]))
+          > 0.02 * sum without (type, result) (rate(stele_requests_total{job=~".*stele.*"}[5m]))
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} fails over 2% of requests."
+
+      - alert: SteleFenced
+        expr: stele_fenced{job=~".*stele.*"} == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has damaged or diverged state and is waiting for a snapshot."
+
+      - alert: SteleAlarmRaised
+        expr: etcd_debugging_server_alarms{job=~".*stele.*"} == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} reports the {{ $labels.alarm_type }} alarm. See docs/recovery.md."
+
+      - alert: SteleLowSpace
+        expr: |
+          etcd_mvcc_db_total_size_in_use_in_bytes{job=~".*stele.*"} > 0.8 * etcd_server_quota_backend_bytes{job=~".*stele.*"}
+          or stele_disk_free_bytes{job=~".*stele.*"} < 512 * 1024 * 1024
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is close to its quota or a full disk. Compact, or add space."
+
+      - alert: SteleCertificateExpiring
+        expr: stele_certificate_expiry_timestamp_seconds{job=~".*stele.*"} - time() < 14 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has a certificate in {{ $labels.file }} with under 14 days left."
+
+      - alert: SteleLowFileDescriptors
+        expr: process_open_fds{job=~".*stele.*"} > 0.8 * process_max_fds{job=~".*stele.*"}
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses over 80% of its file descriptors."
+
+      - alert: SteleUpgradeUnfinished
+        expr: stele_member_feature_level{job=~".*stele.*"} > stele_cluster_feature_level{job=~".*stele.*"}
+        for: 1d
+        labels: {severity: info}
+        annotations:
+          summary: "{{ $labels.instance }} supports a higher feature level than its cluster uses."
