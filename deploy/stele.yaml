@@ -1,10 +1,28 @@
-# One member of a cluster of three. Every flag of `stele --help` may stand here, without its dashes.
-name: a
+# Member m1 of three, with mutual TLS for clients and peers. See docs/install.md.
+# Any flag of `stele --help` can be set here, without its dashes.
+name: m1
 data-dir: /var/lib/stele/data
-listen-client-urls: http://10.0.0.1:2379
-advertise-client-urls: http://10.0.0.1:2379
-listen-peer-urls: http://10.0.0.1:2380
-initial-advertise-peer-urls: http://10.0.0.1:2380
-initial-cluster: a=http://10.0.0.1:2380,b=http://10.0.0.2:2380,c=http://10.0.0.3:2380
+listen-client-urls: https://10.0.0.1:2379
+listen-peer-urls: https://10.0.0.1:2380
+listen-metrics-urls: http://10.0.0.1:2381
+
+initial-cluster: m1=https://10.0.0.1:2380,m2=https://10.0.0.2:2380,m3=https://10.0.0.3:2380
 initial-cluster-token: my-cluster
 initial-cluster-state: new
+
+client-transport-security:
+  cert-file: /etc/stele/member.crt
+  key-file: /etc/stele/member.key
+  trusted-ca-file: /etc/stele/ca.crt
+  client-cert-auth: true
+
+peer-transport-security:
+  cert-file: /etc/stele/member.crt
+  key-file: /etc/stele/member.key
+  trusted-ca-file: /etc/stele/ca.crt
+  client-cert-auth: true
+  # The same CA signs client certificates, which must not pass as members.
+  allowed-cn: stele-member
+
+# All history is kept until it is compacted. kube-apiserver compacts by itself.
+# auto-compaction-retention: 1h
