@@ -1,0 +1,102 @@
+package io.stele.gateway;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
+import io.stele.gateway.etcdserverpb.StatusRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Keeps the manual, the alert rules and the dashboard in step with the source tree and the server. */
+class ManualTest {
+    private static final Path ROOT = Path.of("..");
+
+    @Test
+    void shouldResolveEveryLink() throws IOException {
+        List<String> broken = new ArrayList<>();
+        for (Path page : pages()) {
+            for (String link : find("]\\((?!https?:)([^)\\s]+)\\)", Files.readString(page))) {
+                String[] parts = link.split("#", 2);
+                Path target = parts[0].isEmpty() ? page : page.resolveSibling(parts[0]);
+                if (!Files.exists(target)
+                        || (parts.length > 1 && !anchors(target).contains(parts[1]))) {
+                    broken.add(page + ": " + link);
+                }
+            }
+        }
+        assertEquals(List.of(), broken);
+    }
+
+    @Test
+    void shouldDocumentExactlyTheExportedMetrics(@TempDir Path directory) throws Exception {
+        Set<String> exported;
+        try (TestNode node = new TestNode(directory, "--metrics", "extensive")) {
+            // Latency histograms appear with the first call.
+            var unused = MaintenanceGrpc.newBlockingStub(node.channel()).status(StatusRequest.getDefaultInstance());
+            exported = find("(?m)^# TYPE (.*)$", node.metrics());
+        }
+        String page = read("docs/metrics.md").replace("` | ", " ");
+        Set<String> documented = find("(?m)^\\| `(\\w+ (?:gauge|counter|histogram|summary)) ", page);
+        assertEquals(Set.of(), without(exported, documented), "missing from docs/metrics.md");
+        assertEquals(Set.of(), without(documented, exported), "documented, but not exported");
+    }
+
+    @Test
+    void shouldQueryOnlyDocumentedMetrics() throws IOException {
+        Set<String> documented = find("(?m)^\\| `(\\w+)` ", read("docs/metrics.md"));
+        for (String file : List.of("deploy/alerts.yaml", "deploy/dashboard.json")) {
+            Set<String> used = find("([a-z]+_\\w+?)(?:_bucket|_sum|_count)?\\{", read(file));
+            assertFalse(used.isEmpty(), file);
+            assertEquals(Set.of(), without(used, documented), file);
+        }
+    }
+
+    private static List<Path> pages() throws IOException {
+        List<Path> pages = new ArrayList<>();
+        for (String directory : List.of(".", "deploy", "docs", "docs/decisions")) {
+            try (Stream<Path> files = Files.list(ROOT.resolve(directory))) {
+                files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
+            }
+        }
+        return pages;
+    }
+
+    /** As GitHub derives them from headings. */
+    private static List<String> anchors(Path page) throws IOException {
+        return find("(?m)^#+ (.*)$", Files.readString(page)).stream()
+                .map(heading -> heading.toLowerCase(Locale.ROOT)
+                        .replaceAll("[^\\w -]", "")
+                        .replace(' ', '-'))
+                .toList();
+    }
+
+    private static String read(String file) throws IOException {
+        return Files.readString(ROOT.resolve(file));
+    }
+
+    private static Set<String> find(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .collect(Collectors.toSet());
+    }
+
+    private static Set<String> without(Set<String> all, Set<String> some) {
+        Set<String> rest = new TreeSet<>(all);
+        rest.removeAll(some);
+        return rest;
+    }
+}
