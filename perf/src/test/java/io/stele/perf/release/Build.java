@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A built checkout of Stele, whose programs run in processes of their own. */
-record Build(String name, Path home, String classPath) {
-    ProcessBuilder java(String mainClass, List<String> arguments) {
+/** A built checkout of Stele, with the class path of each program that the upgrade check runs. */
+record Build(String name, Path home, String serverPath, String ctlPath, String loadPath) {
+    private ProcessBuilder java(String classPath, String mainClass, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "@" + home.resolve("config/jvm.flags"),
@@ -22,10 +22,15 @@ record Build(String name, Path home, String classPath) {
     }
 
     ProcessBuilder stele(List<String> arguments) {
-        return java("io.stele.server.cli.Main", arguments).redirectErrorStream(true);
+        return java(serverPath, "io.stele.server.cli.Main", arguments).redirectErrorStream(true);
     }
 
     ProcessBuilder stelectl(String... arguments) {
-        return java("io.stele.client.cli.Cli", List.of(arguments)).redirectErrorStream(true);
+        return java(ctlPath, "io.stele.client.cli.Cli", List.of(arguments)).redirectErrorStream(true);
+    }
+
+    ProcessBuilder load(String endpoints) {
+        return java(loadPath, CheckedLoad.class.getName(), List.of(name, endpoints))
+                .redirectError(ProcessBuilder.Redirect.INHERIT);
     }
 }

@@ -44,7 +44,7 @@ public final class UpgradeCheck {
         }
     }
 
-    /** Arguments: a scratch directory, then home and class path of the released build and of the new one. */
+    /** Arguments: a scratch directory, then home and class paths of the released build and of the new one. */
     public static void main(String[] args) throws Exception {
         Runtime.getRuntime()
                 .addShutdownHook(
@@ -55,8 +55,8 @@ public final class UpgradeCheck {
         });
         UpgradeCheck check = new UpgradeCheck(
                 Path.of(args[0]),
-                new Build("released", Path.of(args[1]), args[2]),
-                new Build("new", Path.of(args[3]), args[4]));
+                new Build("released", Path.of(args[1]), args[2], args[3], args[4]),
+                new Build("new", Path.of(args[5]), args[6], args[7], args[8]));
         check.start();
         check.upgrade();
         check.finish();
@@ -72,9 +72,7 @@ public final class UpgradeCheck {
         }
         String endpoints = members.stream().map(member -> member.endpoint).collect(Collectors.joining(","));
         for (Build build : List.of(released, current)) {
-            loads.add(build.java(CheckedLoad.class.getName(), List.of(build.name(), endpoints))
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start());
+            loads.add(build.load(endpoints).start());
         }
         expect(0, "OK", current.stelectl("--endpoints", endpoints, "put", "by", "new stelectl"));
         verify("three released members");
