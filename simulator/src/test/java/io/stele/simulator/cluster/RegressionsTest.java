@@ -55,7 +55,8 @@ class RegressionsTest {
         "22939920754, a lease was to have ended at once when a leader could commit again after ten seconds",
         "2272640797, a member was killed while it cut its log for a new leader, and was asked for what it had cut",
         "164083070475, the time that a lease had left was told by a clock that had last been looked at a while ago",
-        "6000377, a segment of the log that was kept ready had a sector that could not be read, nor written in part"
+        "6000377, a segment of the log that was kept ready had a sector that could not be read, nor written in part",
+        "1000000001025, a new leader that was replaying its log dropped the principal of a forwarded write"
     })
     void shouldStayMended(long seed, String what) {
         Verdict verdict = ClusterSimulation.run(seed);
