@@ -71,7 +71,9 @@ class ArchitectureTest {
     void shouldReachEachResourceOnlyThroughItsOwner() {
         onlyUsedBy(Raft.class, "log\\..*");
         onlyUsedBy(Wal.class, "(log|agent)\\..*|state\\.MemberDirectory");
-        onlyUsedBy(PageStore.class, "(state|agent)\\..*|snapshot\\.Snapshot(Receiver|Entries)|snapshot\\..*(Restore|Source).*");
+        onlyUsedBy(
+                PageStore.class,
+                "(state|agent)\\..*|snapshot\\.Snapshot(Receiver|Entries)|snapshot\\..*(Restore|Source).*");
         onlyUsedBy(PeerLink.class, "member\\.PeerRegistry");
         onlyUsedBy(ClientLink.class, "envelope\\..*|request\\.RequestPipeline.*");
     }

@@ -23,7 +23,7 @@ public record Caller(String token, String certificateName, String address, boole
     }
 
     public boolean isProbe() {
-        return equals(PROBE);
+        return address.equals(PROBE.address) && equals(PROBE); // asked for every request
     }
 
     /** This caller with another token; this instance if the token is the same. */

@@ -14,10 +14,12 @@ import java.util.concurrent.atomic.AtomicLongArray;
 public final class Durations implements DurationBuckets {
     private final List<String> bounds;
     private final long firstBoundNs;
+    private final int lastBucket;
     private final AtomicLongArray cells;
 
     private Durations(long firstBoundNs, int boundCount) {
         this.firstBoundNs = firstBoundNs;
+        lastBucket = boundCount;
         bounds = bounds(firstBoundNs, boundCount);
         cells = new AtomicLongArray(boundCount + 2);
     }
@@ -46,12 +48,9 @@ public final class Durations implements DurationBuckets {
     }
 
     public void record(long ns) {
-        int bucket = 0;
-        long boundNs = firstBoundNs;
-        while (bucket < bounds.size() && ns > boundNs) {
-            bucket++;
-            boundNs *= 2;
-        }
+        int bucket = ns <= firstBoundNs
+                ? 0
+                : Math.min(lastBucket, Long.SIZE - Long.numberOfLeadingZeros((ns - 1) / firstBoundNs));
         cells.lazySet(bucket, cells.getPlain(bucket) + 1);
         cells.lazySet(sum(), cells.getPlain(sum()) + ns);
     }
@@ -74,6 +73,6 @@ public final class Durations implements DurationBuckets {
     }
 
     private int sum() {
-        return bounds.size() + 1;
+        return lastBucket + 1;
     }
 }
