@@ -62,6 +62,9 @@ final class ClientStore implements Store {
 
     private static final long REDIAL_NS = 50_000_000L;
 
+    /** On a busy machine, the first TLS handshake of a new JVM can take longer than the default dial timeout. */
+    private static final long TLS_START_SECONDS = 5;
+
     private final List<String> endpoints;
     private final Security security;
     private final long dialTimeoutNs;
@@ -93,7 +96,8 @@ final class ClientStore implements Store {
                 // Java's own selector: loading the native one takes longer than a whole command.
                 client = SteleClient.connect(security.context(endpoints)
                         .directCallbacks(true)
-                        .connectTimeout(Duration.ofNanos(dialTimeoutNs))
+                        .connectTimeout(Duration.ofNanos(dialTimeoutNs)
+                                .plusSeconds(security.isAnyTls(endpoints) ? TLS_START_SECONDS : 0))
                         .requestTimeout(Duration.ofNanos(commandTimeoutNs))
                         .cluster(false)
                         .exactlyOnce(isNumbered)

@@ -28,7 +28,7 @@ final class CommandTable {
                         Flag.string(WRITE_OUT, "simple", "set the output format (fields, json, simple, table)")
                                 .withShorthand('w'),
                         Flag.bool(HEX, "print byte strings as hex encoded strings"),
-                        Flag.duration(DIAL_TIMEOUT, "2s", "dial timeout for client connections"),
+                        Flag.duration(DIAL_TIMEOUT, "2s", "dial timeout for client connections, plus 5s with TLS"),
                         Flag.duration(
                                 COMMAND_TIMEOUT, "5s", "timeout for short running command (excluding dial timeout)"),
                         Flag.bool(CommandLine.HELP, "help for the command").withShorthand('h'))

@@ -47,8 +47,7 @@ final class HelpTest {
     @Test
     void shouldListGlobalFlags() {
         String text = run("options").replaceAll(" +", " ");
-        assertTrue(
-                text.contains("\n --dial-timeout duration dial timeout for client connections (default 2s)\n"), text);
+        assertTrue(text.contains(" dial timeout for client connections, plus 5s with TLS (default 2s)\n"), text);
         assertTrue(text.contains("\n -h, --help help for the command\n"), text);
         CommandTable.ROOT.flags().forEach(flag -> assertTrue(text.contains(" --" + flag.name() + " "), flag.name()));
     }
