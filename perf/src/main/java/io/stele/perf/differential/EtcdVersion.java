@@ -22,6 +22,10 @@ record EtcdVersion(String text) {
         if (!hasRangeStream()) {
             omissions.add("RangeStream, which is new in etcd 3.7");
         }
+        if (auth) {
+            omissions.add("permissions for a range that ends at or before its key: sent as root only, because etcd"
+                    + " denies some for which Stele returns an empty result");
+        }
         if (auth && !checksAllPermissions()) {
             omissions.add("permission checks that this etcd lacks: nested transactions, puts with prev_kv or a"
                     + " lease in transactions, and most lease and maintenance calls were sent as root only");

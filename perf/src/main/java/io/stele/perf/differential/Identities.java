@@ -88,10 +88,27 @@ final class Identities {
         if (request instanceof AuthDisableRequest) {
             return user(); // root would end the checks for the rest of the run
         }
-        if (choice < 3 || (isOldEtcd && !isCheckedByOldEtcd(request))) {
+        if (choice < 3 || hasInvertedRange(request) || (isOldEtcd && !isCheckedByOldEtcd(request))) {
             return ROOT;
         }
         return choice == 3 && !(isOldEtcd && isAnonymousDifferent(request)) ? ANONYMOUS : user();
+    }
+
+    /** Such a range holds no key. Whether etcd denies it depends on the shape of the user's permissions. */
+    private static boolean hasInvertedRange(Object value) {
+        if (value instanceof List<?> values) {
+            return values.stream().anyMatch(Identities::hasInvertedRange);
+        }
+        if (!(value instanceof Message message)) {
+            return false;
+        }
+        var type = message.getDescriptorForType();
+        if (type.findFieldByName("range_end") == null) {
+            return hasInvertedRange(List.copyOf(message.getAllFields().values()));
+        }
+        String key = ((ByteString) message.getField(type.findFieldByName("key"))).toStringUtf8();
+        String end = ((ByteString) message.getField(type.findFieldByName("range_end"))).toStringUtf8();
+        return !end.isEmpty() && !end.equals("\0") && end.compareTo(key) <= 0;
     }
 
     private String user() {

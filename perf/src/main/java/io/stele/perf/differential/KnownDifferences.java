@@ -2,6 +2,8 @@ package io.stele.perf.differential;
 
 import com.google.protobuf.Message;
 import io.stele.gateway.etcdserverpb.AlarmResponse;
+import io.stele.gateway.etcdserverpb.AuthUserAddRequest;
+import io.stele.gateway.etcdserverpb.AuthUserGetRequest;
 import io.stele.gateway.etcdserverpb.StatusRequest;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import java.util.Map;
@@ -17,7 +19,8 @@ final class KnownDifferences {
             Map.of("UNKNOWN: auth: permission denied", DENIED, "UNKNOWN: auth: user name is empty", ANONYMOUS);
     private static final Set<Object> INVALID = Set.of(
             "INVALID_ARGUMENT: etcdserver: given member URLs are invalid",
-            "INVALID_ARGUMENT: etcdserver: role name is empty");
+            "INVALID_ARGUMENT: etcdserver: role name is empty",
+            "OUT_OF_RANGE: etcdserver: too large lease TTL");
 
     private KnownDifferences() {}
 
@@ -30,7 +33,8 @@ final class KnownDifferences {
         if (isOld && stele.equals(UNCONVERTED.get(etcd))) {
             return "this etcd denies some maintenance calls with code Unknown, unlike etcd 3.7 and Stele";
         }
-        if ((DENIALS.contains(etcd) && INVALID.contains(stele))
+        if ((namesEmptyUser(request) && etcd instanceof String && ANONYMOUS.equals(stele))
+                || (DENIALS.contains(etcd) && INVALID.contains(stele))
                 || (INVALID.contains(etcd) && DENIALS.contains(stele))) {
             return "a request is both invalid and not permitted, and the servers report different ones of the two";
         }
@@ -48,6 +52,11 @@ final class KnownDifferences {
             return "Stele needs a user even for a transaction that names no key";
         }
         return null;
+    }
+
+    private static boolean namesEmptyUser(Message request) {
+        return (request instanceof AuthUserAddRequest add && add.getName().isEmpty())
+                || (request instanceof AuthUserGetRequest get && get.getName().isEmpty());
     }
 
     private static boolean namesNoKey(TxnRequest txn) {
