@@ -37,7 +37,7 @@ public final class LevelCheck {
     private final LongHashSet upgraded = new LongHashSet();
     private final EntryView view = new EntryView();
 
-    /** The members as of the newest entry applied before the current turn. */
+    /** The members as of the newest entry applied before the current turn, until the level has risen. */
     private Membership membership;
 
     private boolean hasRisen;
@@ -114,7 +114,7 @@ public final class LevelCheck {
         try (FileStore files = member.disk.copy().mount()) {
             DirectoryVersions.check(files, member.build().supportedLevel);
         }
-        if (member.applied() > 0 && !isDiskHarmed) {
+        if (member.applied() > 0 && !isDiskHarmed && membership.contains(member.memberId())) {
             // The real first release cannot stop itself, so it would now serve a cluster that it does not understand.
             throw violation(member + " was still a working member when the level rose: " + e.getMessage());
         }
