@@ -53,6 +53,12 @@ public final class SteleClient implements ClientView, AutoCloseable {
         public void onFailure(long token, ErrorCode code, Outcome outcome, String text) {}
     };
 
+    static {
+        // Without an ID, Netty warns on hosts that have only a loopback interface. Shading renames this property,
+        // so the application's own Netty is not affected.
+        System.getProperties().putIfAbsent("io.netty.machineId", "02:00:00:00:00:01");
+    }
+
     private final ClientContext context;
     private final Dialer dialer;
     private final Lane[] lanes;
