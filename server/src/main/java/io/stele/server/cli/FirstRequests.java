@@ -35,6 +35,7 @@ final class FirstRequests {
         }
         http(port, "GET /health HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
         http(port, "GET /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
+        http(port, "GET /ui/data HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
         http(
                 port,
                 "POST /v3/kv/range HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: 14\r\n\r\n"
