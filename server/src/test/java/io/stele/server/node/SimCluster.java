@@ -325,7 +325,7 @@ public final class SimCluster implements AutoCloseable {
     AutoCompaction autoCompaction = AutoCompaction.OFF;
 
     /** Likewise. */
-    MemberRules rules = MemberRules.DEFAULT;
+    public MemberRules rules = MemberRules.DEFAULT;
 
     /** Likewise. */
     int maxRequestBytes = 64 * 1024;

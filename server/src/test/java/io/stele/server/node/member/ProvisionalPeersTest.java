@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.server.config.MemberRules;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.transport.peer.PeerAddress;
@@ -14,6 +15,11 @@ import org.junit.jupiter.api.Test;
 final class ProvisionalPeersTest {
     /** Adds a fourth member and makes it the leader; says which one was away, and is down. */
     private static SimCluster.Member fourthLeads(SimCluster cluster) {
+        cluster.rules = new MemberRules(1, false); // the strict check adds no learner while a voter is down
+        for (SimCluster.Member member : cluster.members) {
+            member.stop();
+            member.start();
+        }
         SimCluster.Member leader = cluster.leader();
         SimCluster.Member away = cluster.follower();
         assertEquals("ok", leader.putNow("a", "1"));
@@ -23,6 +29,10 @@ final class ProvisionalPeersTest {
         SimCluster.Member fourth = cluster.join("m4", id);
         cluster.until("it has got the state", () -> fourth.node.machine().keyCount() == 1);
         cluster.until("promoted", () -> "ok".equals(cluster.leader().change(MemberRequests.PROMOTE, id, "")));
+        cluster.until(
+                "it can campaign",
+                () -> fourth.node.raft().membership().isVoter(id)
+                        && leader.node.raft().isFit(id));
         assertEquals("ok", cluster.leader().moveLeader(id));
         cluster.until("it leads", fourth::isLeader);
         assertEquals("ok", fourth.putNow("b", "2"));
