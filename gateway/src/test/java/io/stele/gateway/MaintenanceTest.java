@@ -156,14 +156,16 @@ class MaintenanceTest {
         long second = kv.put(put("hashed")).getHeader().getRevision();
         assertEquals(before.getHash(), hash(first).getHash(), "what came later is not in it");
         assertNotEquals(before.getHash(), hash(second).getHash());
-        assertEquals(hash(second).getHash(), hash(0).getHash());
+        HashKVResponse uncompacted = hash(second);
+assertEquals(uncompacted.getHash(), hash(0).getHash());
         assertFails(
                 Status.Code.OUT_OF_RANGE,
                 "etcdserver: mvcc: required revision is a future revision",
                 () -> hash(second + 1));
         var unused =
                 kv.compact(CompactionRequest.newBuilder().setRevision(second).build());
-        HashKVResponse after = hash(second);
+        assertEquals(uncompacted, hash(second), "as in etcd, compacting at a revision keeps its answer");
+HashKVResponse after = hash(0);
         assertEquals(second, after.getCompactRevision());
         assertNotEquals(before.getHash(), after.getHash());
         assertFails(

@@ -233,7 +233,7 @@ class SnapshotTest {
         Path data = target.resolve("data");
         SnapshotException refused =
                 assertThrows(SnapshotException.class, () -> restore(whole, data, alone("x"), 0, false));
-        assertTrue(refused.getMessage().contains("take one of another member"), refused.getMessage());
+        assertTrue(refused.getMessage().contains("take one from another member"), refused.getMessage());
         assertFalse(Files.exists(data));
     }
 
