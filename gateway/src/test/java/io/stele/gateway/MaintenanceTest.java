@@ -157,7 +157,7 @@ class MaintenanceTest {
         assertEquals(before.getHash(), hash(first).getHash(), "what came later is not in it");
         assertNotEquals(before.getHash(), hash(second).getHash());
         HashKVResponse uncompacted = hash(second);
-assertEquals(uncompacted.getHash(), hash(0).getHash());
+        assertEquals(uncompacted.getHash(), hash(0).getHash());
         assertFails(
                 Status.Code.OUT_OF_RANGE,
                 "etcdserver: mvcc: required revision is a future revision",
@@ -165,7 +165,7 @@ assertEquals(uncompacted.getHash(), hash(0).getHash());
         var unused =
                 kv.compact(CompactionRequest.newBuilder().setRevision(second).build());
         assertEquals(uncompacted, hash(second), "as in etcd, compacting at a revision keeps its answer");
-HashKVResponse after = hash(0);
+        HashKVResponse after = hash(0);
         assertEquals(second, after.getCompactRevision());
         assertNotEquals(before.getHash(), after.getHash());
         assertFails(

@@ -300,7 +300,7 @@ public final class ClusterWorld {
         for (long logIndex = from + 1; logIndex <= to; logIndex++) {
             if (prefix.onApplied(member.node().log(), logIndex)) {
                 if (answers.onApplied(logIndex, prefix.entry(logIndex))) {
-                    leases.onApplied(prefix.entry(logIndex));
+                    leases.onApplied(logIndex, prefix.entry(logIndex));
                 }
                 timeline.fold(logIndex);
             }
@@ -345,7 +345,7 @@ public final class ClusterWorld {
         SimMember leader = leader();
         if (leader == null
                 || leader.node().machine().appliedTerm() != leader.node().raft().term()) {
-            leases.observe(null, false);
+            leases.observe(null, 0, false);
             return;
         }
         var raft = leader.node().raft();
@@ -356,6 +356,7 @@ public final class ClusterWorld {
                 && !leader.node().isOutOfSpace();
         leases.observe(
                 new LeaseCheck.Leader(leader.number, leader.life(), raft.term(), time.nanoTime(), leader.sleptNs()),
+                leader.applied(),
                 isFree);
     }
 

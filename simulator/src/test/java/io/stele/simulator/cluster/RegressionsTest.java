@@ -56,7 +56,8 @@ class RegressionsTest {
         "2272640797, a member was killed while it cut its log for a new leader, and was asked for what it had cut",
         "164083070475, the time that a lease had left was told by a clock that had last been looked at a while ago",
         "6000377, a segment of the log that was kept ready had a sector that could not be read, nor written in part",
-        "1000000001025, a new leader that was replaying its log dropped the principal of a forwarded write"
+        "1000000001025, a new leader that was replaying its log dropped the principal of a forwarded write",
+        "1000000010450, a lease was expected to expire before a leader with a stalled disk had applied its grant"
     })
     void shouldStayMended(long seed, String what) {
         Verdict verdict = ClusterSimulation.run(seed);

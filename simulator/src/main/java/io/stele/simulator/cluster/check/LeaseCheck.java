@@ -51,6 +51,7 @@ public final class LeaseCheck {
     private static final class Lease {
         final long ttlNs;
         final long grantSentNs;
+        long grantIndex;
         boolean isLive;
         boolean isOver;
 
@@ -189,7 +190,7 @@ public final class LeaseCheck {
     // What happens to them
 
     /** An entry was applied by anybody for the first time, and the model has been stepped. */
-    public void onApplied(CommittedPrefix.Applied entry) {
+    public void onApplied(long logIndex, CommittedPrefix.Applied entry) {
         if (leases.isEmpty() || entry.payload().length < MessageHeaderDecoder.ENCODED_LENGTH) {
             return;
         }
@@ -198,7 +199,7 @@ public final class LeaseCheck {
         switch (RequestFrame.templateId(payload, 0)) {
             case LeaseGrantRequestDecoder.TEMPLATE_ID -> {
                 LeaseGrantRequestDecoder d = new LeaseGrantRequestDecoder();
-                onGranted(d.wrapAndApplyHeader(payload, 0, header).leaseId());
+                onGranted(logIndex, d.wrapAndApplyHeader(payload, 0, header).leaseId());
             }
             case LeaseRevokeRequestDecoder.TEMPLATE_ID -> {
                 LeaseRevokeRequestDecoder d = new LeaseRevokeRequestDecoder();
@@ -222,10 +223,11 @@ public final class LeaseCheck {
         }
     }
 
-    private void onGranted(long leaseId) {
+    private void onGranted(long logIndex, long leaseId) {
         Lease lease = leases.get(leaseId);
         if (lease != null && !lease.isOver && model.hasLease(leaseId)) {
             lease.isLive = true;
+            lease.grantIndex = logIndex;
             lease.touchedNs = Math.max(lease.touchedNs, time.nanoTime() + SECOND_NS);
             promise(lease, lease.grantSentNs);
         }
@@ -264,13 +266,17 @@ public final class LeaseCheck {
      * Who leads now, and whether all that it has is committed, so that nothing keeps it from ending a lease; called
      * again and again.
      */
-    public void observe(Leader now, boolean isFree) {
+    public void observe(Leader now, long appliedIndex, boolean isFree) {
         if (!isSame(leader, now)) {
             leader = now;
             return;
         }
         leader = new Leader(now.member, now.life, now.term, leader.sinceNs, now.sleptNs);
         for (Lease lease : leases.values()) {
+            if (lease.grantIndex > appliedIndex) {
+                // The TTL starts when the leader applies the grant. With a stalled disk that is after its followers.
+                lease.touchedNs = Math.max(lease.touchedNs, time.nanoTime());
+            }
             if (lease.isPromiseNew) {
                 lease.isPromiseNew = false;
                 lease.promisedUnder = isSame(lease.promisedUnder, leader) ? leader : null;
