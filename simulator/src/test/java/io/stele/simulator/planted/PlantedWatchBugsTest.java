@@ -52,7 +52,6 @@ class PlantedWatchBugsTest {
                 bug("watches resume too late", 5, PlantedWatchBugs::resumesTooLate, "watch"),
                 bug("fragments are not flagged", 10, PlantedWatchBugs::hidesFragments, "watch"),
                 bug("leases are renewed by who may not", 20, PlantedWatchBugs::renewsWhatItMayNot, "lease", "answers"),
-                Arguments.of("a lock is taken with a dead lease", 30, blindLockers(), List.of("lock")),
                 Arguments.of("clocks are too fast", 10, clock(3, 2), List.of("lease never early", "lease time left")),
                 Arguments.of("clocks are too slow", 10, clock(1, 2), List.of("lease not too late", "liveness")));
     }
@@ -96,6 +95,11 @@ class PlantedWatchBugsTest {
     void shouldFindThatRenewedLeasesAreWrittenDownAsOld() {
         Making ports = PlantedLeaseBugs::writesRenewedLeasesDownAsOld;
         find("written down as old", 6_000_000, 40, ports, List.of("lease"));
+    }
+
+    @Test
+    void shouldFindALockTakenWithADeadLease() {
+        find("a lock is taken with a dead lease", 4110, 30, blindLockers(), List.of("lock"));
     }
 
     private static void find(String name, long firstSeed, int seedsMax, Making ports, List<String> checks) {
