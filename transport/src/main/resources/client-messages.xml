@@ -107,6 +107,22 @@
   WatchCreateRequest gets an ErrorReply. An open watch outlives its token, but ends with WatchCanceledReply when its user
   loses read permission.
 
+  LABEL INDEXES (version 2, feature level 2). A server of version 1 ends the connection at these messages: check
+  ServerHello.wireVersion first. The index is not named in a query: it is the one whose prefix contains the whole range.
+
+      | IndexCreateRequest, IndexDropRequest           ====> |
+      | <====  IndexReply{indexCount=1} IndexItem            |   the index as created, or as it was before the drop
+      | IndexListRequest                               ====> |
+      | <====  IndexReply{indexCount=n} IndexItem * n        |   by name; a long reply
+      | SelectRequest                                  ====> |
+      | <====  RangeReply ...                                |   as for a RangeRequest, in key order
+      | SelectWatchRequest                             ====> |
+      | <====  WatchCreatedReply ...                         |   as for a WatchCreateRequest, with the same watch IDs
+
+  A bad selector or a missing index gets an ErrorReply. A selector watch gets the changes of the keys that match before
+  or after the change, flagged `entered` or `left` where that differs. It needs the state before its first event, so its
+  startRevision must be above the compacted revision; WatchCanceledReply.compactRevision is the first one that is.
+
   REPLIES all start alike: correlationId, revision, raftTerm, flags. `revision` is the key space's revision when the
   reply was made, 0 where it does not apply.
 
@@ -239,6 +255,15 @@
             <validValue name="READWRITE">2</validValue>
         </enum>
 
+        <enum name="LabelFormat" encodingType="uint8" description="How labels are read from a value; unknown values are refused">
+            <validValue name="JSON" description="The string members of the object at a JSON pointer">1</validValue>
+            <validValue name="KUBERNETES" description="metadata.labels in the API server's protobuf or JSON encoding">2</validValue>
+        </enum>
+        <enum name="IndexState" encodingType="uint8" description="Whether queries use the index yet">
+            <validValue name="BUILDING" description="Existing keys are being added; queries are answered by a scan">1</validValue>
+            <validValue name="READY" description="Every key under the prefix is indexed">2</validValue>
+        </enum>
+
         <set name="PutFlags" encodingType="uint8" description="Options of a put">
             <choice name="previous" description="Reply with the pair that was there before">0</choice>
             <choice name="ignoreValue" description="Keep the key's value; the value sent must be empty">1</choice>
@@ -249,6 +274,13 @@
             <choice name="keysOnly" description="Leave out the values">0</choice>
             <choice name="countOnly" description="Only count: no pairs">1</choice>
             <choice name="serializable" description="Answer from this member alone; may be stale">2</choice>
+            <choice name="timings" description="End the reply with Timings">7</choice>
+        </set>
+        <set name="SelectFlags" encodingType="uint8" description="Options of a label query">
+            <choice name="keysOnly" description="Leave out the values">0</choice>
+            <choice name="countOnly" description="Only count: no pairs">1</choice>
+            <choice name="serializable" description="Answer from this member alone; may be stale">2</choice>
+            <choice name="skipCount" description="Stop at the limit, as pagination should: count is then the number of pairs sent">3</choice>
             <choice name="timings" description="End the reply with Timings">7</choice>
         </set>
         <set name="DeleteRangeFlags" encodingType="uint8" description="Options of a deletion">
@@ -277,6 +309,8 @@
         <set name="EventFlags" encodingType="uint8" description="What kind of change">
             <choice name="deleted" description="The key was deleted; else it was put">0</choice>
             <choice name="previous" description="The pair as it was before follows as one KeyValue">1</choice>
+            <choice name="entered" description="Selector watch: the key matches now and did not before">2</choice>
+            <choice name="left" description="Selector watch: the key matched and no longer does; a put, or with `deleted` a deletion">3</choice>
         </set>
         <set name="ReplyFlags" encodingType="uint8" description="What any reply may say with one bit">
             <choice name="partial" description="More frames follow for this correlationId">0</choice>
@@ -546,6 +580,56 @@
         <data name="name" id="3" type="varBytes" description="The user or role, for USER and ROLE"/>
     </sbe:message>
 
+    <!-- Label indexes -->
+
+    <sbe:message name="IndexCreateRequest" id="70" semanticType="REQUEST" sinceVersion="2" description="Creates a label index, which is then built in the background; needs root">
+        <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
+        <field name="sessionId" id="2" type="int64" description="Exactly-once session; 0: none"/>
+        <field name="sequence" id="3" type="int64" description="Number of the write within its session; 0: none"/>
+        <field name="format" id="4" type="LabelFormat" description="How labels are read"/>
+        <data name="name" id="5" type="varText" description="1 to 63 letters, digits, dots, hyphens and underscores"/>
+        <data name="prefix" id="6" type="varBytes" description="Keys to index; empty: all. It may not overlap another index's"/>
+        <data name="labelsPointer" id="7" type="varText" description="JSON: RFC 6901 pointer, empty for the whole value; KUBERNETES: empty"/>
+    </sbe:message>
+    <sbe:message name="IndexDropRequest" id="71" semanticType="REQUEST" sinceVersion="2" description="Drops an index and ends its selector watches; needs root">
+        <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
+        <field name="sessionId" id="2" type="int64" description="Exactly-once session; 0: none"/>
+        <field name="sequence" id="3" type="int64" description="Number of the write within its session; 0: none"/>
+        <data name="name" id="4" type="varText" description="Index"/>
+    </sbe:message>
+    <sbe:message name="IndexListRequest" id="72" semanticType="REQUEST" sinceVersion="2" description="Lists the indexes with their progress, linearizably; needs root">
+        <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
+    </sbe:message>
+    <sbe:message name="SelectRequest" id="73" semanticType="REQUEST" sinceVersion="2" description="Reads the keys of a range whose labels match; answered by RangeReply, whose count is that of all matches">
+        <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
+        <field name="revision" id="2" type="int64" description="Revision to read at; 0 or less: the newest"/>
+        <field name="pairLimit" id="3" type="int64" description="Pairs at most; 0 or less: no limit"/>
+        <field name="flags" id="4" type="SelectFlags" description="Options"/>
+        <data name="key" id="5" type="varBytes" description="First key; must not be empty"/>
+        <data name="rangeEnd" id="6" type="varBytes" description="As in RangeRequest"/>
+        <data name="selector" id="7" type="varText" description="Kubernetes label selector; empty: everything"/>
+    </sbe:message>
+    <sbe:message name="SelectWatchRequest" id="74" semanticType="REQUEST" sinceVersion="2" description="Watches the keys of a range whose labels match">
+        <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
+        <field name="watchId" id="2" type="int64" description="As in WatchCreateRequest"/>
+        <field name="startRevision" id="3" type="int64" description="First revision to be told of; 0: the next one"/>
+        <field name="flags" id="4" type="WatchFlags" description="Options; for noPut and noDelete, an event flagged `left` is a deletion"/>
+        <data name="key" id="5" type="varBytes" description="First key; empty: from the very first"/>
+        <data name="rangeEnd" id="6" type="varBytes" description="As in RangeRequest"/>
+        <data name="selector" id="7" type="varText" description="Kubernetes label selector; empty: everything"/>
+    </sbe:message>
+    <sbe:message name="IndexBuildRequest" id="75" semanticType="INTERNAL" sinceVersion="2" description="Adds the next keys to the first index that is being built, if any">
+        <field name="correlationId" id="1" type="int64" description="0"/>
+        <field name="sessionId" id="2" type="int64" description="0"/>
+        <field name="sequence" id="3" type="int64" description="0"/>
+        <field name="entryLimit" id="4" type="int32" description="The slice ends with the key that reaches this many index entries"/>
+        <field name="byteLimit" id="5" type="int32" description="Or this many bytes of keys and values"/>
+    </sbe:message>
+    <sbe:message name="IndexPurgeRequest" id="76" semanticType="INTERNAL" sinceVersion="2" description="Removes the next entries of the first dropped index, if any">
+        <field name="correlationId" id="1" type="int64" description="0"/>
+        <field name="entryLimit" id="2" type="int32" description="Entries at most"/>
+    </sbe:message>
+
     <!-- Parts of replies -->
 
     <sbe:message name="KeyValue" id="50" semanticType="REPLY_PART" description="One pair, as part of a reply">
@@ -571,6 +655,17 @@
         <field name="durableNs" id="2" type="int64" description="ns from taken up to committed (reads: to confirmed)"/>
         <field name="appliedNs" id="3" type="int64" description="ns from committed to executed"/>
         <field name="repliedNs" id="4" type="int64" description="ns from executed to handed to the network"/>
+    </sbe:message>
+    <sbe:message name="IndexItem" id="55" semanticType="REPLY_PART" sinceVersion="2" description="One index of an IndexReply">
+        <field name="keyCount" id="1" type="int64" description="Keys under the prefix"/>
+        <field name="indexedCount" id="2" type="int64" description="Those that are indexed; equal to keyCount when READY"/>
+        <field name="unparsableCount" id="3" type="int64" description="Indexed keys whose value cannot be parsed"/>
+        <field name="readyRevision" id="4" type="int64" description="Queries from this revision on use the index; 0 while BUILDING"/>
+        <field name="format" id="5" type="LabelFormat" description="How labels are read"/>
+        <field name="state" id="6" type="IndexState" description="Whether it is built"/>
+        <data name="name" id="7" type="varText" description="Name"/>
+        <data name="prefix" id="8" type="varBytes" description="Prefix"/>
+        <data name="labelsPointer" id="9" type="varText" description="As in IndexCreateRequest"/>
     </sbe:message>
     <sbe:message name="AlarmItem" id="54" semanticType="REPLY_PART" description="One alarm of an AlarmReply">
         <field name="memberId" id="1" type="int64" description="Member that it is about"/>
@@ -826,6 +921,13 @@
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
         <data name="token" id="5" type="varText" description="For ClientHello.credentials and SetCredentials"/>
+    </sbe:message>
+    <sbe:message name="IndexReply" id="170" semanticType="REPLY" sinceVersion="2" description="The index that was created or dropped, or all; indexCount IndexItem messages follow">
+        <field name="correlationId" id="1" type="int64" description="The request's"/>
+        <field name="revision" id="2" type="int64" description="Newest revision"/>
+        <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
+        <field name="flags" id="4" type="ReplyFlags" description="partial"/>
+        <field name="indexCount" id="5" type="uint32" description="Indexes that follow"/>
     </sbe:message>
     <sbe:message name="Continuation" id="198" semanticType="REPLY" description="Further parts of a long reply follow">
         <field name="correlationId" id="1" type="int64" description="The request's"/>

@@ -86,7 +86,17 @@ public enum ApiError {
     DOWNGRADE_UNSUPPORTED(
             ErrorCode.UNIMPLEMENTED,
             "stele: ",
-            "downgrade is not supported; to keep a rollback possible, upgrade with --feature-level-max");
+            "downgrade is not supported; to keep a rollback possible, upgrade with --feature-level-max"),
+    /** This one and the following are sent with a detail that names the cause. */
+    SELECTOR_INVALID(ErrorCode.INVALID_ARGUMENT, "stele: ", "invalid label selector"),
+    INDEX_INVALID(ErrorCode.INVALID_ARGUMENT, "stele: ", "invalid index definition"),
+    INDEX_EXISTS(ErrorCode.ALREADY_EXISTS, "stele: ", "index already exists"),
+    INDEX_OVERLAPS(ErrorCode.FAILED_PRECONDITION, "stele: ", "the prefix overlaps that of another index"),
+    TOO_MANY_INDEXES(ErrorCode.FAILED_PRECONDITION, "stele: ", "too many indexes"),
+    INDEX_NOT_FOUND(ErrorCode.NOT_FOUND, "stele: ", "index not found"),
+    RANGE_NOT_INDEXED(ErrorCode.FAILED_PRECONDITION, "stele: ", "no index covers the key range"),
+    /** The reason of a cancelled selector watch. */
+    INDEX_DROPPED(ErrorCode.FAILED_PRECONDITION, "stele: ", "the index was dropped");
 
     private final ErrorCode code;
     private final String text;
