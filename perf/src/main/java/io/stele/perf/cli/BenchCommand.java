@@ -58,6 +58,8 @@ public final class BenchCommand implements Callable<Integer> {
         }
         root.addSubcommand(new SuiteCommand(console));
         root.addSubcommand(new VersusCommand(console));
+        root.addSubcommand(new EverydayCommand(console));
+        root.addSubcommand(new LargeCommand(console));
         root.addSubcommand(new DiskCommand(console));
         root.addSubcommand(new SpaceCommand(console));
         root.addSubcommand(new CrashCommand(console));

@@ -8,6 +8,7 @@ import io.stele.perf.report.Summary;
 import io.stele.perf.report.TextTable;
 import io.stele.perf.versus.BenchCluster;
 import io.stele.perf.versus.ClusterAdmin;
+import io.stele.perf.versus.Side;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,7 +133,8 @@ final class VersusCommand implements Callable<Integer> {
         String program = isEtcd
                 ? etcd
                 : Path.of(System.getProperty("stele.home", ""), "bin", "stele").toString();
-        BenchCluster cluster = BenchCluster.start(program, admin, directory.resolve(name), members, isSecure);
+        BenchCluster cluster =
+                BenchCluster.start(new Side(admin, program, List.of()), directory.resolve(name), members, isSecure);
         clusters.put(name, cluster);
         return new Contender(name, isEtcd ? "etcd" : "stele", cluster);
     }

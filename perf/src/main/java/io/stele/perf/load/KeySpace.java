@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
  */
 public final class KeySpace {
     private static final int BLOCK_LENGTH = 1 << 20;
+    private static final int HASH_DIGITS = 16;
 
     private final byte[] prefix;
     private final byte[] end;
@@ -19,6 +20,7 @@ public final class KeySpace {
     private final long keyCount;
     private final int valueLength;
     private final byte[] values;
+    private final boolean isHashed;
 
     // Key n is number n / part * whole + first + n % part: all keys where whole and part are 1.
     private final long whole;
@@ -26,7 +28,11 @@ public final class KeySpace {
     private final long part;
 
     public KeySpace(String prefix, int keyLength, long keyCount, int valueLength, long seed) {
-        int needed = lengthNeeded(prefix, keyCount);
+        this(prefix, keyLength, keyCount, valueLength, seed, false);
+    }
+
+    private KeySpace(String prefix, int keyLength, long keyCount, int valueLength, long seed, boolean isHashed) {
+        int needed = isHashed ? prefix.length() + HASH_DIGITS : lengthNeeded(prefix, keyCount);
         if (keyLength < needed) {
             throw new IllegalArgumentException("keys of " + keyLength + " bytes cannot hold " + needed);
         }
@@ -38,6 +44,7 @@ public final class KeySpace {
         this.valueLength = valueLength;
         this.values = new byte[BLOCK_LENGTH + valueLength];
         new SplittableRandom(seed).nextBytes(values);
+        this.isHashed = isHashed;
         this.whole = 1;
         this.first = 0;
         this.part = 1;
@@ -53,9 +60,15 @@ public final class KeySpace {
         this.keyCount = all.keyCount / whole * part;
         this.valueLength = all.valueLength;
         this.values = all.values;
+        this.isHashed = all.isHashed;
         this.whole = whole;
         this.first = first;
         this.part = part;
+    }
+
+    /** Keys with a hexadecimal hash of their number after the prefix: distinct, and in random order when loaded. */
+    public static KeySpace hashed(String prefix, int keyLength, long keyCount, int valueLength, long seed) {
+        return new KeySpace(prefix, keyLength, keyCount, valueLength, seed, true);
     }
 
     /** One key of every {@code n}, the first. Its range is still that of all keys. */
@@ -81,10 +94,23 @@ public final class KeySpace {
     public void number(byte[] key, long number) {
         assert number >= 0 && number < keyCount : number;
         long rest = number / part * whole + first + number % part;
-        for (int i = keyLength - 1; i >= prefix.length; i--) {
+        int digitsFrom = prefix.length;
+        if (isHashed) {
+            for (long hash = mix(rest); digitsFrom < prefix.length + HASH_DIGITS; hash <<= 4) {
+                key[digitsFrom++] = (byte) Character.forDigit((int) (hash >>> 60), 16);
+            }
+        }
+        for (int i = keyLength - 1; i >= digitsFrom; i--) {
             key[i] = (byte) ('0' + rest % 10);
             rest /= 10;
         }
+    }
+
+    /** The output function of SplitMix64, a permutation of all longs. */
+    static long mix(long number) {
+        long z = (number ^ (number >>> 30)) * 0xBF58476D1CE4E5B9L;
+        z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
+        return z ^ (z >>> 31);
     }
 
     public int keyLength() {

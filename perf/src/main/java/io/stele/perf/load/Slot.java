@@ -119,10 +119,7 @@ final class Slot implements Completion {
     /** SplitMix64. */
     private long nextRandom() {
         random += 0x9E3779B97F4A7C15L;
-        long z = random;
-        z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
-        z = (z ^ (z >>> 27)) * 0x94D049BB133111EBL;
-        return z ^ (z >>> 31);
+        return KeySpace.mix(random);
     }
 
     @Override

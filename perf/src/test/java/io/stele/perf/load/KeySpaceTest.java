@@ -78,4 +78,20 @@ class KeySpaceTest {
         assertEquals(6, KeySpace.lengthNeeded("k/", 1001));
         assertThrows(IllegalArgumentException.class, () -> new KeySpace("k/", 4, 1000, 10, 1));
     }
+
+    @Test
+    void shouldSpreadHashedKeysEvenlyWithoutRepeatingOne() {
+        KeySpace keys = KeySpace.hashed("k/", 20, 16_000, 1, 1);
+        Set<String> seen = new HashSet<>();
+        int[] countByFirstDigit = new int[16];
+        byte[] key = keys.newKey();
+        for (int n = 0; n < keys.keyCount(); n++) {
+            keys.number(key, n);
+            assertTrue(seen.add(new String(key, StandardCharsets.US_ASCII)));
+            countByFirstDigit[Character.digit(key[2], 16)]++;
+        }
+        for (int count : countByFirstDigit) {
+            assertEquals(1000, count, 150);
+        }
+    }
 }

@@ -1,0 +1,84 @@
+package io.stele.perf.versus;
+
+import io.stele.perf.load.BenchException;
+import io.stele.perf.load.KeySpace;
+import io.stele.perf.load.LoadRunner;
+import io.stele.perf.load.Phase;
+import io.stele.perf.load.PhaseListener;
+import io.stele.perf.load.PhaseResult;
+import io.stele.perf.load.Scenario;
+import io.stele.perf.load.Target;
+import io.stele.perf.target.Targets;
+import java.time.Duration;
+
+/** Connections to all members of a cluster, and load over them with the members' CPU time. */
+final class ClusterLoad implements AutoCloseable {
+    /** Divides evenly over one and three members. */
+    static final int CONNECTIONS = 9;
+
+    /** A phase's result, and the CPU time that all members used meanwhile. */
+    record Measured(PhaseResult result, long cpuNs) {
+        double cpuNsPerRequest() {
+            return (double) cpuNs / Math.max(1, result.all().getTotalCount());
+        }
+
+        double percentileNs(double percentile) {
+            return (double) result.all().getValueAtPercentile(percentile);
+        }
+    }
+
+    private final BenchCluster cluster;
+    private final Scoreboard board;
+    private final Target target;
+    private final LoadRunner runner;
+
+    /** Uses gRPC, unless {@code isNative} is set and the cluster is Stele. gRPC connects with the first request. */
+    ClusterLoad(BenchCluster cluster, boolean isNative, Scoreboard board) {
+        this.cluster = cluster;
+        this.board = board;
+        String protocol = isNative ? cluster.side().name() : "etcd";
+        target = Targets.open(protocol, cluster.memberEndpoints(), CONNECTIONS, 1);
+        try {
+            runner = new LoadRunner(target, CONNECTIONS);
+        } catch (RuntimeException e) {
+            target.close();
+            throw e;
+        }
+    }
+
+    /** A closed loop over random keys that ends after so many requests. */
+    static Phase counted(Scenario scenario, KeySpace keys, int clients, long total, long seed) {
+        return new Phase(scenario, keys, clients, total, 0, 0, false, false, 0, 0, seed);
+    }
+
+    /** A closed loop over random keys that ends after so long. */
+    static Phase timed(Scenario scenario, KeySpace keys, int clients, Duration duration, long seed) {
+        return new Phase(scenario, keys, clients, 0, duration.toNanos(), 0, false, false, 0, 0, seed);
+    }
+
+    Side side() {
+        return cluster.side();
+    }
+
+    /** Opens every connection with one serializable get. */
+    void connect(KeySpace keys) {
+        runner.connect(keys);
+    }
+
+    Measured run(Phase phase) throws InterruptedException {
+        long beforeNs = cluster.cpuNs();
+        PhaseResult result = runner.run(phase, PhaseListener.NONE);
+        long cpuNs = cluster.cpuNs() - beforeNs;
+        board.addFailures(side(), result.errors());
+        if (phase.scenario() == Scenario.RANGE && result.emptyCount() > 0) {
+            throw new BenchException(side().name() + " did not find " + result.emptyCount() + " keys that were put");
+        }
+        return new Measured(result, cpuNs);
+    }
+
+    @Override
+    public void close() {
+        runner.close();
+        target.close();
+    }
+}

@@ -1,0 +1,115 @@
+package io.stele.perf.versus;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.stele.gateway.etcdserverpb.CompactionRequest;
+import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
+import io.stele.gateway.etcdserverpb.KVGrpc;
+import io.stele.gateway.etcdserverpb.LeaseGrantRequest;
+import io.stele.gateway.etcdserverpb.LeaseGrpc;
+import io.stele.gateway.etcdserverpb.LeaseRevokeRequest;
+import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
+import io.stele.gateway.etcdserverpb.PutRequest;
+import io.stele.gateway.etcdserverpb.RangeRequest;
+import io.stele.gateway.etcdserverpb.StatusRequest;
+import io.stele.gateway.etcdserverpb.StatusResponse;
+import io.stele.gateway.etcdserverpb.TxnRequest;
+import io.stele.perf.load.Access;
+import io.stele.perf.load.KeySpace;
+import java.util.concurrent.TimeUnit;
+
+/** Single blocking gRPC calls to one member. A failure is thrown. */
+@SuppressWarnings("CheckReturnValue")
+final class GrpcCalls implements AutoCloseable {
+    private static final long TIMEOUT_SECONDS = 600;
+    private static final long LEASE_TTL_SECONDS = 3600;
+    private static final int TXN_OPERATIONS_MAX = 128;
+
+    private final ManagedChannel channel;
+
+    GrpcCalls(String endpoint) {
+        channel = Access.PLAINTEXT.channel(endpoint).build();
+    }
+
+    void put(String key) {
+        ByteString bytes = ByteString.copyFromUtf8(key);
+        kv().put(PutRequest.newBuilder().setKey(bytes).setValue(bytes).build());
+    }
+
+    void get(String key) {
+        kv().range(RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .build());
+    }
+
+    /** Grants a lease, puts every key with it, and returns its ID. */
+    long putWithLease(KeySpace keys) {
+        long lease = leases().leaseGrant(
+                        LeaseGrantRequest.newBuilder().setTTL(LEASE_TTL_SECONDS).build())
+                .getID();
+        byte[] key = keys.newKey();
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        for (long n = 0; n < keys.keyCount(); n++) {
+            keys.number(key, n);
+            txn.addSuccessBuilder()
+                    .getRequestPutBuilder()
+                    .setKey(ByteString.copyFrom(key))
+                    .setValue(ByteString.copyFrom(keys.values(), keys.valueOffset(n), keys.valueLength()))
+                    .setLease(lease);
+            if (txn.getSuccessCount() == TXN_OPERATIONS_MAX || n == keys.keyCount() - 1) {
+                kv().txn(txn.build());
+                txn.clear();
+            }
+        }
+        return lease;
+    }
+
+    void revoke(long lease) {
+        leases().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
+    }
+
+    long count(KeySpace keys) {
+        return kv().range(RangeRequest.newBuilder()
+                        .setKey(ByteString.copyFrom(keys.from()))
+                        .setRangeEnd(ByteString.copyFrom(keys.to()))
+                        .setCountOnly(true)
+                        .build())
+                .getCount();
+    }
+
+    void delete(String from, String to) {
+        kv().deleteRange(DeleteRangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(from))
+                .setRangeEnd(ByteString.copyFromUtf8(to))
+                .build());
+    }
+
+    /** Starts a compaction at the current revision. */
+    void compact() {
+        long revision = status().getHeader().getRevision();
+        kv().compact(CompactionRequest.newBuilder().setRevision(revision).build());
+    }
+
+    long term() {
+        return status().getRaftTerm();
+    }
+
+    @Override
+    public void close() {
+        channel.shutdownNow();
+    }
+
+    private StatusResponse status() {
+        return MaintenanceGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .status(StatusRequest.getDefaultInstance());
+    }
+
+    private KVGrpc.KVBlockingStub kv() {
+        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private LeaseGrpc.LeaseBlockingStub leases() {
+        return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+}

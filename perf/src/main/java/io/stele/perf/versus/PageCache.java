@@ -1,0 +1,33 @@
+package io.stele.perf.versus;
+
+import io.stele.perf.load.BenchException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.stream.Stream;
+
+/** Drops one directory's files from the page cache, with GNU {@code dd}. It needs no privileges. */
+final class PageCache {
+    private PageCache() {}
+
+    /** No process may have the files mapped. */
+    static void evict(Path directory) throws IOException, InterruptedException {
+        try (Stream<Path> paths = Files.walk(directory)) {
+            for (Path file : paths.filter(Files::isRegularFile).toList()) {
+                try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                    channel.force(false); // dirty pages cannot be dropped
+                }
+                Process dd = new ProcessBuilder("dd", "if=" + file, "iflag=nocache", "count=0", "status=none")
+                        .redirectErrorStream(true)
+                        .start();
+                String output = new String(dd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+                if (dd.waitFor() != 0) {
+                    throw new BenchException("cannot drop " + file + " from the page cache: " + output.strip());
+                }
+            }
+        }
+    }
+}
