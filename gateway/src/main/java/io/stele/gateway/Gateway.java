@@ -14,6 +14,8 @@ import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.port.GatewayThreads;
 import io.stele.gateway.port.GrpcLog;
 import io.stele.gateway.port.HandedServerChannel;
+import io.stele.gateway.port.HeaderBudget;
+import io.stele.gateway.port.OpenCalls;
 import io.stele.gateway.port.PartialBudget;
 import io.stele.gateway.port.PartialMessages;
 import io.stele.gateway.port.PartialRequests;
@@ -51,6 +53,9 @@ final class Gateway implements AutoCloseable {
     private static final long UNREAD_BYTES_MAX = 64 * 1024 * 1024;
     /** No thread has less: the longest answer to a transaction is 20 MB. */
     private static final long UNREAD_BYTES_MIN = 16 * 1024 * 1024;
+
+    /** Open calls and their headers may take one part in so many of the heap. */
+    private static final int HEADER_HEAP_SHARE = 4;
 
     private static final int METADATA_BYTES_MAX = 16 * 1024;
     private static final int FLOW_CONTROL_WINDOW = 1024 * 1024;
@@ -99,6 +104,13 @@ final class Gateway implements AutoCloseable {
         }
     };
 
+    private final FastThreadLocal<HeaderBudget> headers = new FastThreadLocal<>() {
+        @Override
+        protected HeaderBudget initialValue() {
+            return new HeaderBudget(Runtime.getRuntime().maxMemory() / HEADER_HEAP_SHARE / threads.executorCount());
+        }
+    };
+
     /** Must not be called on one of the threads given, for it waits for them. */
     Gateway(FaceContext context, GatewayThreads threads) {
         this.context = context;
@@ -122,7 +134,7 @@ final class Gateway implements AutoCloseable {
         List<HttpSite> more = context.settings().enableV2()
                 ? List.of(new VersionTwo(calls::get, context.memberName(), context.serverVersion()))
                 : List.of();
-        http = new HttpServer(methods, calls::get, context, more);
+        http = new HttpServer(methods, calls::get, headers::get, context, more);
         server = open(context.settings());
     }
 
@@ -136,6 +148,7 @@ final class Gateway implements AutoCloseable {
                 .workerEventLoopGroup(threads)
                 .directExecutor()
                 .addStreamTracerFactory(new PartialMessages(partial::get))
+                .addStreamTracerFactory(new OpenCalls(() -> headers.get().of(unread.get().current().channel())))
                 .addStreamTracerFactory(methods.traffic())
                 .maxInboundMessageSize(context.requestBytesMax() + MESSAGE_SLACK_BYTES)
                 .maxInboundMetadataSize(METADATA_BYTES_MAX)

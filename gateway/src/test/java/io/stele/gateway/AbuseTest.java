@@ -27,6 +27,7 @@ import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.etcdserverpb.WatchResponse;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -94,6 +95,19 @@ class AbuseTest {
                 client.headers(2 * i + 1, true, RawHttp2.REQUEST);
                 client.frame(RawHttp2.RST_STREAM, 0, 2 * i + 1, new byte[] {0, 0, 0, 8});
             }));
+        }
+    }
+
+    @Test
+    void shouldCloseAConnectionThatFillsTheHeapWithTokensOfOpenCalls() throws IOException {
+        ByteArrayOutputStream block = new ByteArrayOutputStream();
+        block.writeBytes(RawHttp2.REQUEST);
+        block.writeBytes(RawHttp2.header("token", "x".repeat(15_000)));
+        byte[] headers = block.toByteArray();
+        try (RawHttp2 client = new RawHttp2(node.port())) {
+            client.hello();
+            assertTrue(client.sendUntilHungUp(
+                    9_900, i -> client.frame(RawHttp2.HEADERS, RawHttp2.END_HEADERS, 2 * i + 1, headers)));
         }
     }
 

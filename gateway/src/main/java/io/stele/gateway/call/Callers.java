@@ -10,6 +10,9 @@ import io.stele.transport.client.ChannelCaller;
 public final class Callers {
     private static final String BEARER = "Bearer ";
 
+    /** Covers simple tokens and JWTs. A longer token is not kept beyond its call, where no budget would count it. */
+    private static final int KEPT_TOKEN_LENGTH_MAX = 2048;
+
     /** Reused while a connection repeats its token, which lets the node skip verifying the token again. */
     private static final AttributeKey<Caller> PREVIOUS = AttributeKey.valueOf(Callers.class, "previous");
 
@@ -22,7 +25,7 @@ public final class Callers {
         Caller caller = previous.get();
         if (caller == null || !caller.token().equals(token)) {
             caller = ChannelCaller.of(channel).withToken(token);
-            previous.set(caller);
+            previous.set(token.length() <= KEPT_TOKEN_LENGTH_MAX ? caller : null);
         }
         return caller;
     }

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.node.NodeCalls;
+import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadAnswers;
 import io.stele.transport.client.FaceContext;
@@ -28,6 +29,7 @@ public final class HttpServer {
     private static final int IDLE_SECONDS_MAX = 60;
 
     private final MethodTable methods;
+    private final Supplier<HeaderBudget> headerBudget;
     private final JsonRoutes routes;
     private final HttpAccess access;
     private final Pages pages;
@@ -35,8 +37,9 @@ public final class HttpServer {
     private final int bodyLengthMax;
 
     /** {@code more}: what is served beside the API. */
-    public HttpServer(MethodTable methods, Supplier<NodeCalls> calls, FaceContext context, List<HttpSite> more) {
+    public HttpServer(MethodTable methods, Supplier<NodeCalls> calls, Supplier<HeaderBudget> headerBudget, FaceContext context, List<HttpSite> more) {
         this.methods = methods;
+        this.headerBudget = headerBudget;
         sites = List.copyOf(more);
         access = context.settings().http();
         routes = new JsonRoutes(access.servesJson());
@@ -58,11 +61,12 @@ public final class HttpServer {
     private void serve(
             Channel channel, PartialRequests requests, UnreadAnswers unread, ByteBuf received, boolean onlyMetrics) {
         HttpDoor door = new HttpDoor(access);
+        MeteredHeaders headers = new MeteredHeaders(headerBudget.get().of(channel), LINE_LENGTH_MAX + HEADERS_LENGTH_MAX);
         // How many requests may wait is not the codec's to say: what they take is on a budget.
         channel.pipeline()
                 .addLast(unread)
                 .addLast(new IdleStateHandler(true, 0, 0, IDLE_SECONDS_MAX, TimeUnit.SECONDS))
-                .addLast(new HttpServerCodec(DECODING, Integer.MAX_VALUE))
+                .addLast(headers.beforeCodec(), new HttpServerCodec(DECODING, Integer.MAX_VALUE), headers.afterCodec())
                 .addLast(new MeteredAggregator(bodyLengthMax, requests))
                 .addLast(door)
                 .addLast(new HttpHandler(methods, routes, pages, sites, door, requests, unread, onlyMetrics));

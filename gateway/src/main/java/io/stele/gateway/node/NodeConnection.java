@@ -156,7 +156,7 @@ public final class NodeConnection implements LocalHandler {
     }
 
     private boolean hold(Caller caller, DirectBuffer buffer, int length) {
-        if (!budget.hold(length)) {
+        if (!budget.hold(length + caller.token().length())) {
             return false;
         }
         ByteBuf copy = PooledByteBufAllocator.DEFAULT.directBuffer(length, length);
@@ -223,9 +223,9 @@ public final class NodeConnection implements LocalHandler {
     }
 
     private void forgetFirst() {
-        ByteBuf first = waiting.poll().bytes;
-        int length = first.readableBytes();
-        first.release();
+        Waiting first = waiting.poll();
+        int length = first.bytes.readableBytes() + first.caller.token().length();
+        first.bytes.release();
         budget.release(length);
     }
 

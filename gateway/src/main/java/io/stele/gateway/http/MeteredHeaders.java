@@ -1,0 +1,76 @@
+package io.stele.gateway.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.stele.gateway.port.HeaderBudget;
+import java.util.Map;
+
+/**
+ * Charges a connection's longest request head, complete or not, to the {@link HeaderBudget}. The codec's buffer and the
+ * cached login keep that much for the life of the connection.
+ */
+final class MeteredHeaders {
+    /** In the codec's buffer, as parsed headers, and as a token. */
+    private static final int COPY_COUNT = 3;
+
+    private final HeaderBudget.Account account;
+    private final int lengthMax;
+    private int longest;
+    private int partialLength;
+    private boolean isInBody;
+
+    /** What the codec has passed on during the current read; a pipelined head may follow it. */
+    private int decodedLength;
+
+    MeteredHeaders(HeaderBudget.Account account, int lengthMax) {
+        this.account = account;
+        this.lengthMax = lengthMax;
+    }
+
+    ChannelHandler beforeCodec() {
+        return new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object message) {
+                int length = message instanceof ByteBuf bytes ? bytes.readableBytes() : 0;
+                decodedLength = 0;
+                context.fireChannelRead(message);
+                int rest = decodedLength == 0 ? partialLength + length : length - decodedLength;
+                partialLength = isInBody ? 0 : Math.max(0, Math.min(lengthMax, rest));
+                charge(partialLength);
+            }
+        };
+    }
+
+    ChannelHandler afterCodec() {
+        return new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object message) {
+                isInBody = !(message instanceof LastHttpContent);
+                if (message instanceof HttpRequest request) {
+                    int length = request.uri().length();
+                    for (Map.Entry<String, String> header : request.headers()) {
+                        length += header.getKey().length() + header.getValue().length();
+                    }
+                    decodedLength += length;
+                    charge(length);
+                }
+                if (message instanceof HttpContent body) {
+                    decodedLength += body.content().readableBytes();
+                }
+                context.fireChannelRead(message);
+            }
+        };
+    }
+
+    private void charge(int length) {
+        if (length > longest) {
+            account.hold((long) COPY_COUNT * (length - longest));
+            longest = length;
+        }
+    }
+}
