@@ -189,14 +189,16 @@ final class Page {
                 return order < 0 ? ~firstKeyed : ~count;
             }
         }
-        return searchSlots(b, p, stride, firstKeyed, key, prefix);
+        return searchSlots(b, p, stride, firstKeyed, key, prefix, null);
     }
 
     /**
      * {@link #search} among keys that are taken to share their first {@code prefix} bytes with the key. What it finds
      * if they do not is no key's place; to look at their prefix would cost a cache line.
+     *
+     * @param ahead prefetches for each entry that may be the key's; may be null
      */
-    static int searchSlots(UnsafeBuffer b, int p, int stride, int firstKeyed, SearchKey key, int prefix) {
+    static int searchSlots(UnsafeBuffer b, int p, int stride, int firstKeyed, SearchKey key, int prefix, PageGuard ahead) {
         int head = key.head(prefix);
         int low = firstKeyed;
         int high = count(b, p) - 1;
@@ -205,6 +207,9 @@ final class Page {
             int order = Integer.compare(head, b.getInt(slot(p, stride, middle) + SLOT_HEAD));
             if (order == 0) {
                 int entry = entry(b, p, stride, middle);
+                if (ahead != null) {
+                    ahead.prefetch(entry);
+                }
                 order = key.compareTo(b, entry + ENTRY_KEY, keyLength(b, entry), prefix);
                 if (order == 0) {
                     return middle;

@@ -17,6 +17,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * page's and its children's CRC fields are left out, because a checkpoint fills them in from another thread.
  */
 final class PageGuard {
+    private static final int CACHE_LINE_BYTES = 64;
+    private static final int PREFETCH_BYTES_MAX = 512;
+    private static final int PREFETCH_SLOT_BYTES = 896;
+
     private final Pages pages;
     private final UnsafeBuffer masked = new UnsafeBuffer(new byte[SECTOR_BYTES]);
     private PageChecksum checksum;
@@ -30,6 +34,13 @@ final class PageGuard {
     private long checkedLow;
 
     private long checkedHigh;
+
+    /** The length of the entry verified last, as an estimate for the next one. */
+    private int lastEntryBytes;
+
+    /** Keeps the compiler from removing the prefetching loads. */
+    @SuppressWarnings("UnusedVariable")
+    private int prefetched;
 
     PageGuard(Pages pages) {
         this.pages = pages;
@@ -92,8 +103,35 @@ final class PageGuard {
         if (sums != null) {
             checkSlots(index, index + 1);
             int entry = Page.entry(b, p, stride, index);
-            check(entry, Page.entryBytes(b, entry));
+            lastEntryBytes = Page.entryBytes(b, entry);
+            check(entry, lastEntryBytes);
         }
+    }
+
+    /** Loads the header and the first slots of the page to be visited, which a binary search would miss in turn. */
+    void prefetchSlots(UnsafeBuffer buffer, int page) {
+        int sum = 0;
+        for (int at = 0, end = Math.min(PREFETCH_SLOT_BYTES, pages.blockBytes()); at < end; at += CACHE_LINE_BYTES) {
+            sum += buffer.getByte(page + at);
+        }
+        prefetched = sum;
+    }
+
+    /**
+     * Loads an entry's sectors and their checksums. These loads do not depend on each other, so the processor waits
+     * for memory once, and not once for the key, the checksums and each further cache line.
+     */
+    void prefetch(int entry) {
+        int pageEnd = p + Page.blockCount(b, p) * pages.blockBytes(); // the next block may be unreadable
+        int end = Math.min(entry + Math.min(lastEntryBytes, PREFETCH_BYTES_MAX), pageEnd - 1);
+        if (sums == null || entry > end) {
+            return;
+        }
+        int sum = sums.getInt(sumOffset(entry));
+        for (int at = entry & -SECTOR_BYTES; at <= (end | (SECTOR_BYTES - 1)); at += CACHE_LINE_BYTES) {
+            sum += b.getByte(at);
+        }
+        prefetched = sum;
     }
 
     void check(int offset, int length) {

@@ -168,7 +168,7 @@ final class Reclaimer {
         TreePath path = tree.path();
         path.begin();
         path.descend(sweepKey);
-        path.checkWhole();
+        path.checkBranches();
         int pageBlocks = tree.writer().pageBytes() / pages.blockBytes();
         if (!store.canReserve(GROUP_MAX + 2 * path.height(), Math.max(pageBlocks, longest(path)))) {
             return 0;
@@ -198,7 +198,10 @@ final class Reclaimer {
         return longest;
     }
 
-    /** Leaves from the path's on, below the same parent and as long as each other. */
+    /**
+     * Leaves from the path's on, below the same parent and as long as each other. Most groups are left as they are, so
+     * a leaf is verified as a whole only when it is packed or moved.
+     */
     private int gather(TreePath path) {
         int leaf = path.leaf();
         group[0] = path.blocks[leaf];
@@ -212,7 +215,6 @@ final class Reclaimer {
         while (count < GROUP_MAX && first + count < Page.count(parent, pp)) {
             int block = Page.child(parent, pp, first + count);
             pages.check(block, Page.childCrc(parent, pp, first + count), treeId, 0);
-            pages.checkWhole(block);
             if (pages.pageBytes(block) != pages.pageBytes(group[0])) {
                 break;
             }
@@ -244,6 +246,9 @@ final class Reclaimer {
         int pageCountMax = count - Math.max(1, count / share);
         if (pagesNeeded(count, bytes) > pageCountMax) {
             return false; // as most are: told without a look at their entries
+        }
+        for (int i = 0; i < count; i++) {
+            pages.checkWhole(group[i]);
         }
         int pageCount = plan(count, bytes);
         assert pageCount >= pagesNeeded(count, bytes) : "packed by more than there is";
@@ -386,6 +391,7 @@ final class Reclaimer {
                 path.indexes[leaf - 1] = first + i;
                 path.enterChild(leaf - 1);
             }
+            path.visit(leaf).checkSlots(0, path.count(leaf));
             for (int depth = 0; depth <= leaf; depth++) {
                 if (mayMove(path.blocks[depth], Page.blockCount(path.buffers[depth], path.offsets[depth]))) {
                     move(tree, depth);
@@ -394,6 +400,7 @@ final class Reclaimer {
             }
             moved += relocateRuns(tree, budget - moved);
             if (moved >= budget && path.count(leaf) > 0) {
+                path.guard(leaf).checkKey(0);
                 int entry = Page.entry(path.buffers[leaf], path.offsets[leaf], LEAF_SLOT_BYTES, 0);
                 sweepKey.set(path.buffers[leaf], entry + ENTRY_KEY, Page.keyLength(path.buffers[leaf], entry));
             }
@@ -430,6 +437,7 @@ final class Reclaimer {
             if (!Page.isOverflow(path.buffers[leaf], path.offsets[leaf], i)) {
                 continue;
             }
+            path.guard(leaf).checkEntry(i);
             int ref = Page.value(
                     path.buffers[leaf], Page.entry(path.buffers[leaf], path.offsets[leaf], LEAF_SLOT_BYTES, i));
             int block = path.buffers[leaf].getInt(ref + RUN_BLOCK);

@@ -56,8 +56,15 @@ final class TreePath {
         return guard;
     }
 
+    /** Verifies the branches of a complete path, whole. */
+    void checkBranches() {
+        for (int depth = 0; depth < leaf(); depth++) {
+            pages.checkWhole(blocks[depth]);
+        }
+    }
+
     /** Verifies the pages entered, whole. */
-    void checkWhole() {
+    private void checkWhole() {
         for (int depth = 0; depth <= entered; depth++) {
             pages.checkWhole(blocks[depth]);
         }
@@ -97,17 +104,12 @@ final class TreePath {
             checkWhole();
             throw e;
         }
-        int leaf = leaf();
-        PageGuard guard = visit(leaf);
-        if (!found) {
+        if (found) {
+            guard(leaf()).checkEntry(indexes[leaf()]);
+        } else {
             checkMiss();
-            return false;
         }
-        guard.checkEntry(indexes[leaf]);
-        if (!Page.isKey(buffers[leaf], offsets[leaf], PageDescriptor.LEAF_SLOT_BYTES, indexes[leaf], key)) {
-            throw pages.changed(blocks[leaf]); // the search took the common prefix from another entry
-        }
-        return true;
+        return found;
     }
 
     private void checkMiss() {
@@ -143,53 +145,31 @@ final class TreePath {
     }
 
     private boolean search(SearchKey key) {
-        int leaf = height - 1;
+        int leaf = leaf();
         for (int depth = 0; depth < leaf; depth++) {
             indexes[depth] = Page.searchChild(buffers[depth], offsets[depth], key);
             enterChild(depth);
         }
-        int index = Page.search(buffers[leaf], offsets[leaf], PageDescriptor.LEAF_SLOT_BYTES, 0, key);
+        guard(leaf).prefetchSlots(buffers[leaf], offsets[leaf]);
+        int index = searchLeaf(buffers[leaf], offsets[leaf], key, visit(leaf));
         indexes[leaf] = index >= 0 ? index : ~index;
         return index >= 0;
     }
 
-    /**
-     * {@link #descend} for a key that is likely to be there: true if it is and the path leads to it. False says
-     * nothing. Takes each page's keys to begin as the key does, and looks whether that was right at the end only: a
-     * key that has been found is in its place, whichever way led there.
-     */
-    boolean guess(SearchKey key) {
-        try {
-            if (!searchWithoutPrefixes(key)) {
-                return false;
+    /** The leaf's common prefix is in its first entry. Reading it costs a cache miss, which a hit can do without. */
+    private int searchLeaf(UnsafeBuffer b, int p, SearchKey key, PageGuard guard) {
+        int prefix = Page.prefixLength(b, p);
+        if (prefix <= key.length()) {
+            int index = Page.searchSlots(b, p, PageDescriptor.LEAF_SLOT_BYTES, 0, key, prefix, guard);
+            if (index >= 0 && Page.isKey(b, p, PageDescriptor.LEAF_SLOT_BYTES, index, key)) {
+                return index;
             }
-        } catch (IndexOutOfBoundsException e) {
-            checkWhole();
-            throw e;
         }
-        visit(leaf()).checkEntry(indexes[leaf()]);
-        return true;
-    }
-
-    private boolean searchWithoutPrefixes(SearchKey key) {
-        int leaf = height - 1;
-        for (int depth = 0; depth <= leaf; depth++) {
-            UnsafeBuffer b = buffers[depth];
-            int p = offsets[depth];
-            int prefix = Page.prefixLength(b, p);
-            if (prefix > key.length()) {
-                return false;
-            }
-            int level = leaf - depth;
-            int index = Page.searchSlots(b, p, Page.stride(level), Page.firstKeyed(level), key, prefix);
-            if (level == 0) {
-                indexes[leaf] = index;
-                return index >= 0 && Page.isKey(b, p, PageDescriptor.LEAF_SLOT_BYTES, index, key);
-            }
-            indexes[depth] = index >= 0 ? index : ~index - 1;
-            enterChild(depth);
+        int index = Page.search(b, p, PageDescriptor.LEAF_SLOT_BYTES, 0, key);
+        if (index >= 0) { // the first entry has the key's prefix, and this one does not
+            throw pages.changed(blocks[leaf()]);
         }
-        return false;
+        return index;
     }
 
     /** Goes to the first entry below the page at {@code depth}. */
