@@ -48,9 +48,9 @@ public final class Durations implements DurationBuckets {
     }
 
     public void record(long ns) {
-        int bucket = ns <= firstBoundNs
-                ? 0
-                : Math.min(lastBucket, Long.SIZE - Long.numberOfLeadingZeros((ns - 1) / firstBoundNs));
+        // The bound with as many bits as ns, or the next one. A division would cost more than all the rest.
+        int bucket = Math.max(0, Long.numberOfLeadingZeros(firstBoundNs) - Long.numberOfLeadingZeros(Math.max(0, ns)));
+        bucket = Math.min(lastBucket, ns > firstBoundNs << bucket ? bucket + 1 : bucket);
         cells.lazySet(bucket, cells.getPlain(bucket) + 1);
         cells.lazySet(sum(), cells.getPlain(sum()) + ns);
     }

@@ -38,6 +38,7 @@ public final class Responder {
 
     private final ReplySplitter splitter = new ReplySplitter();
     private ErrorCode streamOutcome = ErrorCode.OK;
+    private long lastReplyNs;
 
     public Responder(
             ClientLink link,
@@ -53,6 +54,7 @@ public final class Responder {
         this.clock = clock;
         this.observer = observer;
         replies = new Replies(link);
+        lastReplyNs = clock.nanoTime();
     }
 
     public Envelope open(Origin origin, long connectionId, DirectBuffer buffer, int offset, int length, long nowNs) {
@@ -69,6 +71,11 @@ public final class Responder {
         return raft.term();
     }
 
+    /** When the last reply or part of one was sent. It saves a loop over requests a clock reading of its own. */
+    public long lastReplyNs() {
+        return lastReplyNs;
+    }
+
     /** Resets and returns the shared encoder. */
     public ReplyEncoder beginReply() {
         reply.reset();
@@ -83,7 +90,7 @@ public final class Responder {
 
     /** Sends the shared encoder's content as the final reply. */
     public void complete(Envelope request) {
-        long nowNs = clock.nanoTime();
+        long nowNs = readClock();
         request.enter(Stage.SEND, nowNs);
         if (request.wantsTimings()) {
             reply.timings(
@@ -108,7 +115,7 @@ public final class Responder {
 
     /** Sends the shared encoder's content as a part of a longer reply. */
     public void sendPart(Envelope request) {
-        request.enter(Stage.SEND, clock.nanoTime());
+        request.enter(Stage.SEND, readClock());
         sendReply(request.connectionId());
     }
 
@@ -124,7 +131,7 @@ public final class Responder {
     /** Completes a request without a reply: a stream has taken it over, or its client is gone. */
     public void release(Envelope request, ErrorCode outcome) {
         request.notifyListener(outcome, null, 0);
-        long nowNs = clock.nanoTime();
+        long nowNs = readClock();
         request.enter(Stage.SEND, nowNs);
         end(request, outcome, nowNs);
     }
@@ -171,6 +178,11 @@ public final class Responder {
 
     public void onDisconnected(long connectionId) {
         replies.onDisconnected(connectionId);
+    }
+
+    private long readClock() {
+        lastReplyNs = clock.nanoTime();
+        return lastReplyNs;
     }
 
     private ReplyEncoder beginRefusal() {

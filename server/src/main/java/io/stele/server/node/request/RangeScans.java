@@ -88,7 +88,7 @@ final class RangeScans {
     }
 
     private boolean isOver(long beganNs) {
-        return clock.nanoTime() - beganNs >= CYCLE_NS_MAX;
+        return responder.lastReplyNs() - beganNs >= CYCLE_NS_MAX;
     }
 
     private boolean hasRoom(long connectionId) {
