@@ -94,6 +94,8 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
 
     final AtomicInteger puts = new AtomicInteger();
 
+    final AtomicInteger renewals = new AtomicInteger();
+
     /** Watches that were asked for; there will never be any events. */
     final AtomicInteger watches = new AtomicInteger();
 
@@ -260,6 +262,7 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
                     swallows.decrementAndGet();
                     return;
                 }
+                renewals.incrementAndGet();
                 keepAlive(correlationId);
             }
             case OpenSessionRequestDecoder.TEMPLATE_ID -> end = cluster.openSession(buffer, correlationId);

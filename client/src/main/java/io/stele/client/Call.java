@@ -49,6 +49,9 @@ abstract class Call<T> implements ReplyHandler {
 
     int tokenRefreshCount;
 
+    /** The thread that is starting the request; null afterwards. */
+    Thread starter;
+
     /** Whether the connection has failed, not the server refused. */
     boolean isLost;
 
@@ -64,7 +67,7 @@ abstract class Call<T> implements ReplyHandler {
         this.client = client;
         this.request = new HeapBuffer(request);
         this.isWrite = isWrite;
-        future = new ReplyFuture<>(client.networkThreadTest());
+        future = client.newFuture();
     }
 
     final void begin(long timeoutNs) {
@@ -114,6 +117,14 @@ abstract class Call<T> implements ReplyHandler {
             }
             return;
         }
+        if (client.isForStreams()) {
+            client.callbacks().runHandler(() -> read(buffer, offset, length, isPartial));
+        } else {
+            read(buffer, offset, length, isPartial);
+        }
+    }
+
+    private void read(DirectBuffer buffer, int offset, int length, boolean isPartial) {
         ReplyReader reader = new ReplyReader(identity);
         MessageSequence reply = new MessageSequence().wrap(buffer, offset, length);
         reply.next();
@@ -180,12 +191,19 @@ abstract class Call<T> implements ReplyHandler {
                 known == Outcome.UNKNOWN
                         ? new UnknownOutcomeException(code, text)
                         : new SteleException(code, known, text));
+        client.callbacks().queue().flush(); // results are flushed once per batch of replies
     }
 
     private void finish(T result, SteleException failure) {
-        if (future.settle(result, failure, isInternal ? Runnable::run : client.completions())) {
-            client.callbacks().onFinished(this, failure == null ? ErrorCode.OK : failure.code());
+        if (!future.settle(result, failure, deadlineNs)) {
+            return;
         }
+        if (isInternal || Thread.currentThread().equals(starter)) { // no application stage can be attached
+            future.run();
+        } else {
+            client.callbacks().complete(future);
+        }
+        client.callbacks().onFinished(this, failure == null ? ErrorCode.OK : failure.code());
     }
 
     /** Whether a refusal would have met an earlier attempt too, or shows that none was carried out. */

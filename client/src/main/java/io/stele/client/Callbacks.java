@@ -6,31 +6,75 @@ import io.stele.transport.codec.ErrorCode;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Delivers a client's results and notifications to application code, on the threads its settings ask for. */
 final class Callbacks implements Executor {
-    private final CallbackThreads threads = new CallbackThreads();
-    private final SerialExecutor stateChanges = new SerialExecutor(this);
+    /** How long the loss of a lease, or the end of the client, waits behind a blocked callback. */
+    private static final long URGENT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(200);
+
+    private final Executor threads = new ThreadPoolExecutor(
+            0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), CallbackThread::new);
+    private final CallbackQueue queue = new CallbackQueue(threads);
+    private final SerialExecutor stateChanges = new SerialExecutor(task -> threads.execute(() -> forward(task)));
     private final Executor executor;
+    private final boolean isDirect;
+    private final long timeoutNs;
     private final List<Consumer<ConnectionState>> connectionListeners;
     private final List<RequestListener> requestListeners;
     private ConnectionState state = ConnectionState.DISCONNECTED;
 
+    private static final class CallbackThread extends Thread {
+        CallbackThread(Runnable task) {
+            super(task, "stele-callback");
+            setDaemon(true);
+        }
+    }
+
     Callbacks(ClientContext context) {
         executor = context.callbackExecutor;
+        isDirect = context.directCallbacks;
+        timeoutNs = context.requestTimeoutNs;
         connectionListeners = List.copyOf(context.connectionListeners);
         requestListeners = List.copyOf(context.requestListeners);
     }
 
-    /** Even submitting to the application's executor may block or run the task, so no network thread does it. */
+    /** Runs a listener in its turn. */
     @Override
     public void execute(Runnable task) {
-        threads.execute(executor == null ? task : () -> forward(task));
+        queue.execute(() -> forward(task), System.nanoTime() + timeoutNs);
+    }
+
+    /** Completes a future in its turn. After a batch of replies, the caller flushes the {@link #queue}. */
+    void complete(ReplyFuture<?> future) {
+        if (isDirect) {
+            future.run();
+        } else if (!((mayRelease() || future.isAwaitedByCallback()) && future.wakeWaiter())) {
+            enqueue(future);
+        }
+    }
+
+    /** Even submitting to the application's executor may block or run the task, so no network thread does it. */
+    private void enqueue(ReplyFuture<?> future) {
+        if (executor == null) {
+            queue.add(future);
+        } else {
+            queue.execute(() -> forward(future), future.deadlineNs());
+        }
     }
 
     private void forward(Runnable task) {
+        if (executor == null) {
+            task.run();
+            return;
+        }
         try {
             executor.execute(task);
         } catch (RejectedExecutionException e) {
@@ -38,8 +82,38 @@ final class Callbacks implements Executor {
         }
     }
 
-    CallbackThreads threads() {
+    /** Whether a thread that waits for a result may take it without waiting for earlier callbacks. */
+    boolean mayRelease() {
+        return executor != null || queue.mayRelease();
+    }
+
+    /** Runs a stream's handler on the calling thread, but not at the same time as other callbacks. */
+    void runHandler(Runnable handler) {
+        if (isDirect || executor != null) {
+            handler.run();
+        } else {
+            queue.runInTurn(handler, System.nanoTime() + timeoutNs);
+        }
+    }
+
+    /** Keeps a blocked callback from delaying the queued ones for more than a second. */
+    void hurry() {
+        if (!queue.isIdle()) {
+            queue.execute(() -> {}, System.nanoTime() + URGENT_NS);
+        }
+    }
+
+    CallbackQueue queue() {
+        return queue;
+    }
+
+    /** For application code that has no place in the order of callbacks. */
+    Executor threads() {
         return threads;
+    }
+
+    boolean inCallback() {
+        return Thread.currentThread() instanceof CallbackThread || queue.hasTurn();
     }
 
     /** Reads the state under the lock, so that concurrent changes are reported in order. */
@@ -55,9 +129,20 @@ final class Callbacks implements Executor {
         if (requestListeners.isEmpty()) {
             return;
         }
-        long durationNs = System.nanoTime() - call.startNs;
+        long nowNs = System.nanoTime();
+        long durationNs = nowNs - call.startNs;
         String operation =
                 MessageTable.name(RequestFrame.templateId(call.request, 0)).replace("Request", "");
-        requestListeners.forEach(listener -> threads.execute(() -> listener.onRequest(operation, code, durationNs)));
+        for (RequestListener listener : requestListeners) {
+            queue.add(
+                    new CallbackQueue.Action(() -> listener.onRequest(operation, code, durationNs), nowNs + timeoutNs));
+        }
+    }
+
+    /** Waits until all callbacks and listeners have returned, or until the deadline. */
+    void awaitIdle(long deadlineNs) {
+        while (!(queue.isIdle() && stateChanges.isIdle()) && deadlineNs - System.nanoTime() > 0) {
+            LockSupport.parkNanos(POLL_NS);
+        }
     }
 }

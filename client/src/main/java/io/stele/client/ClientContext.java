@@ -119,8 +119,8 @@ public final class ClientContext {
 
     /**
      * Completes futures and calls lease and connection listeners on this executor. Recipes advance on it too, so it
-     * needs a free thread while a callback waits for a recipe. By default the client uses its own threads, and adds
-     * more when callbacks block.
+     * needs a free thread while a callback waits for a recipe. With several threads, callbacks run concurrently and in
+     * any order. By default the client runs them one at a time, in the order of the replies.
      */
     public ClientContext callbackExecutor(Executor value) {
         callbackExecutor = Objects.requireNonNull(value);

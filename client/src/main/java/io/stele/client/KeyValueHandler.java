@@ -4,7 +4,7 @@ import org.agrona.DirectBuffer;
 
 /**
  * Receives the pairs of a streamed range in order. A slow handler applies back pressure to the server and delays the
- * client's other streams, but not its other requests.
+ * client's other streams and callbacks, but not its timeouts or keep-alives.
  */
 public interface KeyValueHandler {
 

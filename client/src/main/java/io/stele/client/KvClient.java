@@ -6,6 +6,7 @@ import io.stele.transport.TimingsFlag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 
 /** Reads, writes and transactions. Futures fail with a {@link SteleException}. */
 public sealed class KvClient permits NamespacedKv {
@@ -48,11 +49,16 @@ public sealed class KvClient permits NamespacedKv {
     }
 
     public CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options) {
+        return put(key, value, options, UnaryOperator.identity());
+    }
+
+    /** A namespace translates results as they are decoded: a stage would have to wait for other callbacks. */
+    CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options, UnaryOperator<PutResult> translation) {
         byte[] request = encoded(new Op.Put(key, value, options));
         return client.start(new Call<PutResult>(client, request, true) {
             @Override
             PutResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.put(reply);
+                return translation.apply(reader.put(reply));
             }
         });
     }
@@ -67,6 +73,10 @@ public sealed class KvClient permits NamespacedKv {
 
     /** Reads a key or a range into memory. For large ranges, see {@link #stream}. */
     public CompletableFuture<GetResult> get(Bytes key, GetOptions options) {
+        return get(key, options, UnaryOperator.identity());
+    }
+
+    CompletableFuture<GetResult> get(Bytes key, GetOptions options, UnaryOperator<GetResult> translation) {
         byte[] request = encoded(new Op.Get(key, options));
         return client.start(new Call<GetResult>(client, request, false) {
             private List<KeyValue> pairs;
@@ -87,7 +97,7 @@ public sealed class KvClient permits NamespacedKv {
 
             @Override
             GetResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.get(reply, pairs);
+                return translation.apply(reader.get(reply, pairs));
             }
         });
     }
@@ -129,11 +139,15 @@ public sealed class KvClient permits NamespacedKv {
     }
 
     public CompletableFuture<DeleteResult> delete(Bytes key, DeleteOptions options) {
+        return delete(key, options, UnaryOperator.identity());
+    }
+
+    CompletableFuture<DeleteResult> delete(Bytes key, DeleteOptions options, UnaryOperator<DeleteResult> translation) {
         byte[] request = encoded(new Op.Delete(key, options));
         return client.start(new Call<DeleteResult>(client, request, true) {
             @Override
             DeleteResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.delete(reply);
+                return translation.apply(reader.delete(reply));
             }
         });
     }
@@ -145,11 +159,15 @@ public sealed class KvClient permits NamespacedKv {
 
     /** Executes a transaction. */
     public CompletableFuture<TxnResult> commit(Op.Txn txn) {
+        return commit(txn, UnaryOperator.identity());
+    }
+
+    CompletableFuture<TxnResult> commit(Op.Txn txn, UnaryOperator<TxnResult> translation) {
         byte[] request = encoded(txn);
         return client.start(new Call<TxnResult>(client, request, !isReadOnly(txn)) {
             @Override
             TxnResult decode(ReplyReader reader, MessageSequence reply) {
-                return reader.txn(reply);
+                return translation.apply(reader.txn(reply));
             }
         });
     }

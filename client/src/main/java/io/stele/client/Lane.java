@@ -85,6 +85,10 @@ final class Lane {
         return client.authenticator();
     }
 
+    void onRepliesRead() {
+        client.callbacks().queue().flush();
+    }
+
     boolean isOfCluster() {
         return context.isCluster();
     }

@@ -2,7 +2,6 @@ package io.stele.client;
 
 import io.stele.transport.MessageSequence;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /** Grants, renews and revokes leases. Keys attached to a lease are deleted when it expires or is revoked. */
@@ -69,7 +68,7 @@ public sealed class LeaseClient permits NamespacedLease {
         return client.startInternal(keepAliveCall(leaseId));
     }
 
-    Executor callbacks() {
+    Callbacks callbacks() {
         return client.callbacks();
     }
 

@@ -1,7 +1,6 @@
 package io.stele.client;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -23,14 +22,14 @@ public final class LeaseKeeping implements AutoCloseable {
     private final LeaseListener listener;
     private final CompletableFuture<String> lost = new CompletableFuture<>();
     private final AtomicBoolean isOver = new AtomicBoolean();
-    private final Executor callbacks;
+    private final Callbacks callbacks;
     private final SerialExecutor notifications;
     private boolean isAnswered;
     private volatile String lastError = "";
     private volatile long deadlineNs;
     private volatile long periodNs = PERIOD_NS_MIN;
 
-    LeaseKeeping(LeaseRenewals renewals, long leaseId, long deadlineNs, LeaseListener listener, Executor callbacks) {
+    LeaseKeeping(LeaseRenewals renewals, long leaseId, long deadlineNs, LeaseListener listener, Callbacks callbacks) {
         this.callbacks = callbacks;
         notifications = new SerialExecutor(callbacks);
         this.renewals = renewals;
@@ -113,8 +112,9 @@ public final class LeaseKeeping implements AutoCloseable {
     void lose(String why) {
         if (isOver.compareAndSet(false, true)) {
             renewals.forget(this);
-            lost.completeAsync(() -> why, callbacks);
+            lost.completeAsync(() -> why, callbacks.threads());
             notifications.execute(() -> listener.onLost(why));
+            callbacks.hurry();
         }
     }
 }

@@ -1,7 +1,7 @@
 package io.stele.client;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 
 /** The key space of one prefix. Whatever is not here is made of what is. */
@@ -20,21 +20,21 @@ final class NamespacedKv extends KvClient {
         return new NamespacedKv(whole.timed(), namespace);
     }
 
-    /** Who cancels what he was given gives the request up with it: it must not be sent later. */
-    private static <T, R> CompletableFuture<R> inner(CompletableFuture<T> request, Function<T, R> translation) {
-        CompletableFuture<R> result = request.thenApply(translation);
-        var unused = result.whenComplete((value, failure) -> request.cancel(false));
-        return result;
+    @Override
+    CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options, UnaryOperator<PutResult> translation) {
+        return whole.put(
+                namespace.key(key, KeyRange.ONE),
+                value,
+                options,
+                result -> translation.apply(namespace.without(result)));
     }
 
     @Override
-    public CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options) {
-        return inner(whole.put(namespace.key(key, KeyRange.ONE), value, options), namespace::without);
-    }
-
-    @Override
-    public CompletableFuture<GetResult> get(Bytes key, GetOptions options) {
-        return inner(whole.get(namespace.key(key, options.range()), namespace.options(options)), namespace::without);
+    CompletableFuture<GetResult> get(Bytes key, GetOptions options, UnaryOperator<GetResult> translation) {
+        return whole.get(
+                namespace.key(key, options.range()),
+                namespace.options(options),
+                result -> translation.apply(namespace.without(result)));
     }
 
     @Override
@@ -99,12 +99,15 @@ final class NamespacedKv extends KvClient {
     }
 
     @Override
-    public CompletableFuture<DeleteResult> delete(Bytes key, DeleteOptions options) {
-        return inner(whole.delete(namespace.key(key, options.range()), namespace.options(options)), namespace::without);
+    CompletableFuture<DeleteResult> delete(Bytes key, DeleteOptions options, UnaryOperator<DeleteResult> translation) {
+        return whole.delete(
+                namespace.key(key, options.range()),
+                namespace.options(options),
+                result -> translation.apply(namespace.without(result)));
     }
 
     @Override
-    public CompletableFuture<TxnResult> commit(Op.Txn txn) {
-        return inner(whole.commit(namespace.txn(txn)), namespace::without);
+    CompletableFuture<TxnResult> commit(Op.Txn txn, UnaryOperator<TxnResult> translation) {
+        return whole.commit(namespace.txn(txn), result -> translation.apply(namespace.without(result)));
     }
 }

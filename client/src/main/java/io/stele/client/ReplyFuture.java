@@ -2,7 +2,6 @@ package io.stele.client;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -10,44 +9,71 @@ import java.util.function.BooleanSupplier;
 /**
  * A future whose dependent stages do not run on the network thread that produces its outcome.
  *
- * <p>The network thread stores the outcome, and an executor completes the future. If a thread is blocked in {@code get}
- * or {@code join} and no stage is attached, that thread completes it instead: blocking calls pay for no extra thread
- * switch, and return even when the executor is stuck.
+ * <p>The network thread stores the outcome, and the {@link CallbackQueue} completes the future. If a thread is blocked
+ * in {@code get} or {@code join} and no stage is attached, that thread completes it instead: blocking calls pay for no
+ * extra thread switch, and return even while a callback is blocked or is itself the caller.
  */
-final class ReplyFuture<T> extends CompletableFuture<T> implements Runnable {
+final class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task {
     private final BooleanSupplier inProducerThread;
+
+    /** Null if the producer completes the future directly. */
+    private final Callbacks callbacks;
+
+    /** Whether the outcome comes only after a stream handler has had its turn in the queue. */
+    private final boolean followsHandler;
+
+    private long deadlineNs;
     private T value;
     private Throwable failure;
 
     /** Publishes {@link #value} and {@link #failure}. */
     private volatile boolean hasOutcome;
 
-    /** Wakes a blocked caller. If the network thread is the one to complete it, the caller completes this future. */
+    /** Wakes a blocked caller, which then completes this future. */
     private volatile CompletableFuture<Void> waiter;
 
+    /** Whether the blocked caller is the callback that the queue waits for. */
+    private volatile boolean waiterHasTurn;
+
     ReplyFuture(BooleanSupplier inProducerThread) {
-        this.inProducerThread = inProducerThread;
+        this(inProducerThread, null, false);
     }
 
-    /** Stores the outcome and has the future completed. Returns false if there already was an outcome. */
-    boolean settle(T result, Throwable cause, Executor executor) {
-        synchronized (this) {
-            if (hasOutcome) {
-                return false;
-            }
-            value = result;
-            failure = cause;
-            hasOutcome = true;
+    ReplyFuture(BooleanSupplier inProducerThread, Callbacks callbacks, boolean followsHandler) {
+        this.inProducerThread = inProducerThread;
+        this.callbacks = callbacks;
+        this.followsHandler = followsHandler;
+    }
+
+    /** Stores the outcome without completing the future. Returns false if there already was one. */
+    synchronized boolean settle(T result, Throwable cause, long requestDeadlineNs) {
+        if (hasOutcome) {
+            return false;
         }
-        CompletableFuture<Void> blocked = waiter;
-        if (blocked == null || !blocked.complete(null)) {
-            executor.execute(this);
-        }
+        value = result;
+        failure = cause;
+        deadlineNs = requestDeadlineNs;
+        hasOutcome = true;
         return true;
     }
 
     boolean isSettled() {
         return hasOutcome || isDone();
+    }
+
+    @Override
+    public long deadlineNs() {
+        return deadlineNs;
+    }
+
+    boolean isAwaitedByCallback() {
+        return waiterHasTurn;
+    }
+
+    @Override
+    public boolean wakeWaiter() {
+        CompletableFuture<Void> blocked = waiter;
+        return blocked != null && blocked.complete(null);
     }
 
     /** Completes the future on the calling thread if its outcome is known. */
@@ -68,7 +94,7 @@ final class ReplyFuture<T> extends CompletableFuture<T> implements Runnable {
         CompletableFuture<Void> signal = beginWait();
         if (signal != null) {
             signal.join();
-            run();
+            endWait(signal);
         }
         return super.join();
     }
@@ -109,20 +135,28 @@ final class ReplyFuture<T> extends CompletableFuture<T> implements Runnable {
                     "cannot wait for this result on " + Thread.currentThread().getName()
                             + ", the thread that has to receive it; use thenCompose, or wait on another thread");
         }
-        if (getNumberOfDependents() > 0) {
+        if (callbacks == null) {
+            return null;
+        }
+        boolean hasStages = getNumberOfDependents() > 0;
+        callbacks.queue().mayAwaitQueue(hasStages || followsHandler);
+        if (hasStages) {
             return null;
         }
         CompletableFuture<Void> signal = new CompletableFuture<>();
         var unused = handle((result, cause) -> signal.complete(null));
+        waiterHasTurn = callbacks.queue().hasTurn();
         waiter = signal;
-        if (hasOutcome) {
+        if (hasOutcome && (waiterHasTurn || callbacks.mayRelease())) {
             signal.complete(null);
         }
         return signal;
     }
 
     private void endWait(CompletableFuture<Void> signal) {
-        signal.complete(null); // after a timeout or interrupt, a later outcome goes to the executor
-        run();
+        callbacks.queue().mayAwaitQueue(true);
+        if (!signal.complete(null)) { // otherwise the wait has timed out, and the queue completes this future
+            run();
+        }
     }
 }

@@ -28,7 +28,7 @@ final class SerialExecutor implements Executor {
 
     private void drain() {
         do {
-            CallbackThreads.runLogged(queue.poll());
+            CallbackQueue.runLogged(queue.poll());
         } while (count.decrementAndGet() > 0);
     }
 }

@@ -93,11 +93,13 @@ final class Session implements ServerHandler {
     /** When something was last heard, or was not being waited for. */
     private long heardNs;
 
+    private long sendingNs;
     private long sweptNs;
 
     /** From when on silence counts: nobody could be heard while this process stood still. */
     private long awakeNs = System.nanoTime();
 
+    private boolean hasHeard;
     private boolean hasWaited;
     private long patienceNs;
     private boolean isRetired;
@@ -287,10 +289,15 @@ final class Session implements ServerHandler {
     }
 
     @Override
+    public void onSending(long nowNs) {
+        sendingNs = nowNs;
+    }
+
+    @Override
     public void onSent(long correlationId) {
         Pending pending = pendings[(int) correlationId & slotMask];
         assert pending.correlationId == correlationId;
-        long nowNs = System.nanoTime();
+        long nowNs = sendingNs;
         pending.isSent = true;
         pending.sentNs = nowNs;
         pending.deadlineNs = pending.handler instanceof Call<?> call ? call.deadlineNs : nowNs + timeoutNs;
@@ -309,9 +316,7 @@ final class Session implements ServerHandler {
         lane.onTerm(this, buffer.getLong(offset + TERM_OFFSET, LITTLE_ENDIAN));
         long correlationId = ReplySplitter.correlationId(buffer, offset);
         Pending pending = pendings[(int) correlationId & slotMask];
-        if (pending != reserved) {
-            heard();
-        }
+        hasHeard |= pending != reserved;
         if (pending.correlationId != correlationId || !pending.isSent) {
             return; // given up meanwhile
         }
@@ -340,6 +345,15 @@ final class Session implements ServerHandler {
         if (isPartial && pending.correlationId == correlationId) {
             pending.deadlineNs = System.nanoTime() + timeoutNs; // the server's time, not the handler's
         }
+    }
+
+    @Override
+    public void onRepliesRead() {
+        if (hasHeard) {
+            hasHeard = false;
+            heard();
+        }
+        lane.onRepliesRead();
     }
 
     /** The server lives, and is of use. */

@@ -14,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -33,8 +32,9 @@ import org.agrona.DirectBuffer;
  * that is safe: reads always, and writes if they had no effect or {@link ClientContext#exactlyOnce} is on. A write that
  * may or may not have been applied fails with {@link UnknownOutcomeException}.
  *
- * <p>Stages attached to a future run on callback threads, possibly concurrently, and may block. See {@link
- * ClientContext#callbackExecutor}.
+ * <p>Stages attached to a future run on a callback thread, one at a time and in the order of the replies. A stage may
+ * wait for another request. One that blocks delays later stages, but not beyond their request timeout: they then run
+ * beside it. See {@link ClientContext#callbackExecutor}.
  */
 public final class SteleClient implements ClientView, AutoCloseable {
 
@@ -263,7 +263,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
             if (streams != null) {
                 streams.shutdown.await(deadlineNs);
             }
-            callbacks.threads().awaitIdle(deadlineNs);
+            callbacks.awaitIdle(deadlineNs);
         }
     }
 
@@ -281,6 +281,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         }
         dialer.close();
         failWaiting();
+        callbacks.hurry();
     }
 
     void failWaiting(Call<?> call, SteleException cause) {
@@ -346,12 +347,12 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return callbacks;
     }
 
-    Executor completions() {
-        return context.directCallbacks ? Runnable::run : callbacks;
+    <T> ReplyFuture<T> newFuture() {
+        return new ReplyFuture<>(networkThreadTest, callbacks, isForStreams);
     }
 
-    BooleanSupplier networkThreadTest() {
-        return networkThreadTest;
+    boolean isForStreams() {
+        return isForStreams;
     }
 
     SteleClient streams() {
@@ -368,13 +369,15 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     /** Back pressure blocks application threads only. */
     private boolean mayBlock() {
-        return !CallbackThreads.inCallbackThread() && !dialer.inNetworkThread();
+        return !callbacks.inCallback() && !dialer.inNetworkThread();
     }
 
     <T> CompletableFuture<T> start(Call<T> call) {
         call.begin(context.requestTimeoutNs);
+        callbacks.queue().mayAwaitQueue(true);
+        call.starter = Thread.currentThread(); // a request that is rejected at once is returned as failed
         admit(call);
-        call.future.run(); // a request that was rejected at once is returned as failed
+        call.starter = null;
         return call.future;
     }
 
@@ -389,7 +392,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     private void admit(Call<?> call) {
         boolean isNumbered = once != null && OnceSessions.concerns(call);
-        while (!isClosed && (callbacks.threads().isBacklogged() || (isNumbered && !once.hasRoom()))) {
+        while (!isClosed && (callbacks.queue().isBacklogged() || (isNumbered && !once.hasRoom()))) {
             if (context.failFast || call.isOver(System.nanoTime())) {
                 giveUp(call, true);
                 return;
@@ -400,7 +403,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
             LockSupport.parkNanos(FULL_PARK_NS);
         }
         if (!isNumbered || isClosed) {
-            submit(call);
+            send(call, false);
             return;
         }
         waiting.add(call); // first: once it is numbered, another thread may send it
@@ -416,8 +419,12 @@ public final class SteleClient implements ClientView, AutoCloseable {
         boolean hadPlace = waiting.remove(call); // not after it is sent: it may have failed by then, and wait again
         if (call.future.isSettled()) { // given up by its caller, who may have written something else since
             settled(call, true);
-            return;
+        } else {
+            send(call, hadPlace);
         }
+    }
+
+    private void send(Call<?> call, boolean hadPlace) {
         while (true) {
             int result = trySend(call);
             if (result == SendResult.QUEUED && !isClosed) {
@@ -459,7 +466,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     private int trySend(Call<?> call) {
         int result = SendResult.NOT_CONNECTED;
-        int first = Math.floorMod(Thread.currentThread().getId(), lanes.length);
+        int first = lanes.length == 1 ? 0 : Math.floorMod(Thread.currentThread().getId(), lanes.length);
         for (int i = 0; i < lanes.length; i++) {
             Session session = lanes[(first + i) % lanes.length].session();
             if (session == null) {

@@ -9,10 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.stele.client.metrics.MicrometerMetrics;
 import io.stele.transport.ApiError;
+import io.stele.transport.codec.ErrorCode;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -20,11 +23,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Application code that blocks must not stop the client. */
+/** Callbacks run one at a time and in order, and one that blocks does not stop the client. */
 @Timeout(60)
 final class CallbacksTest {
     private final FakeServer server = new FakeServer();
@@ -58,6 +62,106 @@ final class CallbacksTest {
             assertEquals(
                     Optional.of("1"),
                     inCallback(client, () -> derived.value("a")).join());
+        }
+    }
+
+    @Test
+    void shouldCompleteAStageThatACallbackWaitsFor() {
+        try (SteleClient client = SteleClient.connect(context.requestTimeout(Duration.ofHours(1)))) {
+            client.blocking().put("a", "1");
+            Supplier<Long> staged =
+                    () -> client.kv().get("a").thenApply(GetResult::count).join();
+            Supplier<Long> streamed = () -> client.kv().stream(Bytes.of("a"), GetOptions.DEFAULT, pair -> {})
+                    .join()
+                    .count();
+            assertEquals(1, inCallback(client, staged).join());
+            assertEquals(1, inCallback(client, streamed).join());
+
+            List<Long> counts = new CopyOnWriteArrayList<>();
+            client.kv().stream(Bytes.of("a"), GetOptions.DEFAULT, pair -> counts.add(staged.get()))
+                    .join();
+            assertEquals(List.of(1L), counts);
+        }
+    }
+
+    @Test
+    void shouldRunCallbacksOneAtATimeInReplyOrderBehindASlowOne() throws Exception {
+        try (SteleClient client = SteleClient.connect(context.requestTimeout(Duration.ofHours(1)))) {
+            client.blocking().put("a", "1");
+            CountDownLatch entered = new CountDownLatch(1);
+            CountDownLatch leave = new CountDownLatch(1);
+            CompletableFuture<Boolean> slow = inCallback(client, () -> {
+                client.blocking().get("a"); // waiting for a request does not give up the turn
+                entered.countDown();
+                return awaited(leave);
+            });
+            entered.await();
+            List<Integer> stages = new CopyOnWriteArrayList<>();
+            List<String> others = new CopyOnWriteArrayList<>();
+            List<CompletableFuture<Void>> puts = IntStream.range(0, 100)
+                    .mapToObj(i -> client.kv().put("b", "1").thenRun(() -> stages.add(i)))
+                    .toList();
+            CompletableFuture<StreamResult> stream =
+                    client.kv().stream(Bytes.of("a"), GetOptions.DEFAULT, pair -> others.add("pair"));
+            client.lease().keepAlive(60, onRenewed(() -> others.add("renewed")));
+
+            // These return only once the client has found the callback blocked.
+            client.blocking().get("a");
+            client.namespace(Bytes.of("in/")).blocking().get("a");
+            assertEquals(List.of(), stages);
+            assertEquals(List.of(), others);
+
+            leave.countDown();
+            assertTrue(slow.join());
+            puts.forEach(CompletableFuture::join);
+            stream.join();
+            assertEquals(IntStream.range(0, 100).boxed().toList(), stages);
+            assertTrue(others.contains("pair"));
+        }
+    }
+
+    private static boolean awaited(CountDownLatch latch) {
+        try {
+            return latch.await(1, TimeUnit.MINUTES);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Test
+    void shouldReturnAResultOnlyAfterTheStagesOfEarlierReplies() {
+        Callbacks callbacks = new Callbacks(context);
+        long deadlineNs = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
+        List<ReplyFuture<Integer>> futures = List.of(
+                new ReplyFuture<>(() -> false, callbacks, false), new ReplyFuture<>(() -> false, callbacks, false));
+        for (ReplyFuture<Integer> future : futures) {
+            future.settle(1, null, deadlineNs);
+            callbacks.complete(future);
+        }
+        assertThrows(TimeoutException.class, () -> futures.get(1).get(1, TimeUnit.MILLISECONDS));
+        callbacks.queue().flush();
+        futures.get(1).join();
+        assertTrue(futures.get(0).isDone());
+    }
+
+    @Test
+    void shouldReportTimeoutsWhileACallbackBlocks() {
+        try (SteleClient client = SteleClient.connect(context.requestTimeout(Duration.ofMillis(100)))) {
+            server.isMute = true;
+            CompletableFuture<Void> entered = new CompletableFuture<>();
+            CompletableFuture<Void> blocked = new CompletableFuture<>();
+            client.callbacks().execute(() -> {
+                entered.complete(null);
+                blocked.complete(gate.join());
+            });
+            entered.join();
+            Throwable failure =
+                    client.kv().get("a").handle((result, cause) -> cause).join();
+            assertEquals(
+                    ErrorCode.DEADLINE_EXCEEDED,
+                    assertInstanceOf(SteleException.class, failure).code());
+            assertFalse(blocked.isDone());
+            gate.complete(null);
         }
     }
 
@@ -96,16 +200,21 @@ final class CallbacksTest {
                     }
                 })
                 .close();
-        blocked.await();
+        while (blocked.getCount() > 0) {
+            client.callbacks().queue().execute(() -> {}, System.nanoTime()); // instead of waiting for the timeouts
+            var unused = blocked.await(100, TimeUnit.MILLISECONDS);
+        }
 
-        CountDownLatch renewed = new CountDownLatch(2);
-        client.lease().keepAlive(61, onRenewed(renewed::countDown));
-        client.lease().keepAlive(62, onRenewed(renewed::countDown));
-        renewed.await();
+        LeaseKeeping keeping = client.lease().keepAlive(61, why -> {});
+        for (int sent = server.renewals.get(); server.renewals.get() == sent; ) {
+            client.blocking().get("a");
+        }
+        assertTrue(keeping.isLive());
         server.isMute = true;
         CompletableFuture<Throwable> pending = client.kv().get("a").handle((result, failure) -> failure);
         client.close();
         assertInstanceOf(SteleException.class, pending.join());
+        assertEquals("the client was closed", keeping.lost().join());
         assertFalse(callback.isDone() || stream.isDone());
     }
 

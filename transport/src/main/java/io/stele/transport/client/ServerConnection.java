@@ -119,6 +119,7 @@ public final class ServerConnection implements Runnable {
             return;
         }
         int total = 0;
+        handler.onSending(System.nanoTime());
         while (channel.isWritable()) {
             ByteBuf batch = queue.poll();
             if (batch == null) {

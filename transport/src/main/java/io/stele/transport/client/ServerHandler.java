@@ -8,11 +8,17 @@ public interface ServerHandler {
     /** The handshake is done: requests may be sent. */
     void onConnected(ServerConnection connection, ServerIdentity server);
 
+    /** A batch of {@link #onSent} calls begins at this {@link System#nanoTime}. */
+    default void onSending(long nowNs) {}
+
     /** This request is being handed to the socket: from here on nobody can say that the server did not get it. */
     void onSent(long correlationId);
 
     /** One reply frame, its first SBE header first, every length within the frame. Valid during the call only. */
     void onReply(DirectBuffer buffer, int offset, int length);
+
+    /** All complete replies of one read from the socket have been passed on. */
+    default void onRepliesRead() {}
 
     /** After the end: this request was accepted by the connection, but never left. */
     void onUnsent(long correlationId);

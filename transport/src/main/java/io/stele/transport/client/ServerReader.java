@@ -101,6 +101,8 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
             }
         } catch (MalformedMessageException e) {
             fail(channelContext, "protocol error: " + e.getMessage());
+        } finally {
+            handler.onRepliesRead();
         }
         if (position > 0) {
             HeapBuffer next = received.capacity() > RETAINED_LENGTH_MAX ? new HeapBuffer() : received;

@@ -1,0 +1,292 @@
+package io.stele.client;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Runs a client's callbacks one at a time and in order, away from the network threads.
+ *
+ * <p>A watchdog keeps a callback that blocks from stopping the client. After {@link #STALL_TICKS} it lets threads that
+ * wait in {@code get} or {@code join} take their results out of turn. It continues the queue on a new thread, beside
+ * the blocked callback, in two cases only: a queued task has passed its deadline, or the callback has sent a request
+ * and now waits for a future, which may depend on a task behind it.
+ *
+ * <p>The watchdog counts its own ticks, so a pause of the whole process is not taken for a blocked callback. Threads
+ * end when idle; there is nothing to close.
+ */
+final class CallbackQueue {
+    private static final long TICK_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int STALL_TICKS = 10;
+    private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final int THREADS_MAX = 256;
+    private static final int BACKLOG_MAX = 16 * 1024;
+    private static final System.Logger LOG = System.getLogger(CallbackQueue.class.getName());
+
+    /** Application code, or the completion of a future that may run some. */
+    interface Task extends Runnable {
+        /** From this time on, the task does not wait for a blocked callback. */
+        long deadlineNs();
+
+        /** Wakes a thread that waits for this task's result and can take it without running a callback, if any. */
+        default boolean wakeWaiter() {
+            return false;
+        }
+    }
+
+    record Action(Runnable code, long deadlineNs) implements Task {
+        @Override
+        public void run() {
+            code.run();
+        }
+    }
+
+    /** One thread's right to take tasks from the queue. */
+    private final class Worker implements Runnable {
+        volatile Thread thread;
+
+        /** The thread that runs application code: the worker's, or one that it lends its turn to. */
+        volatile Thread holder;
+
+        volatile boolean mayAwaitQueue;
+        boolean isParked;
+        boolean isRunning;
+
+        @Override
+        public void run() {
+            thread = Thread.currentThread();
+            holder = thread;
+            for (Task task = next(this); task != null; task = next(this)) {
+                runLogged(task);
+                Thread.interrupted(); // one callback's interrupt must not reach the next
+            }
+        }
+    }
+
+    private final Executor threads;
+    private final ArrayDeque<Task> queue = new ArrayDeque<>();
+    private long startedCount;
+    private int replacedCount;
+    private boolean isWatched;
+    private long nextWarningNs = System.nanoTime();
+
+    // Written under the lock:
+    private volatile Worker worker;
+    private volatile boolean isBusy;
+    private volatile boolean isLate;
+    private volatile boolean isBacklogged;
+
+    CallbackQueue(Executor threads) {
+        this.threads = threads;
+    }
+
+    static void runLogged(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            LOG.log(System.Logger.Level.ERROR, "a listener of the Stele client threw an exception", e);
+        }
+    }
+
+    /** Queues a task. Call {@link #flush} after the last one of a batch. */
+    synchronized void add(Task task) {
+        queue.add(task);
+        if (!isBusy) {
+            isBusy = true;
+        }
+        if (queue.size() > BACKLOG_MAX) {
+            isBacklogged = true;
+        }
+    }
+
+    void execute(Runnable code, long deadlineNs) {
+        add(new Action(code, deadlineNs));
+        flush();
+    }
+
+    /** Has the queued tasks run. */
+    void flush() {
+        if (!isBusy) {
+            return;
+        }
+        Thread parked = null;
+        synchronized (this) {
+            if (queue.isEmpty()) {
+                return;
+            }
+            if (worker == null) {
+                startWorker();
+            } else if (worker.isParked) {
+                worker.isParked = false;
+                parked = worker.thread;
+            }
+            if (!isWatched) {
+                threads.execute(this::watch);
+                isWatched = true;
+            }
+        }
+        LockSupport.unpark(parked);
+    }
+
+    /** Runs the code on the calling thread, after the queued tasks and before later ones. */
+    void runInTurn(Runnable code, long deadlineNs) {
+        Thread caller = Thread.currentThread();
+        CompletableFuture<Void> granted = new CompletableFuture<>();
+        CompletableFuture<Void> finished = new CompletableFuture<>();
+        execute(() -> lend(caller, granted, finished), deadlineNs);
+        granted.join();
+        try {
+            code.run();
+        } finally {
+            finished.complete(null);
+        }
+    }
+
+    private void lend(Thread borrower, CompletableFuture<Void> granted, CompletableFuture<Void> finished) {
+        Worker lender = worker;
+        boolean isCurrent = hasTurn(lender);
+        if (isCurrent) {
+            lender.holder = borrower;
+        }
+        granted.complete(null);
+        finished.join();
+        if (isCurrent) {
+            lender.holder = lender.thread;
+        }
+    }
+
+    /** Whether the calling thread is running the callback that the queue waits for. */
+    boolean hasTurn() {
+        return hasTurn(worker);
+    }
+
+    private static boolean hasTurn(Worker current) {
+        return current != null && Thread.currentThread().equals(current.holder);
+    }
+
+    /** If a callback is the caller, notes whether a future that it waits for from now on may depend on the queue. */
+    void mayAwaitQueue(boolean value) {
+        Worker current = worker;
+        if (hasTurn(current) && current.mayAwaitQueue != value) {
+            current.mayAwaitQueue = value;
+        }
+    }
+
+    /** Whether a waiting thread may take its result now: all earlier callbacks have finished, or they are late. */
+    boolean mayRelease() {
+        return !isBusy || isLate;
+    }
+
+    /** Whether new requests should wait for the callbacks of earlier ones. */
+    boolean isBacklogged() {
+        return isBacklogged;
+    }
+
+    /** Whether all tasks have finished. */
+    synchronized boolean isIdle() {
+        return !isBusy && replacedCount == 0;
+    }
+
+    private void startWorker() {
+        Worker started = new Worker();
+        threads.execute(started); // it takes the lock before it reads the field
+        worker = started;
+    }
+
+    /** Returns null when the worker should end. */
+    private Task next(Worker self) {
+        if (self.mayAwaitQueue) {
+            self.mayAwaitQueue = false;
+        }
+        for (boolean hasParked = false; ; hasParked = true) {
+            synchronized (this) {
+                if (worker != self) {
+                    replacedCount--;
+                    return null;
+                }
+                self.isParked = queue.isEmpty();
+                self.isRunning = !self.isParked;
+                if (self.isRunning) {
+                    startedCount++;
+                    if (isBacklogged && queue.size() <= BACKLOG_MAX) {
+                        isBacklogged = false;
+                    }
+                    return queue.poll();
+                }
+                isBusy = false;
+                isLate = false;
+                if (hasParked && !isWatched) {
+                    worker = null;
+                    return null;
+                }
+            }
+            LockSupport.parkNanos(this, IDLE_NS);
+        }
+    }
+
+    private void watch() {
+        long seen = -1;
+        int ticks = 0;
+        while (true) {
+            LockSupport.parkNanos(TICK_NS);
+            Thread overtaken;
+            synchronized (this) {
+                ticks = startedCount == seen ? ticks + 1 : 0;
+                seen = startedCount;
+                if (!isBusy && ticks > 0) {
+                    isWatched = false;
+                    return;
+                }
+                overtaken = isBusy ? check(ticks, System.nanoTime()) : null;
+            }
+            if (overtaken != null) {
+                warn(overtaken);
+            }
+        }
+    }
+
+    /** Returns the thread of a blocked callback to warn about, or null. */
+    private Thread check(int ticks, long nowNs) {
+        Thread holder = worker == null ? null : worker.holder;
+        boolean isRunning = holder != null && worker.isRunning;
+        boolean isStalled = isRunning && ticks >= STALL_TICKS;
+        isLate = isStalled || (!queue.isEmpty() && nowNs - queue.peek().deadlineNs() > 0);
+        boolean isOverdue = false;
+        if (isLate) {
+            for (Task task : queue) {
+                task.wakeWaiter();
+                isOverdue |= isStalled && nowNs - task.deadlineNs() > 0;
+            }
+        }
+        boolean awaitsQueue = isRunning && !queue.isEmpty() && awaitsQueue(holder);
+        if ((isOverdue || awaitsQueue) && replacedCount < THREADS_MAX) {
+            startWorker();
+            replacedCount++;
+        }
+        if (!isOverdue || nowNs - nextWarningNs < 0) {
+            return null;
+        }
+        nextWarningNs = nowNs + WARNING_INTERVAL_NS;
+        return holder;
+    }
+
+    /** The JDK marks the object on which a future parks a thread. Reading it twice ties the flag to this wait. */
+    private boolean awaitsQueue(Thread thread) {
+        return LockSupport.getBlocker(thread) instanceof CompletableFuture.AsynchronousCompletionTask wait
+                && worker.mayAwaitQueue
+                && wait.equals(LockSupport.getBlocker(thread));
+    }
+
+    private static void warn(Thread blocked) {
+        Exception place = new Exception("the blocked callback, on thread " + blocked.getName());
+        place.setStackTrace(blocked.getStackTrace());
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "a callback of the Stele client is blocked and later ones are overdue; they now run beside it, on up"
+                        + " to " + THREADS_MAX + " threads; move blocking work to an executor",
+                place);
+    }
+}
