@@ -17,6 +17,8 @@ import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PutReplyDecoder;
 import io.stele.transport.codec.PutRequestEncoder;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
@@ -49,6 +51,7 @@ final class Session implements ServerHandler {
         long deadlineNs;
         boolean isWrite;
         boolean isSent;
+        boolean wasUsed;
         Authenticator.Token authToken;
         ReplyHandler handler;
 
@@ -64,6 +67,9 @@ final class Session implements ServerHandler {
     private final Pending[] pendings;
     private final int slotMask;
     private final ArrayDeque<Pending> freeSlots;
+
+    /** The slots that have ever been sent. Free slots are reused first, so sweeps skip most of a large table. */
+    private final List<Pending> usedSlots = new ArrayList<>();
 
     /**
      * Only for renewals of leases, when nothing else is free: requests that follow one another in callbacks take each
@@ -266,7 +272,8 @@ final class Session implements ServerHandler {
 
     /** Gives up what can safely be asked elsewhere, and goes on waiting for the rest. */
     void abandon() {
-        for (Pending pending : pendings) {
+        for (int i = 0; i < usedSlots.size(); i++) {
+            Pending pending = usedSlots.get(i);
             if (pending.isSent && pending.handler instanceof Call<?> call && call.isRepeatable() && call.restart()) {
                 fail(pending, ErrorCode.UNAVAILABLE, "no answer in time from " + endpoint);
             }
@@ -298,6 +305,10 @@ final class Session implements ServerHandler {
         Pending pending = pendings[(int) correlationId & slotMask];
         assert pending.correlationId == correlationId;
         long nowNs = sendingNs;
+        if (!pending.wasUsed) {
+            pending.wasUsed = true;
+            usedSlots.add(pending);
+        }
         pending.isSent = true;
         pending.sentNs = nowNs;
         pending.deadlineNs = pending.handler instanceof Call<?> call ? call.deadlineNs : nowNs + timeoutNs;
@@ -428,7 +439,8 @@ final class Session implements ServerHandler {
     public void onClosed(String text) {
         // The lane first: what is tried again now must not find this session.
         lane.closed(this, text);
-        for (Pending pending : pendings) {
+        for (int i = 0; i < usedSlots.size(); i++) {
+            Pending pending = usedSlots.get(i);
             if (pending.isSent) {
                 fail(pending, ErrorCode.UNAVAILABLE, "connection lost: " + text);
             }
@@ -449,7 +461,8 @@ final class Session implements ServerHandler {
         }
         hasWaited = false;
         boolean isDead = false;
-        for (Pending pending : pendings) {
+        for (int i = 0; i < usedSlots.size(); i++) {
+            Pending pending = usedSlots.get(i);
             if (pending.isSent && pending.deadlineNs - nowNs < 0) {
                 isDead |= heardNs - pending.sentNs <= 0;
                 fail(pending, ErrorCode.DEADLINE_EXCEEDED, "context deadline exceeded");
