@@ -122,10 +122,13 @@ final class PageGuard {
      * for memory once, and not once for the key, the checksums and each further cache line.
      */
     void prefetch(int entry) {
+        if (sums == null) {
+            return;
+        }
         int pageEnd = p + Page.blockCount(b, p) * pages.blockBytes(); // the next block may be unreadable
         int end = Math.min(entry + Math.min(lastEntryBytes, PREFETCH_BYTES_MAX), pageEnd - 1);
-        if (sums == null || entry > end) {
-            return;
+        if (entry > end) {
+            return; // a damaged slot
         }
         int sum = sums.getInt(sumOffset(entry));
         for (int at = entry & -SECTOR_BYTES; at <= (end | (SECTOR_BYTES - 1)); at += CACHE_LINE_BYTES) {
