@@ -241,7 +241,7 @@ public final class BTree {
 
     private boolean putEntry(DirectBuffer value, int valueOffset, int valueLength, int flags) {
         writer.createRoot();
-        boolean found = sought ? soughtFound : descend();
+        boolean found = sought ? soughtFound : path.descendForPut(searchKey);
         sought = false;
         int leaf = path.leaf();
         int index = path.indexes[leaf];

@@ -21,6 +21,10 @@ final class TreePath {
     private int height;
     /** Depth of the page entered last. */
     private int entered;
+    /** Whether the path leads to the last leaf, and no entry exceeds {@link #appendedKey}. */
+    private boolean isAppending;
+    /** Null in a path that has never appended. */
+    private SearchKey appendedKey;
 
     TreePath(Pages pages, TreeRoot root) {
         this.pages = pages;
@@ -30,6 +34,7 @@ final class TreePath {
     /** Starts at the root, unless the tree is empty. */
     void begin() {
         height = root.height;
+        isAppending = false;
         if (height > 0) {
             enter(0, root.block, root.crc);
         }
@@ -110,6 +115,30 @@ final class TreePath {
             checkMiss();
         }
         return found;
+    }
+
+    /** Begins and descends. A run of ascending keys, such as revisions, needs no search and no check of neighbours. */
+    boolean descendForPut(SearchKey key) {
+        if (isAppending && key.compareTo(appendedKey.bytes(), 0, appendedKey.length(), 0) > 0) {
+            visit(leaf());
+            indexes[leaf()] = count(leaf());
+        } else {
+            begin();
+            boolean found = descend(key);
+            if (blocks[leaf()] != root.lastLeaf || indexes[leaf()] < count(leaf())) {
+                return found;
+            }
+            isAppending = true;
+            appendedKey = appendedKey == null ? new SearchKey() : appendedKey;
+        }
+        appendedKey.set(key.bytes(), 0, key.length());
+        return false;
+    }
+
+    /** A page of the tree was added or freed, so another leaf may be the last one. */
+    void onShapeChanged() {
+        root.lastLeaf = 0;
+        isAppending = false;
     }
 
     private void checkMiss() {

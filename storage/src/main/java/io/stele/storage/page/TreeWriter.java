@@ -128,7 +128,7 @@ final class TreeWriter {
     }
 
     void free(int block) {
-        root.lastLeaf = 0;
+        path.onShapeChanged();
         UnsafeBuffer b = pages.buffer(block);
         int p = pages.offset(block);
         store.free(block, Page.blockCount(b, p), Page.epoch(b, p));
@@ -303,7 +303,7 @@ final class TreeWriter {
         Page.init(
                 pages.buffer(block), pages.offset(block), root.treeId, level, store.epoch(), block, blockCount, bytes);
         pages.onNewPage(block, store.epoch());
-        root.lastLeaf = 0;
+        path.onShapeChanged();
         return block;
     }
 
