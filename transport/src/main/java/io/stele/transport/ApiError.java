@@ -87,6 +87,7 @@ public enum ApiError {
             ErrorCode.UNIMPLEMENTED,
             "stele: ",
             "downgrade is not supported; to keep a rollback possible, upgrade with --feature-level-max"),
+    INDEX_FORMAT_UNKNOWN(ErrorCode.INVALID_ARGUMENT, "stele: ", "invalid index definition: unknown format"),
     /** This one and the following are sent with a detail that names the cause. */
     SELECTOR_INVALID(ErrorCode.INVALID_ARGUMENT, "stele: ", "invalid label selector"),
     INDEX_INVALID(ErrorCode.INVALID_ARGUMENT, "stele: ", "invalid index definition"),

@@ -50,7 +50,9 @@ public final class AuditDetails {
         switch (type) {
             case AUTHENTICATE -> parts("user");
             case PUT -> parts("key");
-            case RANGE, DELETE_RANGE, WATCH_CREATE, ACCESS_CHECK -> parts("key", "range_end");
+            case RANGE, DELETE_RANGE, WATCH_CREATE, ACCESS_CHECK, SELECT, SELECT_WATCH -> parts("key", "range_end");
+            case INDEX_CREATE -> parts("name", "prefix");
+            case INDEX_DROP -> parts("name");
             case AUTH_CHANGE -> {
                 AuthChangeRequestDecoder change =
                         new AuthChangeRequestDecoder().wrapAndApplyHeader(buffer, offset, header);

@@ -16,6 +16,8 @@ import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
 import io.stele.transport.codec.DowngradeRequestDecoder;
 import io.stele.transport.codec.FeatureLevelRequestDecoder;
+import io.stele.transport.codec.IndexCreateRequestDecoder;
+import io.stele.transport.codec.LabelFormat;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PermissionType;
 import io.stele.transport.codec.RangeRequestDecoder;
@@ -151,6 +153,10 @@ public final class EntryLevel {
         ALARM_TYPE(RequestType.ALARM, AlarmRequestDecoder.alarmEncodingOffset(), AlarmTable.CORRUPT),
         DOWNGRADE_ACTION(
                 RequestType.DOWNGRADE, DowngradeRequestDecoder.actionEncodingOffset(), RequestCheck.ACTION_MAX),
+        INDEX_FORMAT(
+                RequestType.INDEX_CREATE,
+                IndexCreateRequestDecoder.formatEncodingOffset(),
+                LabelFormat.KUBERNETES.value()),
         TOKEN_ACTION(RequestType.TOKEN, TokenRequestDecoder.actionEncodingOffset(), TokenAction.EXPIRE.value());
 
         private static final EnumField[] ALL = values();

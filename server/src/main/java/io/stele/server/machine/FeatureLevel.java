@@ -13,6 +13,8 @@ public final class FeatureLevel {
     /** Enforced authentication (principals, tokens, session owners) and https peer URLs. */
     public static final int AUTH = 2;
 
+    /** Label indexes. */
+    public static final int INDEXES = 2;
     /** The highest level that this build supports. */
     public static final int CURRENT = Stamp.FEATURE_LEVEL_MAX;
 

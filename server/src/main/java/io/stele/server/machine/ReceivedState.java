@@ -2,6 +2,7 @@ package io.stele.server.machine;
 
 import io.stele.index.KeyRecord;
 import io.stele.server.machine.auth.AuthTable;
+import io.stele.server.machine.index.IndexTotals;
 import io.stele.server.machine.record.KeyDescriptor;
 import io.stele.server.machine.record.LeaseDescriptor;
 import io.stele.server.machine.record.LeaseRecord;
@@ -23,13 +24,15 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>The digest holds the hashes of values, not the values. Trees come in the order of their numbers, so the keys are
  * there when the versions come: each newest version is held against its key, and in the end every key must have had
- * one. Not covered are versions that are not the newest, deleted keys, and what each member sums up anew whenever it
+ * one. Not covered are versions that are not the newest, deleted keys, change markers of
+ * indexes, and what each member sums up anew whenever it
  * changes: who the members are, and alarms.
  */
 public final class ReceivedState {
     private final PageStore store;
     private final BTree keys;
     private final StateDigest digest = new StateDigest();
+    private final IndexTotals indexes = new IndexTotals(digest);
     private final Slice value = new Slice();
     private final Slice found = new Slice();
     private final UnsafeBuffer authKey = new UnsafeBuffer(0, 0);
@@ -56,6 +59,7 @@ public final class ReceivedState {
                 case TreeIds.REVISIONS -> onRevision(buffer, keyAt, keyLength);
                 case TreeIds.LEASES -> onLease(buffer, keyAt, keyLength);
                 case TreeIds.SESSIONS -> onSession(buffer, keyAt, keyLength);
+                case TreeIds.INDEXES -> indexes.add(buffer, keyAt, keyLength, value);
                 case TreeIds.AUTH -> {
                     authKey.wrap(buffer, keyAt, keyLength);
                     digest.addEntry(AuthTable.DIGEST_KIND, authKey, keyLength, buffer, valueAt, valueLength);
@@ -142,6 +146,6 @@ public final class ReceivedState {
         if (stamp.leaseCount() != leaseCount) {
             return leaseCount + " leases were received, expected " + stamp.leaseCount();
         }
-        return null;
+        return indexes.problem(stamp);
     }
 }

@@ -13,6 +13,8 @@ import io.stele.transport.codec.AlarmRequestDecoder;
 import io.stele.transport.codec.CompareDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
 import io.stele.transport.codec.DowngradeRequestDecoder;
+import io.stele.transport.codec.IndexCreateRequestDecoder;
+import io.stele.transport.codec.LabelFormat;
 import io.stele.transport.codec.LeaseGrantRequestDecoder;
 import io.stele.transport.codec.PutFlagsDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
@@ -86,6 +88,8 @@ final class RequestCheck {
             case AUTH_CHANGE -> authCheck.check(sequence);
             case LOGIN -> length > LOGIN_LENGTH_MAX ? ApiError.AUTH_FAILED : null;
             case ALARM -> checkAlarm();
+            case INDEX_CREATE -> checkIndexFormat();
+            case SELECT -> checkSelect();
             case DOWNGRADE -> checkDowngrade();
         };
         if (error != null || validator == Validator.NONE) {
@@ -100,6 +104,18 @@ final class RequestCheck {
         }
         grant.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
         return grant.ttl() > MachineLimits.LEASE_TTL_MAX ? ApiError.LEASE_TTL_TOO_LARGE : null;
+    }
+
+    private ApiError checkIndexFormat() {
+        int format = buffer.getByte(sequence.bodyOffset() + IndexCreateRequestDecoder.formatEncodingOffset()) & 0xFF;
+        return format > LabelFormat.KUBERNETES.value() ? ApiError.INDEX_FORMAT_UNKNOWN : null;
+    }
+
+    private ApiError checkSelect() {
+        int keyAt = sequence.bodyOffset() + sequence.blockLength();
+        int keyLength = noteKey(keyAt);
+        noteKey(keyAt + Integer.BYTES + keyLength);
+        return keyLength == 0 ? ApiError.KEY_NOT_PROVIDED : null;
     }
 
     private ApiError checkAlarm() {

@@ -54,6 +54,7 @@ public final class StateCheck {
         check.checkLeases();
         check.checkSessions();
         check.checkAuth();
+        check.checkIndexes();
         check.checkTotals();
         return check.problems;
     }
@@ -259,6 +260,17 @@ public final class StateCheck {
             }
         }
         return kept;
+    }
+
+    private void checkIndexes() {
+        boolean isAllowed = machine.featureLevel() >= FeatureLevel.INDEXES
+                || machine.store().tree(TreeIds.INDEXES).entryCount() == 0;
+        expect(isAllowed, "label indexes exist at feature level 1", null);
+        try {
+            machine.indexes().check(digest, (problem, key) -> expect(false, problem, key));
+        } catch (IllegalStateException e) {
+            expect(false, e.getMessage(), null);
+        }
     }
 
     private void checkTotals() {

@@ -12,6 +12,7 @@ import io.stele.server.machine.cluster.AlarmRules;
 import io.stele.server.machine.cluster.AlarmTable;
 import io.stele.server.machine.cluster.DowngradeTarget;
 import io.stele.server.machine.cluster.MemberTable;
+import io.stele.server.machine.index.Indexes;
 import io.stele.server.machine.kv.ChangeListener;
 import io.stele.server.machine.kv.Compactor;
 import io.stele.server.machine.kv.HistoryReader;
@@ -95,6 +96,7 @@ public final class StateMachine {
     private final SystemOperations systemOperations;
     private final SessionTable sessions;
     private final KeySpace space;
+    private final Indexes indexes;
     private final Operations operations;
     private final Txn txn;
     private final Compactor compactor;
@@ -137,6 +139,7 @@ public final class StateMachine {
         systemOperations = new SystemOperations(alarms, downgrade);
         sessions = new SessionTable(store, digest);
         space = new KeySpace(store, index, stamp, digest, leases);
+        indexes = new Indexes(store, space, stamp, digest, limits);
         authTable = new AuthTable(store, digest);
         tokens = new TokenTable(authTable);
         authorizer = new Authorizer(authTable, new LeaseTable(store, stamp, digest));
@@ -166,6 +169,10 @@ public final class StateMachine {
 
     public AuthTable auth() {
         return authTable;
+    }
+
+    public Indexes indexes() {
+        return indexes;
     }
 
     public TokenTable tokens() {
@@ -225,7 +232,7 @@ public final class StateMachine {
         return space.keys.countedEntries();
     }
 
-    /** Low half of a digest of live keys, leases, members, alarms: equal on members with equal applied index. */
+    /** Low half of a digest of live keys, leases, indexes, members and alarms: equal at equal applied indexes. */
     public long digestLow() {
         return stamp.digestLow() + systemDigestLow();
     }
@@ -374,6 +381,11 @@ public final class StateMachine {
                 SlicedRead scan = leaseOperations.readAll(sequence, isPermitted, sortRoom, limits.scanRowsPerSlice());
                 return begin(scan, sliceBytes, reply);
             }
+            case SELECT -> {
+                SlicedRead scan = indexes.queries().open(sequence, reply);
+                return scan == null ? null : begin(scan, sliceBytes, reply);
+            }
+            case INDEX_LIST -> indexes.operations().list(correlationId(), reply);
             case AUTH_READ -> auth.read(sequence, reply);
             case ALARM -> systemOperations.alarm(sequence, space.revision(), reply);
             case ACCESS_CHECK ->
@@ -510,6 +522,10 @@ public final class StateMachine {
             case LEASE_CHECKPOINT -> leaseOperations.checkpoint(sequence, logIndex, term);
             case AUTH_CHANGE -> auth.change(sequence, featureLevel() >= FeatureLevel.AUTH, reply);
             case TOKEN -> tokens.apply(sequence, logIndex, space.revision(), reply);
+            case INDEX_CREATE -> indexes.operations().create(sequence, logIndex, reply);
+            case INDEX_DROP -> indexes.operations().drop(sequence, reply);
+            case INDEX_BUILD -> indexes.operations().build(sequence);
+            case INDEX_PURGE -> indexes.operations().purge(sequence);
             case FEATURE_LEVEL -> raiseFeatureLevel();
             case OPEN_SESSION -> executeOpenSession(principal, logIndex, reply);
             case CLOSE_SESSION -> executeCloseSession(principal, reply);
@@ -669,7 +685,7 @@ public final class StateMachine {
     }
 
     private long oldestScanRevision() {
-        long oldest = historyHold.getAsLong();
+        long oldest = Math.min(historyHold.getAsLong(), indexes.queries().oldestRevision());
         for (int i = 0; i < openScans.size(); i++) {
             oldest = Math.min(oldest, openScans.get(i).revision());
         }

@@ -10,6 +10,7 @@ import io.stele.server.node.health.AlarmKeeper;
 import io.stele.server.node.health.AutoCompactor;
 import io.stele.server.node.health.CorruptionCheck;
 import io.stele.server.node.health.FeatureLevelUpgrade;
+import io.stele.server.node.health.IndexBuilder;
 import io.stele.server.node.health.LeaderHealth;
 import io.stele.server.node.health.LeadershipTransfer;
 import io.stele.server.node.health.StateRecovery;
@@ -36,7 +37,7 @@ import org.agrona.concurrent.Agent;
  *   receive     peer frames, client requests, completed fsyncs
  *   replicate   tick Raft, append to the WAL, send to peers
  *   apply       committed entries, their replies and their watch events
- *   supervise   membership, alarms, corruption check, leadership transfer
+ *   supervise   membership, alarms, corruption check, leadership transfer, index builds
  *   respond     reads and long replies; on a tick, timeouts; flush both links
  *   maintain    checkpoints, compaction, page reclamation
  * </pre>
@@ -61,6 +62,7 @@ public final class NodeAgent implements Agent {
     private final LeadershipTransfer transfer;
     private final AutoCompactor compactor;
     private final AlarmKeeper alarms;
+    private final IndexBuilder indexBuilder;
     private final FeatureLevelUpgrade upgrade;
     private final Checkpoints checkpoints;
     private final LogListener logOutput = new LogOutput();
@@ -98,6 +100,7 @@ public final class NodeAgent implements Agent {
                 log.leadership(), state, peers, health, diagnostics.leadership(), config.electionTimeoutNs(), nowNs);
         compactor = new AutoCompactor(raft, state, pipeline, config.server().autoCompaction(), nowNs);
         alarms = new AlarmKeeper(raft, state, state.integrity(), pipeline.quota(), pipeline);
+        indexBuilder = new IndexBuilder(raft, state, pipeline, nowNs);
         upgrade = new FeatureLevelUpgrade(raft, log.level(), state, peers, pipeline, nowNs);
         checkpoints = new Checkpoints(config, log, state, diagnostics.counters(), snapshots);
         state.callbacks(this::yieldDuringApply, pipeline::afterSnapshotInstall);
@@ -154,6 +157,7 @@ public final class NodeAgent implements Agent {
 
     private int supervise(long nowNs) {
         return alarms.doWork(nowNs)
+                + indexBuilder.doWork(nowNs)
                 + peers.doWork(nowNs)
                 + corruptionCheck.doWork(nowNs)
                 + recovery.doWork(nowNs)

@@ -12,6 +12,9 @@ final class Dispatcher implements MatchHandler {
     /** Matches after which a step ends; bounds its time, and what the lanes of all sessions take up. */
     private static final int MATCHES_MAX = 16 * 1024;
 
+    /** Parsing so many bytes for selector watches counts as one match. */
+    private static final int PARSED_BYTES_PER_MATCH = 64;
+
     private static final int KEY_FIRST_LENGTH = 256;
 
     private final EventLog log;
@@ -20,11 +23,13 @@ final class Dispatcher implements MatchHandler {
     private final FrameWriter writer;
     private final WatchCatchUp catchUp;
     private final EventBatch batch;
+    private final SelectorMatch selectors = new SelectorMatch();
     private final ArrayList<WatchSession> touched = new ArrayList<>();
     private final ArrayList<Watcher> leftBehind = new ArrayList<>();
     private byte[] key = new byte[KEY_FIRST_LENGTH];
     private long nowNs;
     private int matchCount;
+    private long parsedBytes;
     private int servedCount;
     private boolean isRefused;
 
@@ -55,6 +60,7 @@ final class Dispatcher implements MatchHandler {
         assert pass.isBefore(untilMain, untilSub);
         batch.bytesMax(bytesMax);
         nowNs = cycleNs;
+        parsedBytes = 0;
         if (log.has(pass.main)) {
             log.fill(batch, pass.main, pass.sub, untilMain, untilSub);
         } else {
@@ -77,7 +83,7 @@ final class Dispatcher implements MatchHandler {
             }
             leftBehind.clear();
         }
-        return batch.bytes();
+        return (int) Math.min(Integer.MAX_VALUE / 2, batch.bytes() + parsedBytes);
     }
 
     /** Whether the last step had something to send, and all of it was refused. */
@@ -112,7 +118,11 @@ final class Dispatcher implements MatchHandler {
             key = new byte[2 * length];
         }
         batch.buffer().getBytes(batch.keyOffset(number), key, 0, length);
+        selectors.onNextEvent();
         pass.match(key, length, this);
+        long parsed = selectors.takeParsedBytes();
+        parsedBytes += parsed;
+        matchCount += (int) (parsed / PARSED_BYTES_PER_MATCH);
     }
 
     @Override
@@ -120,7 +130,15 @@ final class Dispatcher implements MatchHandler {
         int count = watchers.count();
         for (int i = 0; i < count; i++) {
             Watcher watcher = watchers.get(i);
-            if (Position.isBefore(main, sub, watcher.startMain, watcher.startSub) || !watcher.wants(isDeletion)) {
+            if (Position.isBefore(main, sub, watcher.startMain, watcher.startSub)) {
+                continue;
+            }
+            int flags = 0;
+            if (watcher.selection != null) {
+                flags = selectors.flags(watcher.selection, batch, event);
+                matchCount++;
+            }
+            if (flags == SelectorMatch.IRRELEVANT || !watcher.wants(isDeletion || flags == SelectorMatch.LEFT)) {
                 continue;
             }
             WatchSession session = watcher.session;
@@ -128,7 +146,7 @@ final class Dispatcher implements MatchHandler {
             if (session.plain.count() == 0 && session.withPrevious.count() == 0) {
                 touched.add(session);
             }
-            lane.add(event, watcher);
+            lane.add(event, watcher, (byte) flags);
             matchCount++;
         }
     }

@@ -119,6 +119,21 @@ final class EventBatch {
         return EventRecordDescriptor.keyLength(buffer, offsets[event]);
     }
 
+    int valueOffset(int event) {
+        return EventRecordDescriptor.valueOffset(buffer, offsets[event]);
+    }
+
+    int valueLength(int event) {
+        return EventRecordDescriptor.valueLength(buffer, offsets[event]);
+    }
+
+    /** Reads the version that the event replaced, which must not be swept; false if the key did not exist. */
+    boolean readReplaced(int event, RevisionView into) {
+        long main = EventRecordDescriptor.previousMain(buffer, offsets[event]);
+        int sub = EventRecordDescriptor.previousSub(buffer, offsets[event]);
+        return main != 0 && !history.version(main, sub, into).isTombstone();
+    }
+
     int wireOffset(int event) {
         return offsets[event] + EventRecordDescriptor.HEADER_LENGTH;
     }

@@ -125,6 +125,14 @@ final class EventRecordDescriptor {
         return buffer.getInt(offset + KEY_LENGTH, LITTLE_ENDIAN);
     }
 
+    static int valueOffset(DirectBuffer buffer, int offset) {
+        return offset + FIXED_LENGTH + keyLength(buffer, offset);
+    }
+
+    static int valueLength(DirectBuffer buffer, int offset) {
+        return HEADER_LENGTH + wireLength(buffer, offset) - FIXED_LENGTH - keyLength(buffer, offset);
+    }
+
     static long previousMain(DirectBuffer buffer, int offset) {
         return buffer.getLong(offset + PREVIOUS_MAIN, LITTLE_ENDIAN);
     }

@@ -142,9 +142,10 @@ final class FrameWriter {
     private void append(int event, int from, int to) {
         int previousLength = withPrevious ? batch.previousLength(event) : 0;
         frame.putBytes(length, batch.buffer(), batch.wireOffset(event), batch.wireLength(event));
-        if (previousLength > 0) {
+        byte addedFlags = EventFlagsEncoder.previous(lane.flags(from), previousLength > 0);
+        if (addedFlags != 0) {
             int flagsAt = length + EventRecordDescriptor.WIRE_FLAGS;
-            frame.putByte(flagsAt, EventFlagsEncoder.previous(frame.getByte(flagsAt), true));
+            frame.putByte(flagsAt, (byte) (frame.getByte(flagsAt) | addedFlags));
         }
         length += batch.wireLength(event);
         if (previousLength > 0) {

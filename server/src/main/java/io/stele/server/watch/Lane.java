@@ -9,14 +9,19 @@ final class Lane {
 
     private int[] events = new int[FIRST_LENGTH];
     private Watcher[] watchers = new Watcher[FIRST_LENGTH];
+    /** Event flags that apply to this watcher only. */
+    private byte[] flags = new byte[FIRST_LENGTH];
+
     private int count;
 
-    void add(int event, Watcher watcher) {
+    void add(int event, Watcher watcher, byte eventFlags) {
         if (count == events.length) {
             events = Arrays.copyOf(events, 2 * count);
+            flags = Arrays.copyOf(flags, 2 * count);
             watchers = Arrays.copyOf(watchers, 2 * count);
         }
         events[count] = event;
+        flags[count] = eventFlags;
         watchers[count++] = watcher;
     }
 
@@ -32,11 +37,15 @@ final class Lane {
         return watchers[i];
     }
 
-    /** Where the next event's matches begin. */
+    byte flags(int i) {
+        return flags[i];
+    }
+
+    /** Where the matches end that have this one's event and flags. */
     int endOfEvent(int from) {
         int event = events[from];
         int i = from + 1;
-        while (i < count && events[i] == event) {
+        while (i < count && events[i] == event && flags[i] == flags[from]) {
             i++;
         }
         return i;
@@ -50,6 +59,7 @@ final class Lane {
     void clear() {
         if (events.length > KEPT_LENGTH) {
             events = new int[FIRST_LENGTH];
+            flags = new byte[FIRST_LENGTH];
             watchers = new Watcher[FIRST_LENGTH];
         } else {
             Arrays.fill(watchers, 0, count, null);

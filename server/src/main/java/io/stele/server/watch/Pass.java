@@ -24,6 +24,8 @@ final class Pass {
     /** Whether members may have got more than they have noted. */
     private boolean hasMoved;
 
+    private int selectorCount;
+
     private final WatcherIndex index;
     private final ArrayList<Watcher> members = new ArrayList<>();
 
@@ -36,6 +38,7 @@ final class Pass {
 
     void add(Watcher watcher) {
         index.add(watcher);
+        selectorCount += watcher.selection == null ? 0 : 1;
         watcher.pass = this;
         watcher.memberSlot = members.size();
         members.add(watcher);
@@ -47,6 +50,7 @@ final class Pass {
     void remove(Watcher watcher) {
         assert watcher.pass == this && members.get(watcher.memberSlot) == watcher;
         index.remove(watcher);
+        selectorCount -= watcher.selection == null ? 0 : 1;
         watcher.pass = null;
         Watcher last = members.remove(members.size() - 1);
         if (last != watcher) {
@@ -57,6 +61,10 @@ final class Pass {
 
     int count() {
         return members.size();
+    }
+
+    boolean hasSelectors() {
+        return selectorCount > 0;
     }
 
     Watcher member(int i) {

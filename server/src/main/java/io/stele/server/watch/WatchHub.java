@@ -2,8 +2,12 @@ package io.stele.server.watch;
 
 import io.stele.server.machine.StateMachine;
 import io.stele.server.machine.auth.Principal;
+import io.stele.server.machine.index.Index;
+import io.stele.server.machine.index.IndexCatalog;
+import io.stele.server.machine.index.Selection;
 import io.stele.server.machine.kv.HistoryReader;
 import io.stele.transport.ApiError;
+import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.WatchFlagsDecoder;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -55,11 +59,15 @@ public final class WatchHub {
     private StateMachine machine;
     private HistoryReader history;
     private int watchCount;
+    private int selectorWatchCount;
     private long heapBytes;
     private Principal creator = Principal.ANONYMOUS;
+    private Selection nextSelection;
 
     /** The auth table's change count at which all watches were last authorized. */
     private long authorizedAt;
+    /** The index catalog's change count at which all selector watches last had their index. */
+    private long indexedAt;
 
     /** When new events were handed out for the last time, and for how long others are gathered since. */
     private long handedOutNs;
@@ -84,15 +92,25 @@ public final class WatchHub {
     public void machine(StateMachine value) {
         machine = value;
         authorizedAt = -1;
+        indexedAt = -1;
         machine.listener(log);
         // Those who are up to date hear of everything, as if it were told at once; it is soon.
-        machine.historyHold(() -> live.count() == 0 || live.main > value.revision() ? Long.MAX_VALUE : live.main);
+        machine.historyHold(() -> live.count() == 0 || live.main > value.revision() ? Long.MAX_VALUE : oldestNeeded());
         history = machine.history();
         slices.history(history);
         dispatcher.history(history);
         if (watchCount > 0) {
             log.begin(machine.revision() + 1);
         }
+    }
+
+    /** A selector watch needs the version that its next event replaced. */
+    private long oldestNeeded() {
+        return live.hasSelectors() ? live.main - 1 : live.main;
+    }
+
+    public int selectorWatchCount() {
+        return selectorWatchCount;
     }
 
     /** Watches there are. */
@@ -123,6 +141,12 @@ public final class WatchHub {
         return this;
     }
 
+    /** Makes the next watch that is created a selector watch. */
+    public WatchHub selecting(Selection value) {
+        nextSelection = value;
+        return this;
+    }
+
     /** Answers a request to watch; the end is empty for the one key, one zero byte for no end. */
     public void create(
             long connectionId,
@@ -134,6 +158,13 @@ public final class WatchHub {
             byte[] rangeEnd,
             long nowNs) {
         long revision = machine.revision();
+        Selection selection = nextSelection;
+        nextSelection = null;
+        if (selection != null && selection.error() != null) {
+            ApiError error = selection.error();
+            replies.refused(connectionId, correlationId, revision, error.code(), error.text(selection.detail()));
+            return;
+        }
         byte[] key = wantedKey.length == 0 ? FIRST_KEY : wantedKey;
         byte[] end = rangeEnd.length == 0 ? null : rangeEnd;
         if (Arrays.equals(rangeEnd, FIRST_KEY)) {
@@ -145,9 +176,9 @@ public final class WatchHub {
             replies.canceled(connectionId, correlationId, revision, WatchReplies.NO_WATCH, 0, refusal);
             return;
         }
-        String excess = excess(session, key, end);
+        String excess = excess(session, bytesOf(key, end, selection));
         if (excess != null) {
-            replies.refused(connectionId, correlationId, revision, excess);
+            replies.refused(connectionId, correlationId, revision, ErrorCode.RESOURCE_EXHAUSTED, excess);
             return;
         }
         if (session == null) {
@@ -159,10 +190,13 @@ public final class WatchHub {
         watcher.startMain = startRevision == 0 ? revision + 1 : Math.max(startRevision, FIRST_CHANGE);
         watcher.sentNs = nowNs;
         watcher.owner = creator;
+        watcher.selection = selection;
         replies.created(connectionId, correlationId, revision, watchId);
-        if (startRevision != 0 && startRevision < machine.compactRevision()) {
-            replies.canceled(
-                    connectionId, WatchReplies.PUSHED, revision, watchId, machine.compactRevision(), COMPACTED);
+        // No event precedes the first change, so a selector watch loses nothing to a compaction before it.
+        boolean needsEarlier = selection != null && machine.compactRevision() >= FIRST_CHANGE;
+        long firstRevision = machine.compactRevision() + (needsEarlier ? 1 : 0);
+        if (startRevision != 0 && startRevision < firstRevision) {
+            replies.canceled(connectionId, WatchReplies.PUSHED, revision, watchId, firstRevision, COMPACTED);
             return;
         }
         add(watcher, nowNs);
@@ -178,11 +212,11 @@ public final class WatchHub {
         return wantedId != 0 && session != null && session.find(wantedId) != null ? DUPLICATE_ID : null;
     }
 
-    private String excess(WatchSession session, byte[] key, byte[] end) {
+    private String excess(WatchSession session, int bytes) {
         if (session != null && session.count() >= limits.watchesPerConnectionMax) {
             return "stele: a connection may have " + limits.watchesPerConnectionMax + " watches";
         }
-        if (watchCount >= limits.watchesMax || heapBytes + bytesOf(key, end) > limits.heapBytesMax) {
+        if (watchCount >= limits.watchesMax || heapBytes + bytes > limits.heapBytesMax) {
             return "stele: too many watches on this member: it has " + watchCount;
         }
         return null;
@@ -194,7 +228,8 @@ public final class WatchHub {
             live.moveTo(machine.revision() + 1, 0);
         }
         watchCount++;
-        heapBytes += bytesOf(watcher.key, watcher.end);
+        selectorWatchCount += watcher.selection == null ? 0 : 1;
+        heapBytes += bytesOf(watcher.key, watcher.end, watcher.selection);
         watcher.session.add(watcher);
         if (Position.isBefore(watcher.startMain, 0, live.main, live.sub)) {
             catchUp.join(watcher);
@@ -210,8 +245,9 @@ public final class WatchHub {
         }
     }
 
-    private static int bytesOf(byte[] key, byte[] end) {
-        return WatchLimits.WATCH_BYTES + key.length + (end == null ? 0 : end.length);
+    private static int bytesOf(byte[] key, byte[] end, Selection selection) {
+        int selectorBytes = selection == null ? 0 : selection.selector().heapBytes();
+        return WatchLimits.WATCH_BYTES + selectorBytes + key.length + (end == null ? 0 : end.length);
     }
 
     /** Ends a watch, and says so whether there was one or not. */
@@ -312,6 +348,23 @@ public final class WatchHub {
         authorizedAt = machine.auth().changeCount();
     }
 
+    /** Ends the selector watches whose index was dropped. */
+    private void endUnindexed() {
+        IndexCatalog catalog = machine.indexes().catalog();
+        if (selectorWatchCount == 0 || indexedAt == catalog.changeCount()) {
+            return;
+        }
+        for (WatchSession session : sessions.values().toArray(new WatchSession[0])) {
+            for (Watcher watcher : session.all()) {
+                Index index = watcher.selection == null ? null : watcher.selection.index();
+                if (index != null && !catalog.exists(index.createdIndex())) {
+                    end(watcher, 0, ApiError.INDEX_DROPPED.text(index.name()));
+                }
+            }
+        }
+        indexedAt = catalog.changeCount();
+    }
+
     /** The watch's range end as a request states it. */
     private static byte[] rangeEnd(Watcher watcher) {
         if (watcher.end == null) {
@@ -348,6 +401,7 @@ public final class WatchHub {
      */
     public int deliver(long nowNs) {
         endUnauthorized();
+        endUnindexed();
         long end = machine.revision() + 1;
         if (live.main == end && live.open.isEmpty() && awaitingProgress.isEmpty()) {
             return 0;
@@ -425,6 +479,9 @@ public final class WatchHub {
      * ends those of its watches that wanted them.
      */
     private void leaveCompacted(Pass pass) {
+        if (pass.hasSelectors() && pass.main <= machine.historyBegin()) {
+            endSelectorsWithoutHistory(pass);
+        }
         long compactRevision = isLive(pass) ? machine.historyBegin() : machine.compactRevision();
         if (pass.main > compactRevision || log.has(pass.main)) {
             return;
@@ -445,11 +502,21 @@ public final class WatchHub {
         return pass == live;
     }
 
+    /** The event log may still have their next events, but the versions that those replaced are gone. */
+    private void endSelectorsWithoutHistory(Pass pass) {
+        for (int i = pass.count() - 1; i >= 0; i--) {
+            Watcher watcher = pass.member(i);
+            if (watcher.selection != null && watcher.startMain <= machine.historyBegin()) {
+                end(watcher, machine.compactRevision() + 1, COMPACTED);
+            }
+        }
+    }
+
     private void endCompacted(Pass pass, long compactRevision) {
         for (int i = pass.count() - 1; i >= 0; i--) {
             Watcher watcher = pass.member(i);
             if (watcher.startMain < compactRevision) {
-                end(watcher, compactRevision, COMPACTED);
+                end(watcher, compactRevision + (watcher.selection == null ? 0 : 1), COMPACTED);
             }
         }
     }
@@ -470,7 +537,8 @@ public final class WatchHub {
     private void drop(Watcher watcher) {
         watcher.pass.remove(watcher);
         watchCount--;
-        heapBytes -= bytesOf(watcher.key, watcher.end);
+        selectorWatchCount -= watcher.selection == null ? 0 : 1;
+        heapBytes -= bytesOf(watcher.key, watcher.end, watcher.selection);
         if (watchCount == 0) {
             log.end();
         }

@@ -65,12 +65,12 @@ final class WatchReplies {
         output.reply(connectionId, buffer, 0, progress.limit());
     }
 
-    void refused(long connectionId, long correlationId, long revision, String text) {
+    void refused(long connectionId, long correlationId, long revision, ErrorCode code, String text) {
         error.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(correlationId)
                 .revision(revision)
                 .raftTerm(output.raftTerm())
-                .code(ErrorCode.RESOURCE_EXHAUSTED);
+                .code(code);
         error.flags().clear().notApplied(true);
         error.text(text);
         output.reply(connectionId, buffer, 0, error.limit());

@@ -1,6 +1,7 @@
 package io.stele.server.watch;
 
 import io.stele.server.machine.auth.Principal;
+import io.stele.server.machine.index.Selection;
 
 /** One watch: what it is for, and where it stands. It has no queue: what it has not got is in the log or in history. */
 final class Watcher {
@@ -15,6 +16,8 @@ final class Watcher {
 
     final WatchOptions options;
 
+    /** Null unless it is a selector watch. Set before it joins a pass. */
+    Selection selection;
     /** The watch lasts while this principal may read its range. */
     Principal owner = Principal.ANONYMOUS;
 

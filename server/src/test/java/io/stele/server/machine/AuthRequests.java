@@ -115,7 +115,7 @@ public final class AuthRequests {
                 .wrapAndApplyHeader(reply, 0, new MessageHeaderDecoder())
                 .text();
         return Arrays.stream(ApiError.values())
-                .filter(error -> error.text().equals(text))
+                .filter(error -> error.text().equals(text) || text.startsWith(error.text("")))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(text));
     }

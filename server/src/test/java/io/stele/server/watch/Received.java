@@ -25,7 +25,12 @@ import org.agrona.DirectBuffer;
 /** What a connection was sent about its watches, put together as a client does, and checked while it is. */
 public final class Received {
     /** A change; a deletion has a pair of which only key and mod revision are set. */
-    public record Event(Pair pair, boolean isDeletion, Pair previous) {}
+    public record Event(Pair pair, boolean isDeletion, Pair previous, boolean hasEntered, boolean hasLeft) {
+        /** Of a watch without a selector. */
+        public Event(Pair pair, boolean isDeletion, Pair previous) {
+            this(pair, isDeletion, previous, false, false);
+        }
+    }
 
     /** One watch's part. */
     public static final class Watch {
@@ -172,7 +177,12 @@ public final class Received {
                 event.modRevision(),
                 event.version(),
                 event.lease());
-        return new Event(pair, isDeletion, hasPrevious ? previous(frame) : null);
+        return new Event(
+                pair,
+                isDeletion,
+                hasPrevious ? previous(frame) : null,
+                event.flags().entered(),
+                event.flags().left());
     }
 
     private static Pair previous(MessageSequence frame) {

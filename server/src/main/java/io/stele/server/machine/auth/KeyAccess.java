@@ -10,6 +10,7 @@ import io.stele.transport.codec.CompareDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
+import io.stele.transport.codec.SelectRequestDecoder;
 import io.stele.transport.codec.TxnRequestDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -32,7 +33,7 @@ final class KeyAccess {
         do {
             boolean isAllowed = switch (request.templateId()) {
                 case PutRequestDecoder.TEMPLATE_ID -> allowsPut(grants, request);
-                case RangeRequestDecoder.TEMPLATE_ID, CompareDecoder.TEMPLATE_ID ->
+                case RangeRequestDecoder.TEMPLATE_ID, SelectRequestDecoder.TEMPLATE_ID, CompareDecoder.TEMPLATE_ID ->
                     coversRange(grants.readable(), request);
                 case DeleteRangeRequestDecoder.TEMPLATE_ID -> allowsDelete(grants, request);
                 case TxnRequestDecoder.TEMPLATE_ID -> true; // its parts follow

@@ -78,6 +78,7 @@ public final class Compactor {
             int count = collect(target, Math.min(BATCH_MAX, budget - done));
             for (int i = 0; i < count; i++) {
                 removeOlder(i, target);
+                space.observer().onSwept(batchMain[i], batch.buffer(), batch.offset(i), batch.length(i));
                 if (batchTombstone[i] && batchMain[i] < target) {
                     removeTombstone(i);
                 }

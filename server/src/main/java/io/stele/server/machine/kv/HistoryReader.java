@@ -66,6 +66,11 @@ public final class HistoryReader {
         listener.onRevision(expected);
     }
 
+    /** Reads one version, or a tombstone, that must still exist. */
+    public RevisionView version(long main, int sub, RevisionView into) {
+        return space.content(main, sub, into);
+    }
+
     /** Mod revision of what {@link #before} has found. */
     public long foundMain() {
         return foundMain;

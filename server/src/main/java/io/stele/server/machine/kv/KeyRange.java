@@ -1,5 +1,7 @@
 package io.stele.server.machine.kv;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.stele.server.machine.record.Bytes;
 import org.agrona.DirectBuffer;
 
@@ -14,7 +16,8 @@ public final class KeyRange {
     private int endOffset;
     private int endLength;
 
-    KeyRange wrap(DirectBuffer newBuffer, int newKeyOffset, int newKeyLength, int newEndOffset, int newEndLength) {
+    public KeyRange wrap(
+            DirectBuffer newBuffer, int newKeyOffset, int newKeyLength, int newEndOffset, int newEndLength) {
         buffer = newBuffer;
         keyOffset = newKeyOffset;
         keyLength = newKeyLength;
@@ -23,11 +26,19 @@ public final class KeyRange {
         return this;
     }
 
+    /** For a message whose variable parts, beginning at {@code offset}, are key and range end. */
+    public KeyRange wrapParts(DirectBuffer message, int offset) {
+        int length = message.getInt(offset, LITTLE_ENDIAN);
+        int endAt = offset + Integer.BYTES + length;
+        return wrap(
+                message, offset + Integer.BYTES, length, endAt + Integer.BYTES, message.getInt(endAt, LITTLE_ENDIAN));
+    }
+
     public boolean isSingleKey() {
         return endLength == 0;
     }
 
-    boolean isUnbounded() {
+    public boolean isUnbounded() {
         return endLength == 1 && buffer.getByte(endOffset) == 0;
     }
 
@@ -39,7 +50,7 @@ public final class KeyRange {
         return isUnbounded() || Bytes.compare(key, offset, length, buffer, endOffset, endLength) < 0;
     }
 
-    boolean contains(DirectBuffer key, int offset, int length) {
+    public boolean contains(DirectBuffer key, int offset, int length) {
         return Bytes.compare(key, offset, length, buffer, keyOffset, keyLength) >= 0
                 && isBeforeEnd(key, offset, length);
     }
@@ -63,11 +74,11 @@ public final class KeyRange {
         return keyLength;
     }
 
-    int endOffset() {
+    public int endOffset() {
         return endOffset;
     }
 
-    int endLength() {
+    public int endLength() {
         return endLength;
     }
 }

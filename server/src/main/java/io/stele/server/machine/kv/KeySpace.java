@@ -56,6 +56,7 @@ public final class KeySpace {
     private int changes;
     private ChangeListener listener = ChangeListener.NONE;
     private final RevisionView change = new RevisionView();
+    private KeyObserver observer;
 
     public KeySpace(PageStore store, KeyIndex index, Stamp stamp, StateDigest digest, LeaseTable leases) {
         keys = store.tree(TreeIds.KEYS);
@@ -91,6 +92,15 @@ public final class KeySpace {
     /** Who hears of every change from now on. */
     public void listener(ChangeListener value) {
         listener = value;
+    }
+
+    /** Must be set before the first change. */
+    public void observer(KeyObserver value) {
+        observer = value;
+    }
+
+    KeyObserver observer() {
+        return observer;
     }
 
     public boolean isIndexComplete() {
@@ -289,10 +299,9 @@ public final class KeySpace {
         boolean inserted = revisions.put(
                 revisionKeyScratch, 0, RevisionDescriptor.KEY_LENGTH, revisionScratch, 0, contentLength, false);
         assert inserted : "a revision is written once";
-        if (listener != ChangeListener.NONE) {
-            change.slice.wrap(revisionScratch, 0, contentLength);
-            listener.onChange(next.modRevision, next.modSubRevision, change.wrap());
-        }
+        change.slice.wrap(revisionScratch, 0, contentLength);
+        observer.onChange(next.modRevision, change.wrap());
+        listener.onChange(next.modRevision, next.modSubRevision, change);
     }
 
     /** From this revision on nothing was removed: the compacted one, or one before, as long as that is not swept. */

@@ -1,10 +1,13 @@
 package io.stele.server.machine.kv;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.stele.server.machine.request.Effect;
 import io.stele.server.machine.request.RequestType;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
+import io.stele.transport.codec.IndexPurgeRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
 import io.stele.transport.codec.LeaseRevokeRequestDecoder;
 import org.agrona.DirectBuffer;
@@ -53,7 +56,9 @@ public final class RemovalCount {
                 expire.wrap(request, parts.bodyOffset(), parts.blockLength(), parts.version());
                 yield leases.keyCount(expire.leaseId());
             }
-            case SMALL_RECORD -> 1;
+            case PURGES_INDEX ->
+                request.getInt(parts.bodyOffset() + IndexPurgeRequestDecoder.entryLimitEncodingOffset(), LITTLE_ENDIAN);
+            case SMALL_RECORD, DROPS_INDEX -> 1;
             case NONE, BY_OPERATIONS, COMPACTS, BOOKKEEPING -> 0;
         };
     }

@@ -18,6 +18,8 @@ import io.stele.transport.codec.DeleteRangeReplyEncoder;
 import io.stele.transport.codec.DowngradeReplyEncoder;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.ErrorReplyEncoder;
+import io.stele.transport.codec.IndexItemEncoder;
+import io.stele.transport.codec.IndexReplyEncoder;
 import io.stele.transport.codec.KeyValueEncoder;
 import io.stele.transport.codec.LeaseGrantReplyEncoder;
 import io.stele.transport.codec.LeaseItemEncoder;
@@ -35,6 +37,7 @@ import io.stele.transport.codec.TxnReplyEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -243,7 +246,7 @@ public final class ReplyEncoder {
     }
 
     /** Takes back a message that was begun last. */
-    void cancel(int at) {
+    public void cancel(int at) {
         position = at;
     }
 
@@ -394,6 +397,20 @@ public final class ReplyEncoder {
             item.memberId(alarm.memberId()).alarm((short) alarm.alarm()).cause((short) alarm.cause());
             position = item.limit();
         }
+    }
+
+    /** So many {@link #indexItem}s follow. */
+    public void indexes(long correlationId, long revision, int indexCount) {
+        IndexReplyEncoder encoder = new IndexReplyEncoder().wrapAndApplyHeader(buffer, position, header);
+        encoder.correlationId(correlationId).revision(revision).raftTerm(raftTerm);
+        encoder.flags().clear();
+        position = encoder.indexCount(indexCount).limit();
+    }
+
+    public void indexItem(Consumer<IndexItemEncoder> fill) {
+        IndexItemEncoder item = new IndexItemEncoder().wrapAndApplyHeader(buffer, position, header);
+        fill.accept(item);
+        position = item.limit();
     }
 
     public void downgrade(long correlationId, long revision, String clusterVersion) {

@@ -18,13 +18,13 @@ import org.agrona.MutableDirectBuffer;
  * key at the version that it had then. Survives changes of the page store if it
  * is told to {@link #suspend} before them and to {@link #resume} behind.
  */
-final class RowCursor {
+public final class RowCursor {
     /** Results of {@link #next}. */
-    static final int END = 0;
+    public static final int END = 0;
 
-    static final int ROW = 1;
+    public static final int ROW = 1;
     /** As many keys as allowed were passed over that were not there at the revision. */
-    static final int PAUSED = 2;
+    public static final int PAUSED = 2;
 
     private static final int LIVE = -1;
     private static final int GRAVE = 1;
@@ -44,18 +44,19 @@ final class RowCursor {
     private int head;
 
     private boolean onRow;
+    private int skippedCount;
     private DirectBuffer keyBuffer;
     private int keyOffset;
     private int keyLength;
 
-    RowCursor(KeySpace space) {
+    public RowCursor(KeySpace space) {
         this.space = space;
         liveCursor = space.keys.cursor();
         graveCursor = space.graves.cursor();
     }
 
     /** Starts before the range's first row. The range must stay as it is. */
-    void open(KeyRange newRange, long atRevision) {
+    public void open(KeyRange newRange, long atRevision) {
         range = newRange;
         revision = atRevision;
         onRow = false;
@@ -79,14 +80,27 @@ final class RowCursor {
         onRow = false;
     }
 
+    /** The first key that {@link #next} has not passed. Suspends the cursor. Not after the end. */
+    public byte[] nextKey() {
+        suspend();
+        byte[] key = new byte[keyLength];
+        resumeKey.getBytes(0, key);
+        return key;
+    }
+
+    /** Keys that the last {@link #next} passed over. */
+    public int skippedCount() {
+        return skippedCount;
+    }
+
     /** Goes back to the place, however the page store has changed. Not after the end. */
     void resume() {
         seek(resumeKey, 0, keyLength);
     }
 
     /** Moves to the next row, passing over at most so many keys that are none. */
-    int next(int skipsMax) {
-        int skips = skipsMax;
+    public int next(int skipsMax) {
+        skippedCount = 0;
         if (onRow) {
             onRow = false;
             step();
@@ -97,7 +111,7 @@ final class RowCursor {
                 return ROW;
             }
             step();
-            if (--skips < 0) {
+            if (++skippedCount > skipsMax) {
                 head = order();
                 return liveOn || graveOn ? PAUSED : END;
             }
@@ -106,19 +120,19 @@ final class RowCursor {
     }
 
     /** Create, mod and sub-revision, version and lease of the row. */
-    KeyRecord row() {
+    public KeyRecord row() {
         return row;
     }
 
-    DirectBuffer keyBuffer() {
+    public DirectBuffer keyBuffer() {
         return keyBuffer;
     }
 
-    int keyOffset() {
+    public int keyOffset() {
         return keyOffset;
     }
 
-    int keyLength() {
+    public int keyLength() {
         return keyLength;
     }
 

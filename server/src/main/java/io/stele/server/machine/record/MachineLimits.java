@@ -21,6 +21,7 @@ public final class MachineLimits {
     private int scanRowsPerSlice = 4096;
     private int sortedRowsMax = 4 * 1024 * 1024;
     private int countedChangesMax = 8192;
+    private int indexSliceEntries = 1024;
     private long keySeed;
     private int featureLevelMax = Stamp.FEATURE_LEVEL_MAX;
     private String clusterVersion = "3.7.0";
@@ -98,6 +99,16 @@ public final class MachineLimits {
     public MachineLimits withFeatureLevelMax(int level) {
         featureLevelMax = level;
         return this;
+    }
+
+    /** Index entries that a leader has one log entry build or purge. */
+    public MachineLimits indexSliceEntries(int entries) {
+        indexSliceEntries = entries;
+        return this;
+    }
+
+    public int indexSliceEntries() {
+        return indexSliceEntries;
     }
 
     public int featureLevelMax() {

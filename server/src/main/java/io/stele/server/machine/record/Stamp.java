@@ -18,14 +18,17 @@ import org.agrona.MutableDirectBuffer;
  *   | digestLow     | digestHigh    | sweptMain     | sweptSub  int | sweptTarget   | leaseCount |
  *   +---------------+---------------+---------------+---------------+---------------+------------+
  *   40              48              56              64              72              80           88
- *   | installedIndex|
- *   +---------------+
- *   88              96
+ *   | installedIndex| indexBytes    | indexDropRev  |
+ *   +---------------+---------------+---------------+
+ *   88              96              104             112
  * </pre>
  *
  * <p>format: six bytes of magic, then the cluster's feature level plus 1, so that a release refuses newer state.
  *
  * <p>installedIndex: the applied index at which this state came from another member, as a whole; 0 if it did not.
+ *
+ * <p>indexBytes: of all keys and values in the tree of label indexes. indexDropRev: the newest revision when an index
+ * was last dropped. Both are 0 at feature level 1.
  */
 public final class Stamp {
     /** The highest feature level whose state this build can read. */
@@ -45,6 +48,8 @@ public final class Stamp {
     private static final int SWEPT_TARGET = 72;
     private static final int LEASE_COUNT = 80;
     private static final int INSTALLED_INDEX = 88;
+    private static final int INDEX_BYTES = 96;
+    private static final int INDEX_DROP_REVISION = 104;
 
     private static final long FIRST_REVISION = 1;
     private static final long NEVER_COMPACTED = -1;
@@ -158,6 +163,22 @@ public final class Stamp {
 
     public void installed() {
         put(INSTALLED_INDEX, appliedIndex());
+    }
+
+    public long indexBytes() {
+        return at(INDEX_BYTES);
+    }
+
+    public void indexBytes(long bytes) {
+        put(INDEX_BYTES, bytes);
+    }
+
+    public long indexDropRevision() {
+        return at(INDEX_DROP_REVISION);
+    }
+
+    public void indexDropRevision(long revision) {
+        put(INDEX_DROP_REVISION, revision);
     }
 
     private long at(int offset) {

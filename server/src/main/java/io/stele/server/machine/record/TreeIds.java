@@ -19,6 +19,8 @@ public final class TreeIds {
     public static final int SESSIONS = 5;
     /** Users and roles. {@link AuthDescriptor}. */
     public static final int AUTH = 6;
+    /** Label indexes; empty at feature level 1. See {@code IndexDescriptor}. */
+    public static final int INDEXES = 7;
 
     private TreeIds() {}
 }

@@ -15,6 +15,11 @@ import io.stele.transport.codec.DiagnosticsRequestDecoder;
 import io.stele.transport.codec.DowngradeRequestDecoder;
 import io.stele.transport.codec.FeatureLevelRequestDecoder;
 import io.stele.transport.codec.HashKvRequestDecoder;
+import io.stele.transport.codec.IndexBuildRequestDecoder;
+import io.stele.transport.codec.IndexCreateRequestDecoder;
+import io.stele.transport.codec.IndexDropRequestDecoder;
+import io.stele.transport.codec.IndexListRequestDecoder;
+import io.stele.transport.codec.IndexPurgeRequestDecoder;
 import io.stele.transport.codec.LeaseCheckpointRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
 import io.stele.transport.codec.LeaseGrantRequestDecoder;
@@ -29,6 +34,8 @@ import io.stele.transport.codec.MoveLeaderRequestDecoder;
 import io.stele.transport.codec.OpenSessionRequestDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
+import io.stele.transport.codec.SelectRequestDecoder;
+import io.stele.transport.codec.SelectWatchRequestDecoder;
 import io.stele.transport.codec.SnapshotRequestDecoder;
 import io.stele.transport.codec.StatusRequestDecoder;
 import io.stele.transport.codec.TokenRequestDecoder;
@@ -316,6 +323,62 @@ public enum RequestType {
             Validator.NONE,
             Permission.INTERNAL,
             Effect.BOOKKEEPING),
+    INDEX_CREATE(
+            IndexCreateRequestDecoder.TEMPLATE_ID,
+            2,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.INDEX_CREATE,
+            Permission.ROOT,
+            Effect.ADDS),
+    INDEX_DROP(
+            IndexDropRequestDecoder.TEMPLATE_ID,
+            2,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.LENGTH_ONLY,
+            Permission.ROOT,
+            Effect.DROPS_INDEX),
+    INDEX_LIST(
+            IndexListRequestDecoder.TEMPLATE_ID,
+            2,
+            RouteRule.READ_INDEX,
+            Availability.VOTERS,
+            Validator.LENGTH_ONLY,
+            Permission.ROOT,
+            Effect.NONE),
+    INDEX_BUILD(
+            IndexBuildRequestDecoder.TEMPLATE_ID,
+            2,
+            RouteRule.PROPOSE,
+            Availability.INTERNAL,
+            Validator.NONE,
+            Permission.INTERNAL,
+            Effect.ADDS),
+    INDEX_PURGE(
+            IndexPurgeRequestDecoder.TEMPLATE_ID,
+            2,
+            RouteRule.PROPOSE,
+            Availability.INTERNAL,
+            Validator.NONE,
+            Permission.INTERNAL,
+            Effect.PURGES_INDEX),
+    SELECT(
+            SelectRequestDecoder.TEMPLATE_ID,
+            2,
+            RouteRule.BY_SELECT_FLAGS,
+            Availability.STALE_READS,
+            Validator.SELECT,
+            Permission.KEYS,
+            Effect.NONE),
+    SELECT_WATCH(
+            SelectWatchRequestDecoder.TEMPLATE_ID,
+            2,
+            RouteRule.LOCAL,
+            Availability.VOTERS,
+            Validator.NONE,
+            Permission.WATCH,
+            Effect.NONE),
     DIAGNOSTICS(
             DiagnosticsRequestDecoder.TEMPLATE_ID,
             1,

@@ -9,6 +9,8 @@ public enum RouteRule {
     RECONFIGURE,
     /** Local if serializable, otherwise after a read index. */
     BY_RANGE_FLAGS,
+    /** The same for a label query. */
+    BY_SELECT_FLAGS,
     /** Read-only transactions are routed like their strictest range; all others are proposed. */
     BY_TXN_OPERATIONS,
     /** After a read index if linearizable, otherwise local. */

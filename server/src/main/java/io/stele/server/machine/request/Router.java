@@ -6,6 +6,8 @@ import io.stele.transport.codec.DowngradeRequestDecoder;
 import io.stele.transport.codec.MemberListRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
+import io.stele.transport.codec.SelectFlagsDecoder;
+import io.stele.transport.codec.SelectRequestDecoder;
 import io.stele.transport.codec.TxnRequestDecoder;
 import org.agrona.DirectBuffer;
 
@@ -25,6 +27,10 @@ public final class Router {
             case BY_RANGE_FLAGS -> {
                 begin(request, offset, length);
                 yield rangeRoute();
+            }
+            case BY_SELECT_FLAGS -> {
+                int flagsAt = offset + MessageHeaderDecoder.ENCODED_LENGTH + SelectRequestDecoder.flagsEncodingOffset();
+                yield SelectFlagsDecoder.serializable(request.getByte(flagsAt)) ? Route.LOCAL : Route.READ_INDEX;
             }
             case BY_TXN_OPERATIONS -> {
                 begin(request, offset, length);

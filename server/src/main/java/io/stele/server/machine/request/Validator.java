@@ -11,6 +11,9 @@ public enum Validator {
     LEASE_GRANT,
     AUTH_CHANGE,
     LOGIN,
+    /** Only the format: the other errors name their cause, and come from the state machine. */
+    INDEX_CREATE,
+    SELECT,
     ALARM,
     DOWNGRADE
 }

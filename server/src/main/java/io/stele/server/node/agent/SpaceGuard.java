@@ -18,6 +18,7 @@ public final class SpaceGuard {
     private final SpaceListener listener;
     private volatile boolean exhausted;
     private volatile long freeBytes;
+    private volatile long indexBytes;
     private boolean reported;
 
     /** {@code reserveBytes} must stay free: room for the log and the next checkpoint of what is not refused. */
@@ -31,6 +32,14 @@ public final class SpaceGuard {
     /** As last measured; any thread. */
     public long freeBytes() {
         return freeBytes;
+    }
+
+    /** One small write can copy many pages of label indexes, so their size adds to the reserve, up to doubling it. */
+    public void indexBytes(long bytes) {
+        long added = Math.min(bytes, reserveBytes);
+        if (added != indexBytes) {
+            indexBytes = added;
+        }
     }
 
     public boolean isExhausted() {
@@ -49,7 +58,7 @@ public final class SpaceGuard {
         }
         freeBytes = files.freeBytes();
         // Once refused, writes wait for a little more: a log segment comes and goes with each checkpoint.
-        exhausted = freeBytes < (exhausted ? reserveBytes + reserveBytes / 2 : reserveBytes);
+        exhausted = freeBytes - indexBytes < (exhausted ? reserveBytes + reserveBytes / 2 : reserveBytes);
         boolean now = isExhausted();
         if (now == reported) {
             return false;

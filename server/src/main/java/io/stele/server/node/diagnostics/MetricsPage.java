@@ -61,6 +61,7 @@ final class MetricsPage {
         store();
         requests();
         leases();
+        IndexMetrics.write(page, state.machine().indexes(), watches);
         network();
         latencies();
         monitors.accept(page);

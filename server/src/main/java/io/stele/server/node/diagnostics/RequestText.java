@@ -7,6 +7,8 @@ import io.stele.transport.codec.DeleteRangeRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
+import io.stele.transport.codec.SelectRequestDecoder;
+import io.stele.transport.codec.SelectWatchRequestDecoder;
 import io.stele.transport.codec.TxnRequestDecoder;
 import io.stele.transport.codec.WatchCreateRequestDecoder;
 import java.nio.ByteOrder;
@@ -54,6 +56,8 @@ final class RequestText {
             case RangeRequestDecoder.TEMPLATE_ID,
                     DeleteRangeRequestDecoder.TEMPLATE_ID,
                     CompareDecoder.TEMPLATE_ID,
+                    SelectRequestDecoder.TEMPLATE_ID,
+                    SelectWatchRequestDecoder.TEMPLATE_ID,
                     WatchCreateRequestDecoder.TEMPLATE_ID -> {
                 String end = key(buffer, at + Integer.BYTES + fieldLength(buffer, at, limit), limit);
                 yield key(buffer, at, limit) + (end.isEmpty() ? "" : ".." + end);

@@ -2,6 +2,7 @@ package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.server.machine.auth.Principal;
+import io.stele.server.machine.request.RequestType;
 import io.stele.server.machine.request.Route;
 import io.stele.server.machine.request.RouteRule;
 import io.stele.server.machine.request.Router;
@@ -45,6 +46,10 @@ final class Admission {
 
     /** A long read-only transaction is proposed, because only an apply yields to heartbeats. */
     Route route(Envelope request) {
+        if (request.type() == RequestType.SELECT_WATCH
+                && !state.machine().indexes().covers(request.buffer(), request.offset())) {
+            return Route.READ_INDEX; // the index may have been created in an entry that this member has not applied
+        }
         Route route = tableRoute(request);
         boolean isLongRead = route != Route.PROPOSE
                 && request.type().routeRule() == RouteRule.BY_TXN_OPERATIONS

@@ -40,6 +40,7 @@ final class DiskFullAdmission {
             newerFrom = log.status().lastIndex() + 1;
         }
         long bytes = keys == 0 ? length : BYTES_PER_REQUEST + keys * BYTES_PER_KEY + length;
+        bytes += state.machine().indexes().removalBytes(request, offset, length, keys);
         if (olderBytes + newerBytes + bytes > state.spaceObtainable()) {
             return false;
         }

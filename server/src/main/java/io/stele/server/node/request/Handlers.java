@@ -55,7 +55,7 @@ final class Handlers {
         DirectBuffer buffer = request.buffer();
         int offset = request.offset();
         switch (request.type()) {
-            case RANGE, TXN, LEASE_LEASES, AUTH_READ, ACCESS_CHECK, ALARM, DOWNGRADE -> {
+            case RANGE, SELECT, INDEX_LIST, TXN, LEASE_LEASES, AUTH_READ, ACCESS_CHECK, ALARM, DOWNGRADE -> {
                 counters.onRange();
                 scans.start(request, nowNs);
             }
@@ -77,6 +77,7 @@ final class Handlers {
             case METRICS -> reports.metrics(request);
             case DEFRAGMENT -> reports.defragmented(request);
             case WATCH_CREATE -> stream(request, () -> shared.watches.create(request, nowNs));
+            case SELECT_WATCH -> refusableStream(request, () -> shared.watches.createSelecting(request, nowNs));
             case WATCH_CANCEL -> stream(request, () -> shared.watches.cancel(connectionId, buffer, offset));
             case WATCH_PROGRESS -> stream(request, () -> shared.watches.progress(connectionId, buffer, offset, nowNs));
             case SNAPSHOT ->
@@ -95,6 +96,10 @@ final class Handlers {
                     AUTH_CHANGE,
                     TOKEN,
                     FEATURE_LEVEL,
+                    INDEX_CREATE,
+                    INDEX_DROP,
+                    INDEX_BUILD,
+                    INDEX_PURGE,
                     MEMBER_CHANGE ->
                 throw new IllegalStateException(request.type() + " must be routed through the log");
         }

@@ -3,6 +3,8 @@ package io.stele.server.node.request;
 import io.stele.server.node.health.AlarmKeeper;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.IndexBuildRequestDecoder;
+import io.stele.transport.codec.IndexCreateRequestDecoder;
 import io.stele.transport.codec.LeaseGrantRequestDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import org.agrona.DirectBuffer;
@@ -19,6 +21,8 @@ public final class QuotaGuard {
     private static final int PAIR_COST = 256;
 
     private static final int LEASE_COST = 64;
+    /** Of an index definition, or of a slice of a build. */
+    private static final int INDEX_COST = 4096;
 
     private final StateView state;
     private final long quotaBytes;
@@ -73,6 +77,9 @@ public final class QuotaGuard {
                 cost += PAIR_COST + parts.messageLength();
             } else if (parts.templateId() == LeaseGrantRequestDecoder.TEMPLATE_ID) {
                 cost += LEASE_COST;
+            } else if (parts.templateId() == IndexCreateRequestDecoder.TEMPLATE_ID
+                    || parts.templateId() == IndexBuildRequestDecoder.TEMPLATE_ID) {
+                cost += INDEX_COST;
             }
         }
         return cost;

@@ -47,12 +47,14 @@ final class RequestAudit implements AutoCloseable {
         log.close();
     }
 
-    /** The status page polls for diagnostics, which change nothing. */
+    /** The status page polls for diagnostics and clients poll for index progress, which changes nothing. */
     private boolean isAdministrative(Envelope request) {
         RequestType type = request.type();
         return type.permission() == Permission.ALARM
                 ? router.route(type, request.buffer(), request.offset(), request.length()) == Route.PROPOSE
-                : type.permission() == Permission.ROOT && type != RequestType.DIAGNOSTICS;
+                : type.permission() == Permission.ROOT
+                        && type != RequestType.DIAGNOSTICS
+                        && type != RequestType.INDEX_LIST;
     }
 
     private void recordDenial(Envelope request, ErrorCode outcome, DirectBuffer reply, int offset) {

@@ -1,6 +1,7 @@
 package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
+import io.stele.server.machine.index.Selection;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.state.NodeConfig;
@@ -10,6 +11,7 @@ import io.stele.server.watch.WatchLimits;
 import io.stele.server.watch.WatchOutput;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.SelectWatchRequestDecoder;
 import io.stele.transport.codec.WatchCancelRequestDecoder;
 import io.stele.transport.codec.WatchCreateRequestDecoder;
 import io.stele.transport.codec.WatchProgressRequestDecoder;
@@ -66,6 +68,30 @@ final class WatchRequests implements WatchOutput {
                         create.watchId(),
                         create.startRevision(),
                         create.flags(),
+                        key,
+                        rangeEnd,
+                        nowNs);
+    }
+
+    void createSelecting(Envelope request, long nowNs) {
+        if (!responder.isConnected(request.connectionId())) {
+            return; // it was closed while the request waited for a read index
+        }
+        SelectWatchRequestDecoder select =
+                new SelectWatchRequestDecoder().wrapAndApplyHeader(request.buffer(), request.offset(), header);
+        Selection selection = Selection.of(state.machine().indexes().catalog(), request.buffer(), select.limit());
+        byte[] key = new byte[select.keyLength()];
+        select.getKey(key, 0, key.length);
+        byte[] rangeEnd = new byte[select.rangeEndLength()];
+        select.getRangeEnd(rangeEnd, 0, rangeEnd.length);
+        hub.onBehalfOf(request.principal())
+                .selecting(selection)
+                .create(
+                        request.connectionId(),
+                        select.correlationId(),
+                        select.watchId(),
+                        select.startRevision(),
+                        select.flags(),
                         key,
                         rangeEnd,
                         nowNs);

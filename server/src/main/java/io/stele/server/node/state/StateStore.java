@@ -169,6 +169,7 @@ public final class StateStore implements StateView, AutoCloseable {
     /** On a full disk the page store keeps its last free pages for removals. Call once a duty cycle. */
     public void updateSpacePolicy() {
         store.onlyRemovals(space.isExhausted());
+        space.indexBytes(machine.indexes().copiedBytesMax());
     }
 
     /** Applies the next committed entry. {@code reply} is null if no client of this member waits for it. */

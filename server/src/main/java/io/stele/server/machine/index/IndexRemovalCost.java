@@ -1,0 +1,68 @@
+package io.stele.server.machine.index;
+
+import io.stele.server.machine.kv.KeyRange;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.DeleteRangeRequestDecoder;
+import io.stele.transport.codec.LeaseExpireRequestDecoder;
+import io.stele.transport.codec.LeaseRevokeRequestDecoder;
+import org.agrona.DirectBuffer;
+
+/**
+ * Estimates the pages that a deletion copies in the tree of label indexes, for admission on a full disk. Unlike the
+ * keys of a range, their postings are spread over the tree.
+ */
+final class IndexRemovalCost {
+    /** A leaf and the branch above it. */
+    private static final long BYTES_PER_ENTRY = 16 * 1024;
+    /** What a page spends on an entry beside its key and value. */
+    private static final long ENTRY_OVERHEAD = 16;
+    /** Pages may be half empty, and a deletion adds markers. */
+    private static final long PAGE_BYTES_PER_BYTE = 3;
+
+    private final IndexCatalog catalog;
+    private final IndexTree tree;
+    private final MessageSequence parts = new MessageSequence();
+    private final KeyRange range = new KeyRange();
+
+    IndexRemovalCost(IndexCatalog catalog, IndexTree tree) {
+        this.catalog = catalog;
+        this.tree = tree;
+    }
+
+    /** For a request that removes at most {@code keyCount} keys. */
+    long bytes(DirectBuffer request, int offset, int length, long keyCount) {
+        long entriesPerKey = 0;
+        for (int i = 0; i < catalog.count(); i++) {
+            Index index = catalog.at(i);
+            if (mayDeleteFrom(index, request, offset, length)) {
+                long average = tree.count(index.id) / Math.max(1, catalog.indexedCount(index));
+                entriesPerKey = Math.max(entriesPerKey, 2 * average + 1);
+            }
+        }
+        return Math.min(keyCount * entriesPerKey * BYTES_PER_ENTRY, treeBytes());
+    }
+
+    /** An upper estimate of the tree's pages: no write copies more between two checkpoints. */
+    long treeBytes() {
+        return PAGE_BYTES_PER_BYTE * (catalog.byteCount() + ENTRY_OVERHEAD * (tree.count() + tree.catalogCount()));
+    }
+
+    private boolean mayDeleteFrom(Index index, DirectBuffer request, int offset, int length) {
+        parts.wrap(request, offset, length);
+        while (parts.next()) {
+            int templateId = parts.templateId();
+            boolean endsLease = templateId == LeaseRevokeRequestDecoder.TEMPLATE_ID
+                    || templateId == LeaseExpireRequestDecoder.TEMPLATE_ID;
+            if (endsLease || (templateId == DeleteRangeRequestDecoder.TEMPLATE_ID && overlaps(index))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean overlaps(Index index) {
+        range.wrapParts(parts.buffer(), parts.bodyOffset() + parts.blockLength());
+        return index.contains(range.buffer(), range.keyOffset(), range.keyLength())
+                || range.contains(index.prefix, 0, index.prefixLength());
+    }
+}

@@ -1,0 +1,133 @@
+package io.stele.server.machine.index;
+
+import io.stele.server.machine.kv.KeySpace;
+import io.stele.server.machine.label.Quoted;
+import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.StateDigest;
+import io.stele.server.machine.record.TreeIds;
+import io.stele.storage.page.BTree;
+import io.stele.storage.page.Cursor;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.page.PageStoreContext;
+import io.stele.storage.page.Slice;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The tree of all label indexes. Every change goes through here and updates the digest and the byte count in the stamp.
+ * An entry is addressed with {@link #at}, which copies the key.
+ */
+final class IndexTree {
+    private static final DirectBuffer EMPTY = new UnsafeBuffer(new byte[0]);
+
+    private final BTree tree;
+    private final Stamp stamp;
+    private final StateDigest digest;
+    private final Cursor cursor;
+    private final UnsafeBuffer key = KeySpace.scratch(PageStoreContext.KEY_LENGTH_MAX);
+    private final UnsafeBuffer endKey = KeySpace.scratch(IndexDescriptor.HEADER_LENGTH);
+    private final Slice value = new Slice();
+    private int keyLength;
+    private boolean isCounted;
+    private boolean isInDigest;
+
+    IndexTree(PageStore store, Stamp stamp, StateDigest digest) {
+        tree = store.tree(TreeIds.INDEXES);
+        this.stamp = stamp;
+        this.digest = digest;
+        cursor = tree.cursor();
+    }
+
+    IndexTree at(int id, long term, DirectBuffer suffix, int offset, int length) {
+        keyLength = IndexDescriptor.encodeKey(key, id, term, suffix, offset, length);
+        isCounted = id != IndexDescriptor.CATALOG_ID;
+        isInDigest = isCounted || term != IndexDescriptor.MARKERS;
+        return this;
+    }
+
+    /** A record or a posting, by the user's whole key. */
+    IndexTree at(Index index, long term, DirectBuffer userKey, int offset, int length) {
+        return at(index.id, term, userKey, offset + index.prefixLength(), length - index.prefixLength());
+    }
+
+    IndexTree atMarker(DirectBuffer userKey, int offset, int length) {
+        return at(IndexDescriptor.CATALOG_ID, IndexDescriptor.MARKERS, userKey, offset, length);
+    }
+
+    /** The entry's value, valid until the next call or change of the store; null if there is none. */
+    Slice get() {
+        return tree.get(key, 0, keyLength, value) ? value : null;
+    }
+
+    void put(DirectBuffer newValue, int length) {
+        if (tree.seekForPut(key, 0, keyLength, value)) {
+            onRemoved(value);
+        }
+        tree.putSought(newValue, 0, length, isCounted);
+        stamp.indexBytes(stamp.indexBytes() + keyLength + length);
+        if (isInDigest) {
+            digest.addEntry(IndexTotals.DIGEST_KIND, key, keyLength, newValue, 0, length);
+        }
+    }
+
+    void putPosting() {
+        put(EMPTY, 0);
+    }
+
+    /** Removes an entry that must exist. */
+    void remove() {
+        if (get() == null) {
+            throw new IllegalStateException("the index entry " + Quoted.of(key, 0, keyLength) + " is missing");
+        }
+        onRemoved(value);
+        tree.remove(key, 0, keyLength);
+    }
+
+    /** Removes the first entry of an index; false if it has none. */
+    boolean removeFirst(int id) {
+        IndexDescriptor.encodeHeader(key, id, 0);
+        if (!cursor.seek(key, 0, IndexDescriptor.HEADER_LENGTH) || IndexDescriptor.id(cursor.key()) != id) {
+            return false;
+        }
+        Slice first = cursor.key();
+        int header = IndexDescriptor.HEADER_LENGTH;
+        at(id, IndexDescriptor.term(first), first.buffer(), first.offset() + header, first.length() - header)
+                .remove();
+        return true;
+    }
+
+    private void onRemoved(Slice old) {
+        stamp.indexBytes(stamp.indexBytes() - keyLength - old.length());
+        if (isInDigest) {
+            digest.removeEntry(IndexTotals.DIGEST_KIND, key, keyLength, old.buffer(), old.offset(), old.length());
+        }
+    }
+
+    /** Entries of an index with one of the reserved terms. Logarithmic. */
+    long count(int id, long term) {
+        IndexDescriptor.encodeHeader(key, id, term);
+        IndexDescriptor.encodeHeader(endKey, id, term + 1);
+        return tree.countRange(key, 0, IndexDescriptor.HEADER_LENGTH, endKey, 0, IndexDescriptor.HEADER_LENGTH);
+    }
+
+    /** Records and postings of an index. Logarithmic. */
+    long count(int id) {
+        key.putByte(0, (byte) id);
+        endKey.putByte(0, (byte) (id + 1));
+        return tree.countRange(key, 0, 1, id == IndexDescriptor.ID_MAX ? null : endKey, 0, 1);
+    }
+
+    /** Records and postings of all indexes. */
+    long count() {
+        return tree.countedEntries();
+    }
+
+    /** Definitions and markers. */
+    long catalogCount() {
+        return tree.entryCount() - tree.countedEntries();
+    }
+
+    Cursor cursor() {
+        return tree.cursor();
+    }
+}

@@ -1,0 +1,78 @@
+package io.stele.server.machine.index;
+
+import io.stele.server.machine.kv.KeyRange;
+import io.stele.server.machine.kv.KeySpace;
+import io.stele.server.machine.record.MachineLimits;
+import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.StateDigest;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.page.Slice;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import java.util.function.BiConsumer;
+import org.agrona.DirectBuffer;
+
+/** The label indexes of one state machine. See {@code docs/decisions/indexes.md}. */
+public final class Indexes {
+    private final KeySpace space;
+    private final Stamp stamp;
+    private final MachineLimits limits;
+    private final IndexTree tree;
+    private final IndexCatalog catalog;
+    private final IndexOperations operations;
+    private final IndexQueries queries;
+    private final IndexRemovalCost removalCost;
+
+    /** Loads the definitions, and from now on updates the indexes with every change of the key space. */
+    public Indexes(PageStore store, KeySpace space, Stamp stamp, StateDigest digest, MachineLimits limits) {
+        this.space = space;
+        this.stamp = stamp;
+        this.limits = limits;
+        tree = new IndexTree(store, stamp, digest);
+        catalog = new IndexCatalog(tree, space, stamp);
+        IndexWriter writer = new IndexWriter(catalog, tree, stamp);
+        space.observer(writer);
+        operations = new IndexOperations(catalog, tree, writer, space, stamp);
+        queries = new IndexQueries(catalog, tree, space, limits);
+        removalCost = new IndexRemovalCost(catalog, tree);
+    }
+
+    public IndexCatalog catalog() {
+        return catalog;
+    }
+
+    /** Only the state machine may call those that change the state. */
+    public IndexOperations operations() {
+        return operations;
+    }
+
+    public IndexQueries queries() {
+        return queries;
+    }
+
+    /** Entries that a leader puts into one slice of a build or a purge. */
+    public int sliceEntries() {
+        return limits.indexSliceEntries();
+    }
+
+    /** Whether an index covers the range of the SelectRequest or SelectWatchRequest at {@code offset}. */
+    public boolean covers(DirectBuffer request, int offset) {
+        int blockLength = new MessageHeaderDecoder().wrap(request, offset).blockLength();
+        int partsOffset = offset + MessageHeaderDecoder.ENCODED_LENGTH + blockLength;
+        return catalog.covering(new KeyRange().wrapParts(request, partsOffset)) != null;
+    }
+
+    /** Bytes of index pages that a request may copy if it removes so many keys. */
+    public long removalBytes(DirectBuffer request, int offset, int length, long keyCount) {
+        return removalCost.bytes(request, offset, length, keyCount);
+    }
+
+    /** Bytes of index pages that writes can copy between two checkpoints, at most. */
+    public long copiedBytesMax() {
+        return removalCost.treeBytes();
+    }
+
+    /** Reports each inconsistency, with its key or null, and adds the index entries to a digest. */
+    public void check(StateDigest digest, BiConsumer<String, Slice> problems) {
+        new IndexCheck(catalog, tree, space, stamp, problems).run(digest);
+    }
+}
