@@ -2,10 +2,13 @@ package io.stele.simulator.check;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.codec.ContinuationDecoder;
 import io.stele.transport.codec.ErrorReplyDecoder;
+import io.stele.transport.codec.ErrorReplyEncoder;
+import io.stele.transport.codec.IndexReplyDecoder;
 import io.stele.transport.codec.KeyValueDecoder;
 import io.stele.transport.codec.LeaseItemDecoder;
 import io.stele.transport.codec.LeaseLeasesReplyDecoder;
@@ -25,12 +28,15 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * An answer in one piece, however many frames it came in, and without what no model can know: the term, the time that a
- * lease has left, which lease ends first, and the id of a new session.
+ * lease has left, which lease ends first, the id of a new session, and how far an index is built.
  */
 public final class Answer {
     private static final int BODY = MessageHeaderDecoder.ENCODED_LENGTH;
     private static final int TERM = BODY + PutReplyDecoder.raftTermEncodingOffset();
     private static final int FLAGS = BODY + PutReplyDecoder.flagsEncodingOffset();
+
+    private static final List<ApiError> WITH_DETAIL = List.of(
+            ApiError.INDEX_EXISTS, ApiError.INDEX_OVERLAPS, ApiError.INDEX_NOT_FOUND, ApiError.RANGE_NOT_INDEXED);
 
     private Answer() {}
 
@@ -66,6 +72,10 @@ public final class Answer {
         root.putByte(FLAGS, ReplyFlagsEncoder.partial(root.getByte(FLAGS), false));
         forgetTime(root);
         forgetSessionId(root);
+        forgetDetail(root);
+        if (templateId(root) == IndexReplyDecoder.TEMPLATE_ID) {
+            length = 0;
+        }
         byte[] whole = new byte[root.capacity() + length];
         root.getBytes(0, whole, 0, root.capacity());
         parts.getBytes(0, whole, root.capacity(), length);
@@ -84,6 +94,19 @@ public final class Answer {
             if ((isReply && sequence.messageOffset() > 0) || id == ErrorReplyDecoder.TEMPLATE_ID) {
                 buffer.putLong(sequence.bodyOffset() + PutReplyDecoder.revisionEncodingOffset(), 0);
                 buffer.putLong(sequence.bodyOffset() + PutReplyDecoder.raftTermEncodingOffset(), 0);
+            }
+        }
+    }
+
+    private static void forgetDetail(UnsafeBuffer root) {
+        String text = errorText(root.byteArray());
+        for (ApiError error : WITH_DETAIL) {
+            if (text != null && text.startsWith(error.text(""))) {
+                int length = new ErrorReplyEncoder()
+                        .wrap(root, BODY)
+                        .text(error.text())
+                        .limit();
+                root.wrap(Arrays.copyOf(root.byteArray(), length));
             }
         }
     }

@@ -8,6 +8,8 @@ import io.stele.storage.wal.Wal;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.AlarmRequestDecoder;
 import io.stele.transport.codec.FeatureLevelRequestDecoder;
+import io.stele.transport.codec.IndexBuildRequestDecoder;
+import io.stele.transport.codec.IndexPurgeRequestDecoder;
 import io.stele.transport.codec.LeaseCheckpointRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
 import io.stele.transport.codec.TokenRequestDecoder;
@@ -41,6 +43,8 @@ public final class CommittedPrefix {
                         LeaseCheckpointRequestDecoder.TEMPLATE_ID,
                         AlarmRequestDecoder.TEMPLATE_ID,
                         FeatureLevelRequestDecoder.TEMPLATE_ID,
+                        IndexBuildRequestDecoder.TEMPLATE_ID,
+                        IndexPurgeRequestDecoder.TEMPLATE_ID,
                         TokenRequestDecoder.TEMPLATE_ID -> true;
                 default -> false;
             };

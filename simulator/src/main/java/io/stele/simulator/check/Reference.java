@@ -46,6 +46,9 @@ public interface Reference {
 
     boolean hasLease(long leaseId);
 
+    /** Whether a label index covered the range then. */
+    boolean isIndexed(byte[] key, byte[] end, Moment moment);
+
     /** All changes so far, in their order. */
     List<Change> changes();
 }

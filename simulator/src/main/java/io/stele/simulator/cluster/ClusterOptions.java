@@ -1,5 +1,6 @@
 package io.stele.simulator.cluster;
 
+import io.stele.server.machine.record.MachineLimits;
 import io.stele.server.watch.WatchLimits;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Dice;
@@ -47,6 +48,8 @@ final class ClusterOptions {
 
     /** From this seed on clusters rise above feature level 1; half of them by a rolling upgrade, and half use auth. */
     static final long LEVEL_SEEDS_FROM = 1_000_000_000_000L;
+    /** From this seed on three clusters in four use label indexes. */
+    static final long INDEX_SEEDS_FROM = 2_000_000_000_000L;
 
     /** Where their keys begin: behind all others. */
     static final String ONCE_KEYS = "~once/";
@@ -183,6 +186,11 @@ final class ClusterOptions {
         SplittableRandom levels = dice.stream(Decision.OPTIONS, 22, 0);
         rolloutNs = hasLevels && levels.nextBoolean() ? chaosNs / Dice.logUniform(levels, 10, 100) : 0;
         authChangeNs = hasLevels && levels.nextBoolean() ? chaosNs / Dice.logUniform(levels, 50, 400) : 0;
+        SplittableRandom indexing = dice.stream(Decision.OPTIONS, 23, 0);
+        if (dice.seed() >= INDEX_SEEDS_FROM && indexing.nextInt(4) > 0) {
+            workload.hasIndexes = true;
+            workload.weight(Kind.COMPACT, Math.min(workload.weight(Kind.COMPACT), 1 + indexing.nextInt(5)));
+        }
     }
 
     /** As long as the model can remember all of them, and what is read of them. */
@@ -210,6 +218,16 @@ final class ClusterOptions {
         settings.clientInFlightMax = 64;
         settings.clientQueueBytes = 16 * 1024 * 1024;
         return settings;
+    }
+
+    /** With indexes, slices are short, so that faults and writes fall between them. */
+    MachineLimits machineLimits(MachineLimits limits, int member) {
+        if (workload.hasIndexes) {
+            SplittableRandom random = dice.stream(Decision.OPTIONS, 24, member);
+            limits.indexSliceEntries((int) Dice.logUniform(random, 1, 50))
+                    .scanRowsPerSlice((int) Dice.logUniform(random, 1, 100));
+        }
+        return once == null ? limits : limits.sessionsMax(once.sessionsMax);
     }
 
     /** Events in memory, in slices and in frames: few, so that all ways of reading them are gone. */
@@ -258,6 +276,6 @@ final class ClusterOptions {
                 + (once == null ? "" : ", " + once) + (rotMax == 0 ? "" : ", rot")
                 + (longTurnOneIn == 0 ? "" : ", one turn in " + longTurnOneIn + " takes long")
                 + (hostsTell ? ", hosts tell of ends" : "") + (rolloutNs > 0 ? ", rolling upgrade" : "")
-                + (authChangeNs > 0 ? ", auth" : "");
+                + (authChangeNs > 0 ? ", auth" : "") + (workload.hasIndexes ? ", indexes" : "");
     }
 }

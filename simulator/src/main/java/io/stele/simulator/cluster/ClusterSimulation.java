@@ -13,7 +13,9 @@ import java.util.function.Consumer;
  */
 public final class ClusterSimulation {
     /** Seeds from here on draw from all that there is; those before mean what they did when they found something. */
-    public static final long FIRST_SEED_WITH_ALL = ClusterOptions.LEVEL_SEEDS_FROM;
+    public static final long FIRST_SEED_WITH_ALL = ClusterOptions.INDEX_SEEDS_FROM;
+    /** Seeds from here on have feature levels and authentication, but no label indexes. */
+    public static final long FIRST_SEED_WITH_LEVELS = ClusterOptions.LEVEL_SEEDS_FROM;
 
     private final ClusterWorld world;
     private final Nemesis nemesis;

@@ -245,6 +245,9 @@ public final class ClusterWorld {
         say(member + ": recovered the state of entry " + member.applied() + ", log from "
                 + member.node().log().firstIndex() + " to "
                 + member.node().log().lastIndex());
+        if (member.node().machine().indexes().catalog().building() != null) {
+            coverage.note(Sometimes.INDEX_BUILD_RECOVERED);
+        }
         if (member.node().log().lastIndex() > member.applied()) {
             coverage.note(Sometimes.RESTART_REPLAYED_LOG);
         }
@@ -264,6 +267,9 @@ public final class ClusterWorld {
     void onInstalled(SimMember member, long logIndex) {
         say(member + ": installed a snapshot as of entry " + logIndex);
         coverage.note(Sometimes.SNAPSHOT_INSTALLED);
+        if (member.node().machine().indexes().catalog().byteCount() > 0) {
+            coverage.note(Sometimes.INDEX_IN_SNAPSHOT);
+        }
         if (logIndex > prefix.lastIndex()) {
             throw new Violation(
                     "snapshot", member + " installed the state of entry " + logIndex + ", which nobody has applied");
@@ -329,6 +335,9 @@ public final class ClusterWorld {
     void onEnding(SimMember member) {
         if (member.isUp()) {
             raft.onEnding(member);
+            if (member.node().machine().indexes().queries().indexedCount() > 0) {
+                coverage.note(Sometimes.SELECT_USED_POSTINGS);
+            }
         }
     }
 

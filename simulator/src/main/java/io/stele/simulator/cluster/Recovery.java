@@ -1,6 +1,7 @@
 package io.stele.simulator.cluster;
 
 import io.stele.consensus.membership.Membership;
+import io.stele.server.machine.index.IndexCatalog;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.DiskCheck;
@@ -87,8 +88,17 @@ final class Recovery {
                 () -> all.stream()
                         .allMatch(member -> member.isUp()
                                 && member.node().machine().featureLevel() == member.build().reportedLevel));
+        world.runUntil(
+                "the end of index builds and purges",
+                PATIENCE_NS,
+                () -> all.stream().allMatch(Recovery::hasNoIndexWork));
         readHistories(all);
         world.runUntil("the ends of all leases", LEASES_NS, world.leases::areAllOver);
+    }
+
+    private static boolean hasNoIndexWork(SimMember member) {
+        IndexCatalog catalog = member.isUp() ? member.node().machine().indexes().catalog() : null;
+        return catalog != null && catalog.building() == null && catalog.dropped() == null;
     }
 
     /** Waits until it is known who the members are; the processes of others end. */

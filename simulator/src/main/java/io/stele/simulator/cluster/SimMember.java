@@ -169,8 +169,7 @@ public final class SimMember {
                 .clock(world.ports.clock(clock, place))
                 .trace(world.raft.trace(this))
                 .watchLimits(world.options.watchLimits(number))
-                .machine(limits ->
-                        world.options.once == null ? limits : limits.sessionsMax(world.options.once.sessionsMax))
+                .machine(limits -> world.options.machineLimits(limits, number))
                 .walRetainedBytes(world.options.walRetainedBytes)
                 .leaseCheckpointMs(world.options.leaseCheckpointMs)
                 .seed(Dice.hash(world.dice.seed(), Decision.BOOT, number, lifeNumber) >>> 1 | 1));

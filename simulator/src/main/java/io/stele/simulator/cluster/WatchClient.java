@@ -41,6 +41,9 @@ final class WatchClient implements Guest {
         final WatchSpec spec;
         final WatchCheck check;
         long watchId;
+        /** What the member had applied when it was last asked for. */
+        long askedAtIndex;
+
         boolean isAsked;
         boolean isOpen;
 
@@ -162,6 +165,9 @@ final class WatchClient implements Guest {
             long revision = world.answers.model().revision();
             long compactRevision = world.answers.model().compactRevision();
             WatchSpec spec = WatchSpec.draw(random, world.options.workload.keyCount, revision, compactRevision);
+            if (world.options.workload.hasIndexes && random.nextBoolean()) {
+                spec = spec.withSelector(random);
+            }
             String name = "watch " + number + "." + ++watchCount;
             watches.add(new Watch(spec, new WatchCheck(name, spec, history, world.coverage)));
         }
@@ -196,6 +202,7 @@ final class WatchClient implements Guest {
         for (Watch watch : watches) {
             if (!watch.isAsked && !watch.isOpen) {
                 watch.isAsked = true;
+                watch.askedAtIndex = member.applied();
                 boolean isChosen = random.nextInt(4) == 0;
                 boolean isTaken = isChosen && !byId.isEmpty() && random.nextInt(4) == 0;
                 long wantedId = isTaken ? any().watchId : isChosen ? FIRST_CHOSEN_ID + requestCount : 0;
@@ -283,8 +290,26 @@ final class WatchClient implements Guest {
             case WatchCanceledReplyDecoder.TEMPLATE_ID -> onCanceled(m);
             case WatchProgressReplyDecoder.TEMPLATE_ID -> onProgress(m);
             case WatchEventsDecoder.TEMPLATE_ID -> onEvents(WatchFrame.read(frame));
-            case ErrorReplyDecoder.TEMPLATE_ID -> leave("is refused by " + member + ": " + Answer.errorText(frame));
+            case ErrorReplyDecoder.TEMPLATE_ID -> onError(Answer.correlationId(frame), Answer.errorText(frame));
             default -> throw protocol("message " + m.templateId());
+        }
+    }
+
+    private void onError(long correlationId, String error) {
+        if (error.startsWith(ApiError.RANGE_NOT_INDEXED.text())
+                || error.startsWith(ApiError.FEATURE_LEVEL_TOO_LOW.text())) {
+            Watch watch = taken(correlationId, Kind.CREATE).watch;
+            requireMissingIndex(watch, error);
+            forget(watch);
+        } else {
+            leave("is refused by " + member + ": " + error);
+        }
+    }
+
+    private void requireMissingIndex(Watch watch, String error) {
+        if (watch.spec.selector() == null
+                || !world.answers.lackedIndexSince(watch.askedAtIndex, watch.spec.key(), watch.spec.end())) {
+            throw protocol(watch.check + " of " + watch.spec + " has an index, but got: " + error);
         }
     }
 
@@ -372,6 +397,9 @@ final class WatchClient implements Guest {
                 + (compactRevision > 0 ? "compacted " + compactRevision : reason));
         if (compactRevision > 0) {
             watch.check.onCompacted(compactRevision, stand());
+        } else if (reason.startsWith(ApiError.INDEX_DROPPED.text())) {
+            requireMissingIndex(watch, reason);
+            world.coverage.note(Sometimes.WATCH_ENDED_BY_INDEX_DROP);
         } else if (reason.equals(NO_LEADER) && watch.spec.requireLeader()) {
             world.coverage.note(Sometimes.WATCH_WITHOUT_LEADER);
         } else if (reason.equals(ApiError.UNHEALTHY.text()) && member.rot.isHarmed()) {

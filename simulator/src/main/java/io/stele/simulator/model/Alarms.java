@@ -40,12 +40,15 @@ final class Alarms {
                 || op instanceof Op.Compact
                 || op instanceof Op.Grant
                 || op instanceof Op.Revoke
+                || op instanceof Op.IndexCreate
+                || op instanceof Op.IndexDrop
                 || op instanceof Op.Expire;
     }
 
     private static boolean adds(Op op) {
         return op instanceof Op.Put
                 || op instanceof Op.Grant
+                || op instanceof Op.IndexCreate
                 || (op instanceof Op.Txn txn && (anyAdds(txn.success()) || anyAdds(txn.failure())));
     }
 

@@ -34,6 +34,14 @@ sealed interface Op {
 
     record Compare(byte[] key, byte[] end, int target, int result, long number, byte[] value) {}
 
+    /** A label query: the range's keys that match. */
+    record Select(Range range, String selector, boolean skipCount) implements Op {}
+
+    /** The prefix has one character for each byte. */
+    record IndexCreate(String name, String prefix) implements Op {}
+
+    record IndexDrop(String name) implements Op {}
+
     record Compact(long revision) implements Op {}
 
     record Grant(long leaseId, long ttl) implements Op {}

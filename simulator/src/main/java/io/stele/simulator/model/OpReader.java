@@ -1,11 +1,15 @@
 package io.stele.simulator.model;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.AlarmRequestDecoder;
 import io.stele.transport.codec.CloseSessionRequestDecoder;
 import io.stele.transport.codec.CompactRequestDecoder;
 import io.stele.transport.codec.CompareDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
+import io.stele.transport.codec.IndexCreateRequestDecoder;
+import io.stele.transport.codec.IndexDropRequestDecoder;
 import io.stele.transport.codec.LeaseCheckpointRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
 import io.stele.transport.codec.LeaseGrantRequestDecoder;
@@ -16,6 +20,8 @@ import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
 import io.stele.transport.codec.OpenSessionRequestDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
+import io.stele.transport.codec.SelectFlagsDecoder;
+import io.stele.transport.codec.SelectRequestDecoder;
 import io.stele.transport.codec.TxnRequestDecoder;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,8 +86,48 @@ final class OpReader {
                 new Op.CloseSession(new CloseSessionRequestDecoder()
                         .wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version())
                         .closedSessionId());
+            case SelectRequestDecoder.TEMPLATE_ID -> select();
+            case IndexCreateRequestDecoder.TEMPLATE_ID -> indexCreate();
+            case IndexDropRequestDecoder.TEMPLATE_ID ->
+                new Op.IndexDrop(new IndexDropRequestDecoder()
+                        .wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version())
+                        .name());
             default -> new Op.Other();
         };
+    }
+
+    private Op select() {
+        SelectRequestDecoder d =
+                new SelectRequestDecoder().wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
+        byte[] key = new byte[d.keyLength()];
+        d.getKey(key, 0, key.length);
+        byte[] end = new byte[d.rangeEndLength()];
+        d.getRangeEnd(end, 0, end.length);
+        SelectFlagsDecoder flags = d.flags();
+        Op.Range keys = new Op.Range(
+                key,
+                end,
+                d.revision(),
+                d.pairLimit(),
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                flags.keysOnly(),
+                flags.countOnly(),
+                flags.serializable());
+        return new Op.Select(keys, d.selector(), flags.skipCount());
+    }
+
+    private Op indexCreate() {
+        IndexCreateRequestDecoder d =
+                new IndexCreateRequestDecoder().wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
+        String name = d.name();
+        byte[] prefix = new byte[d.prefixLength()];
+        d.getPrefix(prefix, 0, prefix.length);
+        return new Op.IndexCreate(name, new String(prefix, ISO_8859_1));
     }
 
     private Op checkpoint() {

@@ -31,6 +31,7 @@ public final class ReferenceModel implements Reference {
     private static final int COMPARE_VALUE = 3;
 
     private final KeyModel keys = new KeyModel();
+    private final IndexModel indexes = new IndexModel(keys);
     private final OpReader reader = new OpReader();
     private final Reply reply = new Reply();
     private final Alarms alarms = new Alarms();
@@ -156,6 +157,7 @@ public final class ReferenceModel implements Reference {
                 ? txn.success().stream().allMatch(Op.Range.class::isInstance)
                         && txn.failure().stream().allMatch(Op.Range.class::isInstance)
                 : op instanceof Op.Range
+                        || op instanceof Op.Select
                         || op instanceof Op.TimeToLive
                         || op instanceof Op.KeepAlive
                         || op instanceof Op.Leases;
@@ -170,7 +172,7 @@ public final class ReferenceModel implements Reference {
                     && txn.success().stream().allMatch(ReferenceModel::isSerializable)
                     && txn.failure().stream().allMatch(ReferenceModel::isSerializable);
         }
-        return op instanceof Op.Leases || isSerializable(op);
+        return op instanceof Op.Leases || isSerializable(op instanceof Op.Select select ? select.range() : op);
     }
 
     private static boolean isSerializable(Op op) {
@@ -272,6 +274,13 @@ public final class ReferenceModel implements Reference {
 
     /** What the keys, as they are before the request, say against it. */
     private ApiError impossible(Op op) {
+        ApiError indexError = indexes.error(op);
+        if (indexError != null) {
+            return indexError;
+        }
+        if (op instanceof Op.Select select) {
+            return impossible(select.range());
+        }
         if (op instanceof Op.Put put) {
             if (put.lease() != 0 && !keys.hasLease(put.lease())) {
                 return ApiError.LEASE_NOT_FOUND;
@@ -374,6 +383,14 @@ public final class ReferenceModel implements Reference {
         } else if (op instanceof Op.CloseSession close) {
             sessions.close(close.sessionId());
             reply.closeSession(correlationId, keys.revision);
+        } else if (op instanceof Op.Select select) {
+            indexes.select(select, correlationId, reply);
+        } else if (op instanceof Op.IndexCreate create) {
+            indexes.create(create);
+            reply.index(correlationId, keys.revision);
+        } else if (op instanceof Op.IndexDrop drop) {
+            indexes.drop(drop);
+            reply.index(correlationId, keys.revision);
         } else if (op instanceof Op.Alarm alarm) {
             alarms.note(alarm);
             reply.revoke(correlationId, keys.revision); // nobody hears it
@@ -425,6 +442,11 @@ public final class ReferenceModel implements Reference {
     @Override
     public boolean hasLease(long leaseId) {
         return keys.hasLease(leaseId);
+    }
+
+    @Override
+    public boolean isIndexed(byte[] key, byte[] end, Moment moment) {
+        return indexes.covers(key, end, moment.commandCount());
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.stele.transport.codec.CloseSessionReplyEncoder;
 import io.stele.transport.codec.CompactReplyEncoder;
 import io.stele.transport.codec.DeleteRangeReplyEncoder;
 import io.stele.transport.codec.ErrorReplyEncoder;
+import io.stele.transport.codec.IndexReplyEncoder;
 import io.stele.transport.codec.KeyValueEncoder;
 import io.stele.transport.codec.LeaseGrantReplyEncoder;
 import io.stele.transport.codec.LeaseItemEncoder;
@@ -145,6 +146,17 @@ final class Reply {
         new TxnReplyEncoder()
                 .wrap(buffer, at + MessageHeaderEncoder.ENCODED_LENGTH)
                 .revision(revision);
+    }
+
+    /** Without its item, as in the canonical form. */
+    void index(long correlationId, long revision) {
+        IndexReplyEncoder e = new IndexReplyEncoder();
+        e.wrapAndApplyHeader(buffer, length, header)
+                .correlationId(correlationId)
+                .revision(revision)
+                .raftTerm(0);
+        e.indexCount(1).flags().clear();
+        length = e.limit();
     }
 
     void compact(long correlationId, long revision) {

@@ -4,6 +4,8 @@ import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.CloseSessionRequestDecoder;
 import io.stele.transport.codec.CompactRequestDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
+import io.stele.transport.codec.IndexCreateRequestDecoder;
+import io.stele.transport.codec.IndexDropRequestDecoder;
 import io.stele.transport.codec.LeaseGrantRequestDecoder;
 import io.stele.transport.codec.LeaseRevokeRequestDecoder;
 import io.stele.transport.codec.OpenSessionRequestDecoder;
@@ -92,6 +94,8 @@ public final class Call {
                     CompactRequestDecoder.TEMPLATE_ID,
                     LeaseGrantRequestDecoder.TEMPLATE_ID,
                     LeaseRevokeRequestDecoder.TEMPLATE_ID,
+                    IndexCreateRequestDecoder.TEMPLATE_ID,
+                    IndexDropRequestDecoder.TEMPLATE_ID,
                     OpenSessionRequestDecoder.TEMPLATE_ID,
                     CloseSessionRequestDecoder.TEMPLATE_ID -> true;
             default -> false;

@@ -1,8 +1,10 @@
 package io.stele.simulator.workload;
 
 import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.SelectWatchRequestEncoder;
 import io.stele.transport.codec.WatchCancelRequestEncoder;
 import io.stele.transport.codec.WatchCreateRequestEncoder;
+import io.stele.transport.codec.WatchFlagsEncoder;
 import io.stele.transport.codec.WatchProgressRequestEncoder;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -19,19 +21,32 @@ public final class WatchRequestWriter {
 
     /** A watch, from another revision perhaps than the first time it was asked for. */
     public byte[] create(long correlationId, WatchSpec spec, long wantedId, long startRevision) {
+        if (spec.selector() != null) {
+            SelectWatchRequestEncoder select = new SelectWatchRequestEncoder()
+                    .wrapAndApplyHeader(buffer, 0, header)
+                    .correlationId(correlationId)
+                    .watchId(wantedId)
+                    .startRevision(startRevision);
+            writeFlags(select.flags(), spec);
+            select.putKey(spec.key(), 0, spec.key().length).putRangeEnd(spec.end(), 0, spec.end().length);
+            return take(select.selector(spec.selector()).limit());
+        }
         create.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(correlationId)
                 .watchId(wantedId)
                 .startRevision(startRevision);
-        create.flags()
-                .clear()
+        writeFlags(create.flags(), spec);
+        create.putKey(spec.key(), 0, spec.key().length).putRangeEnd(spec.end(), 0, spec.end().length);
+        return take(create.limit());
+    }
+
+    private static void writeFlags(WatchFlagsEncoder flags, WatchSpec spec) {
+        flags.clear()
                 .previous(spec.previous())
                 .progressNotify(spec.progressNotify())
                 .noPut(spec.noPut())
                 .noDelete(spec.noDelete())
                 .requireLeader(spec.requireLeader());
-        create.putKey(spec.key(), 0, spec.key().length).putRangeEnd(spec.end(), 0, spec.end().length);
-        return take(create.limit());
     }
 
     public byte[] cancel(long correlationId, long watchId) {

@@ -1,6 +1,10 @@
 package io.stele.simulator.workload;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.stele.simulator.check.Change;
+import io.stele.simulator.check.SimLabels;
+import io.stele.transport.codec.EventFlagsEncoder;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
@@ -10,6 +14,7 @@ import java.util.SplittableRandom;
  * @param key the first key; empty is the first there can be
  * @param end first key beyond; empty: only the one key; a zero byte: no end
  * @param start first revision; 0: the next one
+ * @param selector null unless it is a selector watch
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
 public record WatchSpec(
@@ -20,9 +25,38 @@ public record WatchSpec(
         boolean progressNotify,
         boolean noPut,
         boolean noDelete,
-        boolean requireLeader) {
+        boolean requireLeader,
+        String selector) {
     private static final byte[] FIRST_KEY = {0};
     private static final byte[] NO_END = {0};
+
+    /** A watch without a selector. */
+    public WatchSpec(
+            byte[] key,
+            byte[] end,
+            long start,
+            boolean previous,
+            boolean progressNotify,
+            boolean noPut,
+            boolean noDelete,
+            boolean requireLeader) {
+        this(key, end, start, previous, progressNotify, noPut, noDelete, requireLeader, null);
+    }
+
+    /** The same options for a selector watch of keys that an index may cover. */
+    public WatchSpec withSelector(SplittableRandom random) {
+        byte[] first = "k00".getBytes(US_ASCII);
+        return new WatchSpec(
+                first,
+                IndexRequests.rangeEnd(random),
+                start,
+                previous,
+                progressNotify,
+                noPut,
+                noDelete,
+                requireLeader,
+                SimLabels.selector(random));
+    }
 
     /** Any watch of the keys that a workload uses, from about any revision. */
     public static WatchSpec draw(SplittableRandom random, int keyCount, long revision, long compactRevision) {
@@ -82,9 +116,21 @@ public record WatchSpec(
         return isRange && Arrays.compareUnsigned(firstKey(), end) >= 0 ? "mvcc: watcher range is empty" : null;
     }
 
-    /** Whether a change is one of those that are watched, whatever its revision. */
-    public boolean wants(Change change) {
-        return matches(change.key()) && (change.isDeletion() ? !noDelete : !noPut);
+    /** Whether a change is watched, whatever its revision. {@code replaced} is null if the key did not exist. */
+    public boolean wants(Change change, Change replaced) {
+        boolean isRemoval = !selects(change);
+        boolean isRelevant = selector == null || !isRemoval || selects(replaced);
+        return matches(change.key()) && isRelevant && (isRemoval ? !noDelete : !noPut);
+    }
+
+    /** The event flags {@code entered} and {@code left} that a watched change must have. */
+    public byte transition(Change change, Change replaced) {
+        byte entered = EventFlagsEncoder.entered((byte) 0, !selects(replaced));
+        return selector == null ? 0 : EventFlagsEncoder.left(entered, !selects(change));
+    }
+
+    private boolean selects(Change pair) {
+        return pair != null && !pair.isDeletion() && (selector == null || SimLabels.matches(selector, pair.value()));
     }
 
     public boolean matches(byte[] other) {
@@ -104,6 +150,7 @@ public record WatchSpec(
     public String toString() {
         return Workload.name(firstKey())
                 + (end.length == 0 ? "" : " to " + Workload.name(end))
+                + (selector == null ? "" : " selecting '" + selector + "'")
                 + (previous ? " with previous" : "")
                 + (progressNotify ? " with progress" : "")
                 + (noPut ? " without puts" : "")

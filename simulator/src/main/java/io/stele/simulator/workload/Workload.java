@@ -1,5 +1,6 @@
 package io.stele.simulator.workload;
 
+import io.stele.simulator.check.SimLabels;
 import io.stele.simulator.workload.WorkloadOptions.Kind;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.CompareTarget;
@@ -33,6 +34,9 @@ public final class Workload {
     public Call next(long correlationId, SplittableRandom stream, long newestRevision) {
         random = stream;
         revision = newestRevision;
+        if (options.hasIndexes && random.nextInt(3) == 0) {
+            return IndexRequests.next(correlationId, random, pastRevision(), options.keyCount);
+        }
         text = new StringBuilder();
         Kind kind = kind();
         write(kind, correlationId);
@@ -312,6 +316,9 @@ public final class Workload {
     }
 
     private byte[] value() {
+        if (options.hasIndexes) {
+            return SimLabels.value(random, random.nextInt(options.valueLengthMax + 1));
+        }
         byte[] value = new byte[random.nextInt(options.valueLengthMax + 1)];
         long fill = random.nextLong();
         for (int i = 0; i < value.length; i++) {

@@ -33,6 +33,8 @@ public final class WorkloadOptions {
 
     /** Keys from here on are not removed; null: any may be. */
     public byte[] sparedFrom;
+    /** Whether values have labels, and clients create, query and drop label indexes. */
+    public boolean hasIndexes;
 
     public WorkloadOptions() {}
 

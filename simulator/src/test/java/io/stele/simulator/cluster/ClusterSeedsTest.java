@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 class ClusterSeedsTest {
     private static final int SEEDS = 200;
     /** These change their members, watch, hold leases and number writes; the others do nothing of that. */
-    private static final int SEEDS_WITH_ALL = 155;
+    private static final int SEEDS_WITH_LEVELS = 155;
+    /** These also use label indexes. */
+    private static final int SEEDS_WITH_ALL = 25;
 
     private static final int TWICE_ONE_IN = 10;
     private static final int ENTRIES_MIN = 50_000;
@@ -32,7 +34,7 @@ class ClusterSeedsTest {
         try {
             List<Future<Verdict>> verdicts = new ArrayList<>();
             for (int i = 1; i <= SEEDS; i++) {
-                long number = i <= SEEDS_WITH_ALL ? ClusterSimulation.FIRST_SEED_WITH_ALL + i - 1 : i;
+                long number = seed(i);
                 verdicts.add(threads.submit(() -> run(number)));
             }
             Coverage total = new Coverage();
@@ -46,6 +48,14 @@ class ClusterSeedsTest {
         } finally {
             threads.shutdownNow();
         }
+    }
+
+    private static long seed(int i) {
+        if (i <= SEEDS_WITH_LEVELS) {
+            return ClusterSimulation.FIRST_SEED_WITH_LEVELS + i - 1;
+        }
+        int rest = i - SEEDS_WITH_LEVELS;
+        return rest <= SEEDS_WITH_ALL ? ClusterSimulation.FIRST_SEED_WITH_ALL + rest - 1 : i;
     }
 
     private static Verdict run(long seed) {

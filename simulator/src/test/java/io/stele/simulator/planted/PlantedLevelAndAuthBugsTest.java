@@ -55,7 +55,7 @@ class PlantedLevelAndAuthBugsTest {
 
     private static void find(String violation, ClusterPorts ports) {
         for (int i = 0; i < SEEDS_MAX; i++) {
-            Verdict verdict = ClusterSimulation.run(ClusterSimulation.FIRST_SEED_WITH_ALL + i, ports, null);
+            Verdict verdict = ClusterSimulation.run(ClusterSimulation.FIRST_SEED_WITH_LEVELS + i, ports, null);
             if (!verdict.isGood()) {
                 assertTrue(
                         verdict.violation().getMessage().contains(violation),

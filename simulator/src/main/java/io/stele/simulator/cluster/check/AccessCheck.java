@@ -17,7 +17,9 @@ import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
 import io.stele.transport.codec.AuthenticateRequestDecoder;
 import io.stele.transport.codec.FeatureLevelRequestDecoder;
+import io.stele.transport.codec.IndexCreateRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.SelectWatchRequestDecoder;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -143,8 +145,10 @@ public final class AccessCheck {
             hasReason = identity.hasToken() && (mayLag || isRevokedSince(identity.user(), identity.loginFrom()));
             situation = Sometimes.TOKEN_REVOKED;
         } else if (error.startsWith(ApiError.FEATURE_LEVEL_TOO_LOW.text())) {
-            hasReason = call.templateId == AuthChangeRequestDecoder.TEMPLATE_ID && from < levelRaisedAt;
-            situation = Sometimes.AUTH_NEEDED_HIGHER_LEVEL;
+            boolean isOfIndex = call.templateId >= IndexCreateRequestDecoder.TEMPLATE_ID
+                    && call.templateId <= SelectWatchRequestDecoder.TEMPLATE_ID;
+            hasReason = (isOfIndex || call.templateId == AuthChangeRequestDecoder.TEMPLATE_ID) && from < levelRaisedAt;
+            situation = isOfIndex ? Sometimes.INDEX_NEEDED_HIGHER_LEVEL : Sometimes.AUTH_NEEDED_HIGHER_LEVEL;
         } else {
             return false;
         }

@@ -14,6 +14,7 @@ import io.stele.transport.codec.AuthenticateRequestDecoder;
 import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
 import io.stele.transport.codec.OpenSessionRequestDecoder;
+import io.stele.transport.codec.SelectRequestDecoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -79,6 +80,12 @@ public final class ClusterAnswers {
 
     public Reference model() {
         return model;
+    }
+
+    /** Whether no index covered the range at some log index from this one on. */
+    public boolean lackedIndexSince(long logIndex, byte[] key, byte[] end) {
+        return moments.subList((int) logIndex, moments.size()).stream()
+                .anyMatch(moment -> !model.isIndexed(key, end, moment));
     }
 
     /** A client sends a request to a member, which has applied so much. */
@@ -228,6 +235,9 @@ public final class ClusterAnswers {
         }
         access.requireAccess(call, from, to, Sometimes.USER_READ_ALLOWED);
         coverage.note(isSerializable ? Sometimes.SERIALIZABLE_READ : Sometimes.LINEARIZABLE_READ);
+        if (call.templateId == SelectRequestDecoder.TEMPLATE_ID && error == null) {
+            coverage.note(call.frames.size() > 1 ? Sometimes.SELECT_IN_SEVERAL_FRAMES : Sometimes.SELECT_IN_ONE_FRAME);
+        }
         byte[] newest = model.readAt(call.request, moments.get((int) to));
         if (Arrays.equals(answer, newest)) {
             return;

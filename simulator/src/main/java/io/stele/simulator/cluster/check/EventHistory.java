@@ -21,6 +21,17 @@ public final class EventHistory {
         return changes.get(place);
     }
 
+    /** The version or deletion that a change replaced, which may be of the same revision; null if there is none. */
+    Change replacedBy(int place) {
+        Change change = at(place);
+        for (int i = place - 1; i >= 0 && at(i).revision() == change.revision(); i--) {
+            if (Arrays.equals(at(i).key(), change.key())) {
+                return at(i);
+            }
+        }
+        return change.previous();
+    }
+
     /** Place of the first change of this revision or a later one. */
     int firstAt(long revision) {
         int low = 0;

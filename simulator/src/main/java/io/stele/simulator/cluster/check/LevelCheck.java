@@ -19,6 +19,8 @@ import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.EntryView;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.FeatureLevelRequestDecoder;
+import io.stele.transport.codec.IndexCreateRequestDecoder;
+import io.stele.transport.codec.IndexPurgeRequestDecoder;
 import java.util.Arrays;
 import org.agrona.collections.LongHashSet;
 
@@ -87,13 +89,17 @@ public final class LevelCheck {
             return;
         }
         for (long logIndex = node.machine().appliedIndex() + 1; node.log().read(logIndex, view); logIndex++) {
-            if (view.type() == PrincipalEntry.TYPE
-                    || (view.type() == Entry.COMMAND
-                            && RequestFrame.templateId(view.buffer(), view.offset())
-                                    == FeatureLevelRequestDecoder.TEMPLATE_ID)) {
+            if (view.type() == PrincipalEntry.TYPE || (view.type() == Entry.COMMAND && isCommandOfLevelTwo())) {
                 throw violation(member + " wrote entry " + logIndex + " before it raised its superblock");
             }
         }
+    }
+
+    private boolean isCommandOfLevelTwo() {
+        int templateId = RequestFrame.templateId(view.buffer(), view.offset());
+        return templateId == FeatureLevelRequestDecoder.TEMPLATE_ID
+                || (templateId >= IndexCreateRequestDecoder.TEMPLATE_ID
+                        && templateId <= IndexPurgeRequestDecoder.TEMPLATE_ID);
     }
 
     /** The member refused to start; {@code before} is a copy of its disk from before the attempt. */

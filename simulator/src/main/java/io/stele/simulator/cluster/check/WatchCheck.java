@@ -5,6 +5,7 @@ import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.Change;
 import io.stele.simulator.workload.WatchSpec;
+import io.stele.transport.codec.EventFlagsDecoder;
 
 /**
  * What one watch may be told, over all connections and members on which it is opened again: exactly the changes of the
@@ -77,7 +78,7 @@ public final class WatchCheck {
     private Change expected() {
         while (place < history.count()) {
             Change change = history.at(place);
-            if (change.revision() >= next && spec.wants(change)) {
+            if (change.revision() >= next && spec.wants(change, history.replacedBy(place))) {
                 return change;
             }
             place++;
@@ -93,12 +94,14 @@ public final class WatchCheck {
         if (frame.events().isEmpty() && (frame.isFragment() || frame.revision() != openRevision)) {
             throw violation("protocol", "an empty frame of revision " + frame.revision() + ", open is " + openRevision);
         }
-        for (Change event : frame.events()) {
+        for (int i = 0; i < frame.events().size(); i++) {
+            Change event = frame.events().get(i);
             Change expected = expected();
             if (expected == null || !expected.isSamePair(event)) {
                 throw difference(event, expected);
             }
             checkPrevious(event, expected, stand);
+            checkTransition(frame.transitions().get(i), expected);
             place++;
         }
         if (!frame.events().isEmpty()) {
@@ -121,6 +124,17 @@ public final class WatchCheck {
                     "revision " + frame.revision() + " is said to be complete, " + text(after) + " is missing");
         }
         next = frame.revision() + 1;
+    }
+
+    private void checkTransition(byte flags, Change expected) {
+        byte wanted = spec.transition(expected, history.replacedBy(place));
+        if (flags != wanted) {
+            throw violation("selector", text(expected) + " has the flags " + flags + ", expected " + wanted);
+        }
+        if (flags != 0 && !expected.isDeletion()) {
+            coverage.note(
+                    EventFlagsDecoder.left(flags) ? Sometimes.KEY_LEFT_SELECTION : Sometimes.KEY_ENTERED_SELECTION);
+        }
     }
 
     private void checkPrevious(Change event, Change expected, Stand stand) {
@@ -150,7 +164,7 @@ public final class WatchCheck {
         if (at < 0) {
             return violation("committed", "never happened: " + found);
         }
-        if (!spec.wants(event)) {
+        if (!spec.wants(event, history.replacedBy(at))) {
             return violation("filter", found);
         }
         if (event.revision() < next) {
@@ -182,7 +196,8 @@ public final class WatchCheck {
 
     /** It was ended, because of a compaction. */
     public void onCompacted(long compactRevision, Stand stand) {
-        if (compactRevision > stand.compactRevision || next >= compactRevision) {
+        // A selector watch needs the state before its first event.
+        if (compactRevision > stand.compactRevision + (spec.selector() == null ? 0 : 1) || next >= compactRevision) {
             throw violation(
                     "compacted",
                     "compact revision " + compactRevision + " is given for revision " + next

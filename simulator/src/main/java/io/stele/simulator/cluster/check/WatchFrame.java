@@ -3,6 +3,7 @@ package io.stele.simulator.cluster.check;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.Change;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.EventFlagsEncoder;
 import io.stele.transport.codec.KeyValueDecoder;
 import io.stele.transport.codec.WatchEventDecoder;
 import io.stele.transport.codec.WatchEventsDecoder;
@@ -11,8 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Events as they came, for some of the watches of a connection. */
-public record WatchFrame(long revision, boolean isFragment, List<Long> watchIds, List<Change> events) {
+/**
+ * Events as they came, for some of the watches of a connection.
+ *
+ * @param transitions for each event, its flags {@code entered} and {@code left}
+ */
+public record WatchFrame(
+        long revision, boolean isFragment, List<Long> watchIds, List<Change> events, List<Byte> transitions) {
     public static WatchFrame read(byte[] bytes) {
         MessageSequence m = new MessageSequence().wrap(new UnsafeBuffer(bytes), 0, bytes.length);
         m.next();
@@ -24,12 +30,15 @@ public record WatchFrame(long revision, boolean isFragment, List<Long> watchIds,
             watchIds.add(m.buffer().getLong(at, ByteOrder.LITTLE_ENDIAN));
         }
         List<Change> events = new ArrayList<>();
+        List<Byte> transitions = new ArrayList<>();
         boolean wantsPrevious = false;
         while (m.next()) {
             if (m.templateId() == WatchEventDecoder.TEMPLATE_ID && !wantsPrevious) {
                 WatchEventDecoder event = new WatchEventDecoder();
                 event.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
                 wantsPrevious = event.flags().previous();
+                byte entered = EventFlagsEncoder.entered((byte) 0, event.flags().entered());
+                transitions.add(EventFlagsEncoder.left(entered, event.flags().left()));
                 events.add(read(event));
             } else if (m.templateId() == KeyValueDecoder.TEMPLATE_ID && wantsPrevious) {
                 KeyValueDecoder pair = new KeyValueDecoder();
@@ -43,7 +52,7 @@ public record WatchFrame(long revision, boolean isFragment, List<Long> watchIds,
         if (wantsPrevious || events.size() != d.eventCount()) {
             throw new Violation("watch protocol", d.eventCount() + " events announced, " + events.size() + " there");
         }
-        return new WatchFrame(d.revision(), d.fragment() == 1, watchIds, events);
+        return new WatchFrame(d.revision(), d.fragment() == 1, watchIds, events, transitions);
     }
 
     private static Change read(WatchEventDecoder event) {
