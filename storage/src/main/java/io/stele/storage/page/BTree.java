@@ -202,7 +202,7 @@ public final class BTree {
         int block = b.getInt(value + RUN_BLOCK);
         int length = b.getInt(value + RUN_LENGTH);
         pages.checkRun(block, length, b.getInt(value + RUN_CRC));
-        return into.wrap(pages.buffer(block), pages.offset(block), length);
+        return into.wrap(pages.runBuffer(block, length), pages.offset(block), length);
     }
 
     /** Large values go where they waste less: in pages that hold a few of them, or in whole blocks of their own. */
@@ -224,12 +224,10 @@ public final class BTree {
     private boolean putRun(DirectBuffer value, int offset, int length, int flags) {
         int blockCount = store.blocksFor(length);
         int block = store.allocate(blockCount);
-        UnsafeBuffer b = pages.buffer(block);
-        int p = pages.offset(block);
-        b.putBytes(p, value, offset, length);
+        pages.writeRun(block, value, offset, length);
         runRef.putInt(RUN_BLOCK, block);
         runRef.putInt(RUN_LENGTH, length);
-        runRef.putInt(RUN_CRC, pages.checksum(block).of(b, p, length));
+        runRef.putInt(RUN_CRC, pages.checksumOfRun(block, length));
         runRef.putLong(RUN_EPOCH, store.epoch());
         try {
             return putEntry(runRef, 0, RUN_REF_BYTES, flags);

@@ -124,7 +124,7 @@ final class BlockMap {
         }
     }
 
-    /** First block of the lowest place for {@code count} blocks within one region, or -1. */
+    /** First block of the lowest place for {@code count} blocks, within one region if they fit, or -1. */
     int find(int count) {
         int block = hints[Math.min(count, HINT_MAX)];
         while (true) {
@@ -133,7 +133,7 @@ final class BlockMap {
                 return -1;
             }
             int regionEnd = (block / regionBlocks + 1) * regionBlocks;
-            if (block + count > regionEnd) {
+            if (block + count > regionEnd && count <= regionBlocks) {
                 block = regionEnd;
                 continue;
             }

@@ -4,7 +4,12 @@ import io.stele.storage.file.FileStore;
 import io.stele.storage.file.MappedRegion;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StoredFile;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -16,12 +21,15 @@ import org.agrona.concurrent.UnsafeBuffer;
  * retires steps, the checkpoint thread cuts them. Steps wanted back in between are simply adopted again.
  *
  * <pre>
- *   regions  |       0       |       1       |       2       |     mapped as a whole; no page or value straddles two
+ *   regions  |       0       |       1       |       2       |     mapped as a whole; what fits into one lies in one
  *   steps    | | | | | | | | | | | | | | | | | | | | |             the file ends with any of these
  * </pre>
  *
  * A region whose end has been cut stays mapped, and what is cut of it is not touched; when the file grows again it is
  * there. A new region is filled as a whole before it is mapped, and cut to measure by the next checkpoint.
+ *
+ * <p>A value that is longer than a region is read through a window: a second mapping that begins with the value's first
+ * region. So it is contiguous in memory like any other, and is never copied to be read.
  */
 final class PageFile implements AutoCloseable {
     private static final String DRAFT_SUFFIX = ".new";
@@ -37,6 +45,9 @@ final class PageFile implements AutoCloseable {
     private final MetaPage meta;
     private MappedRegion[] regions = new MappedRegion[0];
     private UnsafeBuffer[] buffers = new UnsafeBuffer[0];
+    /** By their first region, the longest last. A shorter one stays, because a reader may still be using it. */
+    private final TreeMap<Integer, ArrayDeque<MappedRegion>> windows = new TreeMap<>();
+
     /** Steps that may be adopted, and those of them that are in use. */
     private int presentSteps;
 
@@ -163,6 +174,21 @@ final class PageFile implements AutoCloseable {
         return Arrays.copyOf(buffers, regionsOf(retiredFrom));
     }
 
+    /** A mapping of at least so many bytes from the start of a region on, all of which are in use. Any thread. */
+    synchronized DirectBuffer window(int region, int length) {
+        ArrayDeque<MappedRegion> mapped = windows.computeIfAbsent(region, first -> new ArrayDeque<>());
+        if (mapped.isEmpty() || mapped.getLast().length() < length) {
+            mapped.add(file.map((long) region * regionBytes, (length + stepBytes - 1) / stepBytes * stepBytes));
+        }
+        return mapped.getLast().buffer();
+    }
+
+    private synchronized void closeWindowsFrom(int region) {
+        SortedMap<Integer, ArrayDeque<MappedRegion>> unused = windows.tailMap(region);
+        unused.values().forEach(CloseHelper::closeAll);
+        unused.clear();
+    }
+
     /** Makes at least so many steps available. Slow, except when retired ones can be had back. */
     void growTo(int steps) {
         if (adoptRetired(steps)) {
@@ -226,6 +252,7 @@ final class PageFile implements AutoCloseable {
                 regions = Arrays.copyOf(regions, kept);
                 buffers = Arrays.copyOf(buffers, kept);
             }
+            closeWindowsFrom(regionsOf(steps));
             long newLength = (long) steps * stepBytes;
             for (MappedRegion region : retired) {
                 region.close();
@@ -282,6 +309,7 @@ final class PageFile implements AutoCloseable {
             }
         }
         regions = new MappedRegion[0];
+        closeWindowsFrom(0);
         file.close();
         if (first != null) {
             throw first;

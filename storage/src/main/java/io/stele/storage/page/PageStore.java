@@ -27,6 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class PageStore implements AutoCloseable {
     private static final int MAP_PIECE_BYTES_MIN = 64 * 1024;
     private static final int RESERVE_MAX = 256;
+    private static final int VALUE_REGIONS_MAX = 5;
 
     private final int blockBytes;
     private final int regionBytes;
@@ -131,7 +132,7 @@ public final class PageStore implements AutoCloseable {
     }
 
     public int valueLengthMax() {
-        return Math.min(PageStoreContext.VALUE_LENGTH_MAX, regionBytes);
+        return (int) Math.min(PageStoreContext.VALUE_LENGTH_MAX, (long) VALUE_REGIONS_MAX * regionBytes);
     }
 
     /** Freezes the current state for reading. */
@@ -248,8 +249,9 @@ public final class PageStore implements AutoCloseable {
      * suffice whatever the operations split. False changes nothing: the answer may be yes after the next checkpoint.
      */
     public boolean ensureSpace(int operations, long bytes) {
-        long runBlocks = bytes / blockBytes + operations;
-        long words = (runBlocks + Long.SIZE - 1) / Long.SIZE + wordsForPages(operations, bytes);
+        long allBlocks = bytes / blockBytes + operations;
+        int runBlocks = (int) Math.min(allBlocks, blocksFor(valueLengthMax()));
+        long words = (allBlocks + Long.SIZE - 1) / Long.SIZE + wordsForPages(operations, bytes);
         int headroom = bytes > 0 ? space.putHeadroom() : space.removeHeadroom();
         if (space.hasRoom(words, runBlocks, headroom) || space.canGrow(words)) {
             return true;
@@ -258,6 +260,25 @@ public final class PageStore implements AutoCloseable {
             while (!space.hasRoom(words, runBlocks, headroom)) {
                 grow();
             }
+            return true;
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.NO_SPACE) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /**
+     * One step of making room for a long value, so that the caller can do other work in between; node thread. False
+     * when there is room, or the disk has little: the put deals with that.
+     */
+    public boolean growFor(int valueLength) {
+        if (canAllocate(blocksFor(valueLength)) || !space.canGrow(0)) {
+            return false;
+        }
+        try {
+            grow();
             return true;
         } catch (StorageException e) {
             if (e.kind() != StorageException.Kind.NO_SPACE) {
@@ -377,7 +398,7 @@ public final class PageStore implements AutoCloseable {
             block = map.allocate(count);
         }
         untouched.prepare(block, count);
-        space.noteAllocated(block);
+        space.noteAllocated(count > regionBlocks ? block + count - 1 : block);
         dirty.add(block, count);
         verified.add(block, 1);
         return block;

@@ -9,8 +9,8 @@ public final class PageStoreContext {
      * {@link PageStore#keyLengthMax()}.
      */
     public static final int KEY_LENGTH_MAX = 32_500;
-    /** Values longer than this are refused. */
-    public static final int VALUE_LENGTH_MAX = 8 * 1024 * 1024;
+    /** Values longer than this are refused; a store of small regions refuses shorter ones. */
+    public static final int VALUE_LENGTH_MAX = 33 * 1024 * 1024;
     /** Number of trees in a store. */
     public static final int TREE_COUNT = PageDescriptor.TREE_COUNT;
     /** Bytes of caller state saved with each root. */
@@ -54,8 +54,8 @@ public final class PageStoreContext {
     }
 
     /**
-     * Unit of mapping; a power of two, at least 64 blocks. No page or value straddles two, so a value is no longer than
-     * a region. The file grows and shrinks by an eighth of it, or 64 blocks. Fixed when the file is created.
+     * Unit of mapping; a power of two, at least 64 blocks. Only a value that is longer than a region straddles
+     * two. The file grows and shrinks by an eighth of it, or 64 blocks. Fixed when the file is created.
      */
     public PageStoreContext regionBytes(int bytes) {
         regionBytes = bytes;

@@ -12,6 +12,7 @@ import static io.stele.storage.page.PageDescriptor.TYPE_LEAF;
 
 import io.stele.storage.file.StorageException;
 import java.util.Arrays;
+import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -56,7 +57,7 @@ final class Pages {
 
     /** A reader of a frozen state of the same pages, for any one thread. */
     Pages forFrozenState() {
-        Pages view = new Pages(file, blockBytes, (regionMask + 1) * blockBytes, verified, table, null);
+        Pages view = new Pages(file, blockBytes, regionBytes(), verified, table, null);
         view.buffers(buffers, blockCount);
         return view;
     }
@@ -188,10 +189,34 @@ final class Pages {
         rewriting.fastUnorderedRemoveInt(block);
     }
 
+    /** The memory in which a run is read, from {@link #offset} on. */
+    DirectBuffer runBuffer(int block, int length) {
+        return length <= regionBytes() ? buffer(block) : file.window(block >>> regionShift, offset(block) + length);
+    }
+
+    /** Fills a run through the mappings of its regions, which are the ones that a checkpoint syncs. */
+    void writeRun(int block, DirectBuffer source, int sourceOffset, int length) {
+        for (int done = 0; done < length; ) {
+            int at = block + (done >>> blockShift);
+            int count = Math.min(length - done, regionBytes() - offset(at));
+            buffer(at).putBytes(offset(at), source, sourceOffset + done, count);
+            done += count;
+        }
+    }
+
+    int checksumOfRun(int block, int length) {
+        return checksum(block).of(runBuffer(block, length), offset(block), length);
+    }
+
+    private int regionBytes() {
+        return (regionMask + 1) << blockShift;
+    }
+
     /** Verifies an overflow run. */
     void checkRun(int block, int length, int crc) {
         int count = length / blockBytes + (length % blockBytes > 0 ? 1 : 0);
-        if (block < 0 || length < 0 || !isWithin(block, count)) {
+        boolean isLong = count > regionMask + 1 && length <= PageStoreContext.VALUE_LENGTH_MAX;
+        if (block < 0 || length < 0 || !(isLong ? block <= blockCount - count : isWithin(block, count))) {
             throw corrupt(block, "lies outside of the file");
         }
         if (verified.contains(block) && !isFrozen()) {
@@ -208,7 +233,7 @@ final class Pages {
     }
 
     private void compareRun(int block, int length, int crc) {
-        if (checksum(block).of(buffer(block), offset(block), length) != crc) {
+        if (checksumOfRun(block, length) != crc) {
             throw corrupt(block, "does not match the checksum of its value");
         }
     }

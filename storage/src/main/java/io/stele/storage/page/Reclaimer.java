@@ -462,7 +462,7 @@ final class Reclaimer {
         int length = b.getInt(ref + RUN_LENGTH);
         pages.checkRun(block, length, b.getInt(ref + RUN_CRC));
         int to = store.allocate(blockCount);
-        pages.buffer(to).putBytes(pages.offset(to), pages.buffer(block), pages.offset(block), length);
+        pages.writeRun(to, pages.runBuffer(block, length), pages.offset(block), length);
         store.free(block, blockCount, b.getLong(ref + RUN_EPOCH));
         b.putInt(ref + RUN_BLOCK, to);
         b.putLong(ref + RUN_EPOCH, store.epoch());

@@ -116,10 +116,11 @@ final class SpaceKeeper {
     }
 
     /** Whether the blocks in hand surely suffice. {@code words}: groups of 64 blocks that pages may take at most. */
-    boolean hasRoom(long words, long runBlocks, int headroom) {
+    boolean hasRoom(long words, int runBlocks, int headroom) {
         return map.freeWordCount() >= words
                 && map.freeCount() >= words * Long.SIZE + headroom
-                && (runBlocks <= Long.SIZE || map.find((int) Math.min(runBlocks, regionBlocks)) >= 0);
+                && (runBlocks <= Long.SIZE || map.find(Math.min(runBlocks, regionBlocks)) >= 0)
+                && (runBlocks <= regionBlocks || map.find(runBlocks) >= 0);
     }
 
     /** Bytes that the file can surely grow by, in whole regions. */
