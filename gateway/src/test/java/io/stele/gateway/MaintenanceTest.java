@@ -176,6 +176,22 @@ class MaintenanceTest {
     }
 
     @Test
+    void shouldKeepTheHashOfACompactionThatWasNeverAskedFor() {
+        var kv = KVGrpc.newBlockingStub(channel);
+        long[] revisions = new long[3];
+        for (int i = 0; i < revisions.length; i++) {
+            revisions[i] = kv.put(put("unasked")).getHeader().getRevision();
+            var unused = kv.compact(CompactionRequest.newBuilder()
+                    .setRevision(revisions[i])
+                    .setPhysical(true)
+                    .build());
+        }
+        assertEquals(revisions[0], hash(revisions[1]).getCompactRevision());
+        assertEquals(revisions[1], hash(revisions[2]).getCompactRevision());
+        assertNotEquals(hash(0).getHash(), hash(revisions[2]).getHash());
+    }
+
+    @Test
     void shouldHashAllThatIsKeptNotOnlyWhatIsAlive() {
         var kv = KVGrpc.newBlockingStub(channel);
         int before = wholeHash();

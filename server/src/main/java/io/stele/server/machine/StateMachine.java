@@ -27,6 +27,7 @@ import io.stele.server.machine.kv.Operations;
 import io.stele.server.machine.kv.Pulse;
 import io.stele.server.machine.kv.RangeQuery;
 import io.stele.server.machine.kv.RangeScan;
+import io.stele.server.machine.kv.RecentCompactions;
 import io.stele.server.machine.kv.RemovalCount;
 import io.stele.server.machine.kv.ReplyEncoder;
 import io.stele.server.machine.kv.SlicedRead;
@@ -208,6 +209,10 @@ public final class StateMachine {
     /** Whether what a compaction at this revision gave up has been removed. */
     public boolean isPhysicallyCompacted(long revision) {
         return compactor.isSwept(revision);
+    }
+
+    public RecentCompactions recentCompactions() {
+        return compactor.recent();
     }
 
     /** Who hears of every change from now on, while it is applied. */

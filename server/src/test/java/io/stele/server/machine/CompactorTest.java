@@ -2,6 +2,7 @@ package io.stele.server.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.server.machine.kv.ChangeListener;
 import io.stele.server.machine.model.Request;
 import io.stele.server.machine.record.RevisionView;
@@ -26,6 +27,21 @@ class CompactorTest {
             fixture.ask(new Request.Compact(4));
             fixture.settle();
             assertEquals(List.of("4/0 put k"), changesFrom(fixture, 4));
+            assertEquals(1, fixture.machine().space().revisions.entryCount());
+        }
+    }
+
+    @Test
+    void shouldSweepLongValuesInShortSteps() {
+        try (MachineFixture fixture = new MachineFixture()) {
+            for (int i = 0; i < 8; i++) {
+                fixture.ask(Request.put("k", "v".repeat(1 << 20)));
+            }
+            fixture.settle();
+            fixture.ask(new Request.Compact(9));
+            fixture.machine().doBackgroundWork(1000);
+            assertTrue(fixture.machine().space().revisions.entryCount() >= 5);
+            fixture.settle();
             assertEquals(1, fixture.machine().space().revisions.entryCount());
         }
     }

@@ -23,10 +23,14 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class Compactor {
     private static final int BATCH_MAX = 128;
 
+    /** A sweep verifies and hashes the values that it meets, and ends early after so many bytes of them. */
+    private static final long SWEEP_BYTES_MAX = 4 * 1024 * 1024;
+
     private final KeySpace space;
     private final Stamp stamp;
     private final Cursor revisionCursor;
     private final RevisionView content = new RevisionView();
+    private final RecentCompactions recent = new RecentCompactions();
     private final KeyBatch batch = new KeyBatch();
     private final long[] batchMain = new long[BATCH_MAX];
     private final int[] batchSub = new int[BATCH_MAX];
@@ -36,6 +40,8 @@ public final class Compactor {
     private final Slice graveValue = new Slice();
     private final KeyRecord grave = new KeyRecord();
     private final UnsafeBuffer revisionKey = KeySpace.scratch(RevisionDescriptor.KEY_LENGTH);
+
+    private long bytesLeft;
 
     public Compactor(KeySpace space, Stamp stamp) {
         this.space = space;
@@ -51,8 +57,13 @@ public final class Compactor {
         if (revision > space.revision()) {
             return ApiError.FUTURE_REVISION;
         }
+        recent.onCompacted(revision, stamp.compactRevision());
         stamp.compactRevision(revision);
         return null;
+    }
+
+    public RecentCompactions recent() {
+        return recent;
     }
 
     /** Whether the versions that a compaction at this revision gave up are gone. */
@@ -74,13 +85,15 @@ public final class Compactor {
         retarget(Math.min(stamp.compactRevision(), holdRevision));
         long target = stamp.sweptTarget();
         int done = 0;
-        while (done < budget && stamp.sweptMain() <= target) {
-            int count = collect(target, Math.min(BATCH_MAX, budget - done));
-            for (int i = 0; i < count; i++) {
-                removeOlder(i, target);
-                space.observer().onSwept(batchMain[i], batch.buffer(), batch.offset(i), batch.length(i));
-                if (batchTombstone[i] && batchMain[i] < target) {
-                    removeTombstone(i);
+        bytesLeft = SWEEP_BYTES_MAX;
+        while (done < budget && bytesLeft > 0 && stamp.sweptMain() <= target) {
+            int collected = collect(target, Math.min(BATCH_MAX, budget - done));
+            int count = 0;
+            for (; count < collected && (count == 0 || bytesLeft > 0); count++) {
+                removeOlder(count, target);
+                space.observer().onSwept(batchMain[count], batch.buffer(), batch.offset(count), batch.length(count));
+                if (batchTombstone[count] && batchMain[count] < target) {
+                    removeTombstone(count);
                 }
             }
             if (count == 0) {
@@ -108,7 +121,8 @@ public final class Compactor {
         int count = 0;
         RevisionDescriptor.encodeKey(revisionKey, 0, stamp.sweptMain(), stamp.sweptSub());
         boolean on = revisionCursor.seek(revisionKey, 0, RevisionDescriptor.KEY_LENGTH);
-        while (on && count < max && !batch.isFull()) {
+        long bytes = 0;
+        while (on && count < max && bytes < SWEEP_BYTES_MAX / 2 && !batch.isFull()) {
             Slice key = revisionCursor.key();
             long main = RevisionDescriptor.main(key.buffer(), key.offset());
             if (main > target) {
@@ -124,20 +138,22 @@ public final class Compactor {
             batchPreviousSub[count] = content.previousSub();
             batch.add(content.buffer(), content.keyOffset(), content.keyLength());
             count++;
+            bytes += value.length();
             on = revisionCursor.next();
         }
+        bytesLeft -= bytes;
         return count;
     }
 
     /** It may have gone before: in a sweep that was cut short, or as a tombstone. */
     private void removeOlder(int i, long target) {
         if (batchPreviousMain[i] != 0 && batchPreviousMain[i] < target) {
-            removeRevision(batchPreviousMain[i], batchPreviousSub[i]);
+            removeRevision(batchPreviousMain[i], batchPreviousSub[i], batchMain[i]);
         }
     }
 
     private void removeTombstone(int i) {
-        removeRevision(batchMain[i], batchSub[i]);
+        removeRevision(batchMain[i], batchSub[i], batchMain[i]);
         if (space.graves.get(batch.buffer(), batch.offset(i), batch.length(i), graveValue)) {
             GraveDescriptor.decode(graveValue, grave);
             // A key may have been created and deleted again since: then its grave is that of a later deletion.
@@ -147,8 +163,14 @@ public final class Compactor {
         }
     }
 
-    private void removeRevision(long main, int sub) {
+    private void removeRevision(long main, int sub, long successorMain) {
         RevisionDescriptor.encodeKey(revisionKey, 0, main, sub);
-        space.revisions.remove(revisionKey, 0, RevisionDescriptor.KEY_LENGTH);
+        if (space.hasContent(main, sub, content)) {
+            long hash = HistoryHash.hash(main, sub, content);
+            boolean isTombstone = content.isTombstone();
+            bytesLeft -= content.valueLength();
+            space.revisions.remove(revisionKey, 0, RevisionDescriptor.KEY_LENGTH); // may fail on a full disk
+            recent.onRemoved(main, isTombstone ? main : successorMain, hash);
+        }
     }
 }

@@ -33,11 +33,21 @@ public final class HistoryHash implements AutoCloseable {
 
     /** Revision: one that is neither compacted nor in the future. */
     public HistoryHash(PageStore store, long revision) {
+        this(store, revision, null);
+    }
+
+    /** Likewise; but for the revision of a recent compaction, the hash from just before it. */
+    public static HistoryHash of(PageStore store, long revision, RecentCompactions recent) {
+        return new HistoryHash(store, revision, recent.find(revision));
+    }
+
+    private HistoryHash(PageStore store, long revision, RecentCompactions.Compaction before) {
         view = store.pin();
         UnsafeBuffer copy = new UnsafeBuffer(new byte[PageStoreContext.STAMP_BYTES]);
         copy.putBytes(0, view.stamp(), 0, PageStoreContext.STAMP_BYTES);
         Stamp stamp = new Stamp(copy);
-        compactRevision = stamp.compactRevision();
+        compactRevision = before == null ? stamp.compactRevision() : before.previousRevision();
+        sum = before == null ? 0 : before.removedSum();
         sweptBefore = Math.min(stamp.sweptMain(), stamp.sweptTarget()); // what is at the target has stayed
         hashRevision = revision;
         cursor = view.cursor(TreeIds.REVISIONS);
@@ -66,7 +76,7 @@ public final class HistoryHash implements AutoCloseable {
             int sub = RevisionDescriptor.sub(key.buffer(), key.offset());
             left -= RevisionDescriptor.KEY_LENGTH + wrap(cursor);
             if (!version.isTombstone() || main >= compactRevision) {
-                sum += hash(main, sub);
+                sum += hash(main, sub, version);
             }
             if (main <= compactRevision && main >= sweptBefore && version.previousMain() < compactRevision) {
                 left -= withoutOlder(version.previousMain(), version.previousSub());
@@ -89,7 +99,7 @@ public final class HistoryHash implements AutoCloseable {
         }
         int length = wrap(older);
         if (!version.isTombstone() || main >= compactRevision) {
-            sum -= hash(main, sub);
+            sum -= hash(main, sub, version);
         }
         return length;
     }
@@ -102,7 +112,7 @@ public final class HistoryHash implements AutoCloseable {
     }
 
     /** Of what clients can see: not of the links between versions. */
-    private long hash(long main, int sub) {
+    static long hash(long main, int sub, RevisionView version) {
         long hash = StateDigest.hash(main, version.buffer(), version.keyOffset(), version.keyLength());
         hash = StateDigest.hash(hash + sub, version.createRevision(), version.version(), version.lease());
         return StateDigest.hash(hash, version.buffer(), version.valueOffset(), version.valueLength());

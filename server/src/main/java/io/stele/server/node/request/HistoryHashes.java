@@ -8,35 +8,25 @@ import io.stele.transport.codec.HashKvReplyEncoder;
 import io.stele.transport.codec.HashKvRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/**
- * Computes hashes of the history for clients, in slices between the node's other work, the oldest request first.
- *
- * <p>etcd hashes the history at every compaction and then reports that hash for the compacted revision. To avoid that
- * scan, a member remembers the hashes it has reported instead: compacting at a revision does not change its answer.
- */
+/** Computes hashes of the history for clients, in slices between the node's other work, the oldest request first. */
 final class HistoryHashes {
     private static final int HASHES_MAX = 4;
-    private static final int REMEMBERED_MAX = 10;
     private static final int SLICE_BYTES = 128 * 1024;
 
     private final StateView state;
     private final Responder responder;
     private final List<Asked> asked = new ArrayList<>();
-    private final ArrayDeque<Result> remembered = new ArrayDeque<>();
     private final MessageHeaderDecoder requestHeader = new MessageHeaderDecoder();
     private final HashKvRequestDecoder request = new HashKvRequestDecoder();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final HashKvReplyEncoder reply = new HashKvReplyEncoder();
     private final UnsafeBuffer buffer =
             new UnsafeBuffer(new byte[MessageHeaderEncoder.ENCODED_LENGTH + HashKvReplyEncoder.BLOCK_LENGTH]);
-
-    private record Result(long hashRevision, long compactRevision, int value) {}
 
     private record Asked(long connectionId, long correlationId, HistoryHash hash) {}
 
@@ -49,15 +39,11 @@ final class HistoryHashes {
         request.wrapAndApplyHeader(frame, offset, requestHeader);
         long correlationId = request.correlationId();
         long wanted = request.atRevision();
-        for (Result result : remembered) {
-            if (result.hashRevision == wanted && wanted == state.machine().compactRevision()) {
-                answer(connectionId, correlationId, result);
-                return;
-            }
-        }
         long newest = state.machine().revision();
         ApiError error = null;
-        if (wanted > 0 && wanted < state.machine().compactRevision()) {
+        if (wanted > 0
+                && wanted < state.machine().compactRevision()
+                && !state.machine().recentCompactions().contains(wanted)) {
             error = ApiError.COMPACTED;
         } else if (wanted > newest) {
             error = ApiError.FUTURE_REVISION;
@@ -68,8 +54,7 @@ final class HistoryHashes {
             responder.sendError(connectionId, correlationId, error);
             return;
         }
-        long revision = wanted > 0 ? wanted : newest;
-        asked.add(new Asked(connectionId, correlationId, state.historyHash(revision)));
+        asked.add(new Asked(connectionId, correlationId, state.historyHash(wanted)));
     }
 
     int doWork() {
@@ -78,33 +63,20 @@ final class HistoryHashes {
         }
         Asked oldest = asked.get(0);
         if (!oldest.hash.add(SLICE_BYTES)) {
-            Result result = new Result(oldest.hash.hashRevision(), oldest.hash.compactRevision(), oldest.hash.value());
-            remember(result);
-            answer(oldest.connectionId, oldest.correlationId, result);
+            answer(oldest.connectionId, oldest.correlationId, oldest.hash);
             close(oldest);
         }
         return 1;
     }
 
-    /** A hash made after the compaction can be made again, and is: it should reflect the pages as they are. */
-    private void remember(Result result) {
-        if (result.compactRevision < result.hashRevision) {
-            remembered.removeIf(older -> older.hashRevision == result.hashRevision);
-            remembered.add(result);
-            if (remembered.size() > REMEMBERED_MAX) {
-                remembered.poll();
-            }
-        }
-    }
-
-    private void answer(long connectionId, long correlationId, Result result) {
+    private void answer(long connectionId, long correlationId, HistoryHash result) {
         reply.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(correlationId)
                 .revision(state.machine().revision())
                 .raftTerm(responder.raftTerm())
-                .hash(Integer.toUnsignedLong(result.value))
-                .compactRevision(result.compactRevision)
-                .hashRevision(result.hashRevision);
+                .hash(Integer.toUnsignedLong(result.value()))
+                .compactRevision(result.compactRevision())
+                .hashRevision(result.hashRevision());
         reply.flags().clear();
         responder.send(connectionId, buffer, 0, reply.limit());
     }
@@ -131,7 +103,6 @@ final class HistoryHashes {
 
     /** The state that they are of goes away. */
     void failAll() {
-        remembered.clear();
         while (!asked.isEmpty()) {
             Asked first = asked.get(0);
             responder.sendError(first.connectionId, first.correlationId, ApiError.LEADER_CHANGED);

@@ -130,7 +130,9 @@ public final class StateStore implements StateView, AutoCloseable {
 
     @Override
     public HistoryHash historyHash(long revision) {
-        return new HistoryHash(store, revision);
+        return revision > 0
+                ? HistoryHash.of(store, revision, machine().recentCompactions())
+                : new HistoryHash(store, machine().revision());
     }
 
     @Override
@@ -236,6 +238,11 @@ public final class StateStore implements StateView, AutoCloseable {
         store.complete(done);
         durableMemberChanges = checkpointingMemberChanges;
         return true;
+    }
+
+    /** See {@link PageStore#growFor}. */
+    public boolean growFor(int valueLength) {
+        return store.growFor(valueLength);
     }
 
     /** Compaction, index warm-up, page reclamation and the scrub, in a bounded share of a busy node's time. */

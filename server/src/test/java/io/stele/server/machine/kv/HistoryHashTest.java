@@ -1,10 +1,12 @@
 package io.stele.server.machine.kv;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.stele.server.machine.MachineFixture;
 import io.stele.server.machine.model.Request;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -31,6 +33,35 @@ class HistoryHashTest {
                 assertEquals(
                         hash(swept, swept.machine().revision()),
                         hash(late, late.machine().revision()));
+            }
+        }
+    }
+
+    @Test
+    void shouldReportTheHashFromBeforeEachOfTheLastTenCompactions() {
+        for (int seed = 0; seed < 5; seed++) {
+            try (MachineFixture fixture = new MachineFixture()) {
+                Random random = new Random(seed);
+                RecentCompactions recent = fixture.machine().recentCompactions();
+                List<List<Long>> expected = new ArrayList<>();
+                for (int round = 0; round < 12; round++) {
+                    change(random, fixture);
+                    long compacted = fixture.machine().compactRevision();
+                    long revision = Math.max(compacted + 1, fixture.machine().revision() - random.nextInt(60));
+                    expected.add(List.of(revision, compacted, (long) hash(fixture, revision)));
+                    compact(revision, fixture);
+                    fixture.machine().doBackgroundWork(random.nextInt(70));
+                    for (List<Long> before : expected.subList(Math.max(0, round - 9), round + 1)) {
+                        try (HistoryHash hash = HistoryHash.of(fixture.store(), before.get(0), recent)) {
+                            while (hash.add(100)) {}
+                            assertEquals(
+                                    before,
+                                    List.of(hash.hashRevision(), hash.compactRevision(), (long) hash.value()),
+                                    "seed " + seed);
+                        }
+                    }
+                }
+                assertFalse(recent.contains(expected.get(1).get(0)));
             }
         }
     }
