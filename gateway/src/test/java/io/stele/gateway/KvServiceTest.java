@@ -159,7 +159,7 @@ class KvServiceTest {
         }
         Status failure = Status.fromThrowable(assertThrows(ExecutionException.class, deleted::get));
         assertEquals(Status.Code.RESOURCE_EXHAUSTED, failure.getCode());
-        assertEquals("stele: the reply is too long; read the keys in ranges", failure.getDescription());
+        assertEquals("stele: the reply is too long; read the keys in ranges (limit: 20 MiB)", failure.getDescription());
         RangeRequest rest = RangeRequest.newBuilder()
                 .setKey(bytes("long/"))
                 .setRangeEnd(bytes("long0"))

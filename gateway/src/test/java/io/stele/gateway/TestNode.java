@@ -37,6 +37,7 @@ final class TestNode implements AutoCloseable {
         }
         ServerOptions options = new ServerOptions();
         new CommandLine(options)
+                .setOverwrittenOptionsAllowed(true)
                 .setDefaultValueProvider(ServerOptions.defaults(Map.of(), new String[0]))
                 .parseArgs(arguments.toArray(String[]::new));
         server = Server.launch(options.toConfig(), (agent, cause) -> {

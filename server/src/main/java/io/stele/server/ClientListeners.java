@@ -25,6 +25,11 @@ import org.slf4j.LoggerFactory;
 final class ClientListeners implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientListeners.class);
 
+    /** Memory for partly received native requests: so many bytes, or so many of the longest if that is more. */
+    private static final long PARTIAL_BYTES_MIN = 64L * 1024 * 1024;
+
+    private static final int PARTIAL_REQUESTS_MIN = 5;
+
     private final ServerConfig config;
     private final ServerTls tls;
     private final List<ClientFace> faces = new ArrayList<>();
@@ -45,6 +50,7 @@ final class ClientListeners implements AutoCloseable {
     ClientLinkContext context(long clusterId, long memberId) {
         context.identity(clusterId, memberId, config.name(), Version.NUMBER)
                 .requestBytesMax(config.maxRequestBytes())
+                .partialBytesMax(Math.max(PARTIAL_BYTES_MIN, (long) PARTIAL_REQUESTS_MIN * config.maxRequestBytes()))
                 .socketsMax(DescriptorBudget.clientSockets(ClientLinkContext.CONNECTIONS_MAX_DEFAULT))
                 .goodbyes(new GoodbyeLog(SystemNanoClock.INSTANCE, LOG::warn));
         ServiceLoader.load(ClientFace.class).forEach(faces::add);

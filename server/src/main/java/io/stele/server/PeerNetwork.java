@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
 final class PeerNetwork implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
 
+    /** The longest request or value with what goes around it. Peers may have a higher request limit than ours. */
+    private static final int FRAME_LENGTH_MAX = ServerConfig.MAX_REQUEST_BYTES_MAX + 2 * 1024 * 1024;
+
     private final ServerConfig config;
     private final PeerDialer dialer;
     private final PeerSockets sockets = new PeerSockets();
@@ -53,7 +56,7 @@ final class PeerNetwork implements AutoCloseable {
                 .inMemory(buffers.inMemory())
                 .fallbackDirectory(PeerBuffers.onDisk(config.dataDirectory()))
                 .pathMtu(cluster.peerMtu())
-                .frameLengthMax(2 * ServerConfig.MAX_REQUEST_BYTES_MAX) // peers may have a higher limit than ours
+                .frameLengthMax(FRAME_LENGTH_MAX)
                 .dedicated(config.threadingMode() == ThreadingMode.DEDICATED)
                 .sockets(sockets)
                 .info(LOG::info)

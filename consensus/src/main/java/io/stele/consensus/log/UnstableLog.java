@@ -1,5 +1,7 @@
 package io.stele.consensus.log;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -7,15 +9,19 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Entries that have been accepted but not yet handed over to the write-ahead log: those of one duty cycle.
  *
  * <p>Payloads are copied into one arena that is reset with every {@code advance()}. It grows while a node warms up, up
- * to a limit, and is never allocated again after that.
+ * to a limit, and is never allocated again after that. A very long payload gets an array of its own, for one cycle.
  */
 final class UnstableLog {
     private static final int ARENA_INITIAL_LENGTH = 4096;
+    private static final int ARENA_ENTRY_LENGTH_MAX = 2 * 1024 * 1024;
+    private static final byte[] NO_BYTES = {};
 
     private final EntryList entries = new EntryList();
     private final UnsafeBuffer arena = new UnsafeBuffer(new byte[ARENA_INITIAL_LENGTH]);
+    private final List<UnsafeBuffer> longPayloads = new ArrayList<>();
     private final int bytesMax;
     private int used;
+    private int longBytes;
 
     UnstableLog(int bytesMax) {
         this.bytesMax = bytesMax;
@@ -39,12 +45,20 @@ final class UnstableLog {
     }
 
     boolean hasRoomFor(int length) {
-        return length <= bytesMax - used;
+        return length <= bytesMax - used - longBytes;
     }
 
     void append(long logIndex, long term, byte type, DirectBuffer buffer, int offset, int length) {
         assert isEmpty() || logIndex == firstIndex() + entries.count() : "gap at " + logIndex;
         assert hasRoomFor(length) : "arena is full";
+        if (length > ARENA_ENTRY_LENGTH_MAX) {
+            UnsafeBuffer payload = new UnsafeBuffer(new byte[length]);
+            payload.putBytes(0, buffer, offset, length);
+            longPayloads.add(payload);
+            entries.add(logIndex, term, type, payload, 0, length);
+            longBytes += length;
+            return;
+        }
         if (length > arena.capacity() - used) {
             grow(length);
         }
@@ -63,6 +77,10 @@ final class UnstableLog {
     void clear() {
         entries.clear();
         used = 0;
+        longBytes = 0;
+        while (!longPayloads.isEmpty()) {
+            longPayloads.remove(longPayloads.size() - 1).wrap(NO_BYTES); // pooled entries still refer to the buffer
+        }
     }
 
     private void grow(int length) {

@@ -1,7 +1,5 @@
 package io.stele.gateway.http;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
 import io.netty.channel.Channel;
@@ -225,7 +223,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
         List<Q> messages;
         try {
-            messages = Json.requests(method, request.content().toString(UTF_8));
+            messages = Json.requests(method, request.content());
         } catch (InvalidProtocolBufferException e) {
             answer.fail(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
             return;

@@ -45,7 +45,10 @@ public final class HttpReplies {
     }
 
     static FullHttpResponse response(Channel channel, HttpResponseStatus status, String type, String body) {
-        ByteBuf bytes = bytes(channel, body);
+        return response(status, type, bytes(channel, body));
+    }
+
+    static FullHttpResponse response(HttpResponseStatus status, String type, ByteBuf bytes) {
         FullHttpResponse response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, bytes);
         response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, bytes.readableBytes());
         if (!type.equals(NOTHING)) {

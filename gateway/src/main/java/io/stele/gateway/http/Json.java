@@ -5,7 +5,12 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.stele.gateway.call.Method;
+import io.stele.gateway.wire.WireMessage;
+import io.stele.transport.LongBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -18,6 +23,12 @@ final class Json {
      */
     static final int LENGTH_MAX = 8 * 1024 * 1024;
 
+    /** The longest value counts as no more than this, so that every key can be read. */
+    private static final int COUNTED_VALUE_LENGTH_MAX = LENGTH_MAX / 2;
+
+    /** The most text that goes through the parser: a request of 8 MiB. */
+    private static final int PARSED_LENGTH_MAX = 12 * 1024 * 1024;
+
     static final Status TOO_LONG = Status.RESOURCE_EXHAUSTED.withDescription(
             "stele: JSON response exceeds 8 MiB; page with a limit or use gRPC");
 
@@ -28,6 +39,41 @@ final class Json {
     private static final Pattern EXCEPTION_NAME = Pattern.compile("^[\\w.$]+(Exception|Error): ");
 
     private Json() {}
+
+    /** Whether a response that is not part of a stream is refused. */
+    static boolean isTooLong(Object response) {
+        int excess = WireMessage.lengthOf(response) - LENGTH_MAX;
+        if (excess <= 0) {
+            return false;
+        }
+        int longest = response instanceof WireMessage wire
+                ? wire.longestPieceLength()
+                : LongValues.longestIn((Message) response);
+        return excess > longest - COUNTED_VALUE_LENGTH_MAX;
+    }
+
+    /** A response as it is sent, between two texts. Takes the response over; the caller releases the result. */
+    static <R> ByteBuf bytes(Channel channel, String before, Method<?, R> method, R response, String after) {
+        boolean isLong = WireMessage.lengthOf(response) > LongBuffer.HEAP_LENGTH_MAX;
+        Message message = Prototypes.plain(method, response);
+        if (!isLong) {
+            return HttpReplies.bytes(channel, before + of(message) + after);
+        }
+        LongValues values = new LongValues();
+        return values.putBack(before + of(values.takeOut(message)) + after, channel.alloc());
+    }
+
+    /** Like {@link #requests(Method, String)}, for a body of any length that the server accepts. */
+    @SuppressWarnings("unchecked") // a message with other values keeps its type
+    static <Q> List<Q> requests(Method<Q, ?> method, ByteBuf body) throws InvalidProtocolBufferException {
+        if (body.readableBytes() <= PARSED_LENGTH_MAX) {
+            return requests(method, body.toString(StandardCharsets.UTF_8));
+        }
+        LongValues values = new LongValues();
+        return requests(method, values.takeOut(body, PARSED_LENGTH_MAX)).stream()
+                .map(request -> (Q) values.putBack((Message) request))
+                .toList();
+    }
 
     static String of(MessageOrBuilder message) {
         try {

@@ -2,6 +2,7 @@ package io.stele.gateway.http;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http.DefaultHttpContent;
@@ -94,15 +95,15 @@ final class JsonAnswer<R> implements Answer<R>, HttpExchange {
         if (isOver) {
             WireMessage.release(message);
         } else if (isStream) {
-            line("{\"result\":" + Json.of(Prototypes.plain(method, message)) + "}\n");
+            line(Json.bytes(channel, "{\"result\":", method, message, "}\n"));
             goOn();
-        } else if (WireMessage.lengthOf(message) > Json.LENGTH_MAX) {
+        } else if (Json.isTooLong(message)) {
             WireMessage.release(message);
             fail(Json.TOO_LONG);
         } else {
             hasBegun = true;
-            String text = Json.of(Prototypes.plain(method, message));
-            HttpReplies.send(channel, keepAlive, HttpResponseStatus.OK, HttpReplies.JSON, text);
+            ByteBuf text = Json.bytes(channel, "", method, message, "");
+            HttpReplies.send(channel, keepAlive, HttpReplies.response(HttpResponseStatus.OK, HttpReplies.JSON, text));
         }
     }
 
@@ -124,7 +125,7 @@ final class JsonAnswer<R> implements Answer<R>, HttpExchange {
         return Json.LENGTH_MAX;
     }
 
-    private void line(String text) {
+    private void line(ByteBuf text) {
         if (!hasBegun) {
             hasBegun = true;
             HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
@@ -133,7 +134,7 @@ final class JsonAnswer<R> implements Answer<R>, HttpExchange {
                     .set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
             channel.write(response);
         }
-        channel.writeAndFlush(new DefaultHttpContent(HttpReplies.bytes(channel, text)));
+        channel.writeAndFlush(new DefaultHttpContent(text));
     }
 
     @Override

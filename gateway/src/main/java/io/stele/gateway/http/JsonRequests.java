@@ -2,19 +2,22 @@ package io.stele.gateway.http;
 
 import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Requests;
-import java.util.Iterator;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 
 /** What a caller has sent in one go, taken up as fast as the answers to it are read. */
 final class JsonRequests<Q> {
-    private final Iterator<Q> messages;
+    /** Removed as they are taken up: they may be long, and their answers far away. */
+    private final Queue<Q> messages;
+
     private final Requests<Q> requests;
     private final Answer<?> answer;
     private boolean isGoingOn;
     private boolean hasEnded;
 
     JsonRequests(List<Q> messages, Requests<Q> requests, Answer<?> answer) {
-        this.messages = messages.iterator();
+        this.messages = new ArrayDeque<>(messages);
         this.requests = requests;
         this.answer = answer;
     }
@@ -24,11 +27,11 @@ final class JsonRequests<Q> {
             return; // one that was answered at once
         }
         isGoingOn = true;
-        while (messages.hasNext() && !answer.isOver() && answer.isReady() && requests.takesMore()) {
-            requests.onRequest(messages.next());
+        while (!messages.isEmpty() && !answer.isOver() && answer.isReady() && requests.takesMore()) {
+            requests.onRequest(messages.remove());
         }
         isGoingOn = false;
-        if (!messages.hasNext()) {
+        if (messages.isEmpty()) {
             hasEnded = true;
             requests.onEnd();
         }

@@ -122,14 +122,14 @@ final class WebSocketAnswer<Q, R> extends SimpleChannelInboundHandler<WebSocketF
 
     @Override
     public void send(R message) {
-        boolean isTooLong = !isStream && WireMessage.lengthOf(message) > Json.LENGTH_MAX;
+        boolean isTooLong = !isStream && Json.isTooLong(message);
         if (isOver || isTooLong) {
             WireMessage.release(message);
             fail(Json.TOO_LONG);
             return;
         }
-        String text = Json.of(Prototypes.plain(method, message));
-        channel.writeAndFlush(new TextWebSocketFrame(isStream ? "{\"result\":" + text + '}' : text));
+        channel.writeAndFlush(new TextWebSocketFrame(
+                Json.bytes(channel, isStream ? "{\"result\":" : "", method, message, isStream ? "}" : "")));
         readOn();
     }
 

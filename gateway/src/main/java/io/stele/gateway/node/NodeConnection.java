@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -44,11 +45,11 @@ public final class NodeConnection implements LocalHandler {
     /** Clients try again to watch only where a member is unavailable. */
     private static final Status BUSY_FOR_WATCHES = Status.UNAVAILABLE.withDescription(BUSY.getDescription());
 
-    /** Longest answer that is put together here: transactions end at 20 MB, lists of leases do not. */
-    private static final int PARTS_LENGTH_MAX = 24 * 1024 * 1024;
+    /** Longest answer that is put together here: transactions end at 20 MiB and a long value, leases do not. */
+    private static final int PARTS_LENGTH_MAX = 48 * 1024 * 1024;
 
     private static final Status TOO_LONG =
-            Status.RESOURCE_EXHAUSTED.withDescription("stele: response exceeds the limit of 24 MiB");
+            Status.RESOURCE_EXHAUSTED.withDescription("stele: response exceeds the limit of 48 MiB");
 
     private static final Status NOT_TAKEN =
             Status.INTERNAL.withDescription("stele: internal error while building the response; see the server log");
@@ -88,7 +89,7 @@ public final class NodeConnection implements LocalHandler {
         final Caller caller;
         final ReplyHandler handler;
         /** The frames so far of a reply in parts. */
-        ExpandableArrayBuffer parts;
+        MutableDirectBuffer parts;
 
         int partsLength;
 
@@ -116,13 +117,14 @@ public final class NodeConnection implements LocalHandler {
      * @return the correlation ID, or 0 if the request has already failed
      */
     public long call(Caller caller, RequestWriter request, ReplyHandler handler) {
+        MutableDirectBuffer buffer = request.buffer();
+        int length = request.length();
+        request.release();
         Status refusal = open();
         if (refusal != null) {
             handler.onFailure(refusal);
             return 0;
         }
-        MutableDirectBuffer buffer = request.buffer();
-        int length = request.length();
         if (length > link.frameLengthMax()) {
             handler.onFailure(Statuses.of(ApiError.REQUEST_TOO_LARGE));
             return 0;
@@ -286,7 +288,7 @@ public final class NodeConnection implements LocalHandler {
         }
         int skipped = 0;
         if (call.parts == null) {
-            call.parts = new ExpandableArrayBuffer(4 * length);
+            call.parts = new ExpandableDirectByteBuffer(length);
         } else {
             skipped = MessageHeaderDecoder.ENCODED_LENGTH + ContinuationDecoder.BLOCK_LENGTH;
         }

@@ -11,6 +11,7 @@ import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
+import io.stele.transport.LongBuffer;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.Access;
 import io.stele.transport.codec.AccessCheckRequestEncoder;
@@ -51,6 +52,7 @@ import io.stele.transport.codec.WatchCreateRequestEncoder;
 import io.stele.transport.codec.WatchProgressRequestEncoder;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /** Writes etcd's requests as the node's. What is written last is in {@link #buffer}; one for each thread. */
@@ -85,18 +87,26 @@ public final class RequestWriter {
     /** More than any member takes. An operation has some bytes in what comes, and many here. */
     private static final int OPERATIONS_MAX = 100_000;
 
-    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(4096);
+    private static final int FIRST_LENGTH = 4096;
+
+    private final ExpandableArrayBuffer reused = new ExpandableArrayBuffer(FIRST_LENGTH);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final PutRequestEncoder put = new PutRequestEncoder();
     private final RangeRequestEncoder range = new RangeRequestEncoder();
     private final DeleteRangeRequestEncoder delete = new DeleteRangeRequestEncoder();
     private final TxnRequestEncoder txn = new TxnRequestEncoder();
     private final CompareEncoder compare = new CompareEncoder();
+    private MutableDirectBuffer buffer = reused;
     private int limit;
     private int operationCount;
 
     public MutableDirectBuffer buffer() {
         return buffer;
+    }
+
+    /** The request has been copied or refused. A long one's memory is not kept. */
+    void release() {
+        buffer = reused;
     }
 
     public int length() {
@@ -438,9 +448,18 @@ public final class RequestWriter {
 
     private void writeBytes(ByteString bytes) {
         int length = bytes.size();
-        buffer.checkLimit(limit + LENGTH_LENGTH + length);
+        int end = limit + LENGTH_LENGTH + length;
+        if (end > LongBuffer.HEAP_LENGTH_MAX && buffer == reused) {
+            buffer = new ExpandableDirectByteBuffer(end + FIRST_LENGTH);
+            buffer.putBytes(0, reused, 0, limit);
+        }
+        buffer.checkLimit(end);
         buffer.putInt(limit, length, LITTLE_ENDIAN);
-        bytes.copyTo(buffer.byteArray(), limit + LENGTH_LENGTH);
-        limit += LENGTH_LENGTH + length;
+        if (buffer == reused) {
+            bytes.copyTo(reused.byteArray(), limit + LENGTH_LENGTH);
+        } else {
+            bytes.copyTo(buffer.byteBuffer().slice(limit + LENGTH_LENGTH, length));
+        }
+        limit = end;
     }
 }

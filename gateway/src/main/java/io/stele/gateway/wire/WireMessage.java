@@ -83,6 +83,11 @@ public final class WireMessage extends InputStream implements Drainable, KnownLe
         return remaining;
     }
 
+    /** A key-value pair is never cut, so none is longer than this. */
+    public int longestPieceLength() {
+        return pieces.stream().mapToInt(ByteBuf::readableBytes).max().orElse(0);
+    }
+
     @Override
     public int available() {
         return remaining;

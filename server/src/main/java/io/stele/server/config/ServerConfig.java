@@ -50,7 +50,7 @@ public record ServerConfig(
         OptionalSettings optional) {
 
     public static final int MAX_REQUEST_BYTES_DEFAULT = 1536 * 1024;
-    public static final int MAX_REQUEST_BYTES_MAX = 8 * 1024 * 1024;
+    public static final int MAX_REQUEST_BYTES_MAX = 32 * 1024 * 1024;
     public static final int MAX_TXN_OPS_DEFAULT = 128;
     public static final int MAX_TXN_OPS_MAX = 16 * 1024;
     public static final long CHECKPOINT_BYTES_DEFAULT = 64L * 1024 * 1024;
@@ -86,8 +86,9 @@ public record ServerConfig(
                 maxTxnOps >= 1 && maxTxnOps <= MAX_TXN_OPS_MAX,
                 "--max-txn-ops must be between 1 and " + MAX_TXN_OPS_MAX + ", got " + maxTxnOps);
         require(
-                walSegmentBytes >= 2L * (maxRequestBytes + 64 * 1024),
-                "--wal-segment-bytes must hold two requests of --max-request-bytes, got " + walSegmentBytes);
+                walSegmentBytes >= walSegmentBytesMin(maxRequestBytes),
+                "--wal-segment-bytes must be at least " + walSegmentBytesMin(maxRequestBytes)
+                        + " for this --max-request-bytes, got " + walSegmentBytes);
         require(
                 walSegmentBytes % WAL_SEGMENT_STEP == 0 && walSegmentBytes <= WAL_SEGMENT_BYTES_MAX,
                 "--wal-segment-bytes must be a multiple of " + WAL_SEGMENT_STEP + " and at most "
@@ -100,6 +101,11 @@ public record ServerConfig(
                 "--watch-progress-notify-interval must be at least " + WATCH_PROGRESS_NOTIFY_MS_MIN + "ms, got "
                         + watchProgressNotifyMs + "ms");
         require(ioThreads >= 0 && ioThreads <= 64, "--io-threads must be between 0 and 64, got " + ioThreads);
+    }
+
+    /** Two requests, except that the default suits every request limit. */
+    private static long walSegmentBytesMin(int maxRequestBytes) {
+        return Math.min(WAL_SEGMENT_BYTES_DEFAULT, 2L * (maxRequestBytes + 64 * 1024));
     }
 
     /** With the default {@link OptionalSettings}. */

@@ -1,5 +1,6 @@
 package io.stele.server.config;
 
+import io.stele.server.machine.RequestLevel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +17,7 @@ import picocli.CommandLine.Option;
 public final class ServerOptions {
     private static final Path DATA_DIRECTORY_DEFAULT = Path.of("stele.data");
     private static final int ELECTION_TIMEOUT_MS_DEFAULT = 250;
+    private static final int ELECTION_TIMEOUT_MS_OF_ETCD = 1000;
 
     @Option(
             names = "--name",
@@ -59,7 +61,7 @@ public final class ServerOptions {
             paramLabel = "MS",
             description = "A follower starts an election after one to two times this many milliseconds without a"
                     + " heartbeat. At least 5 heartbeats (default: 250, or 10 heartbeats if --heartbeat-interval"
-                    + " is over 50).")
+                    + " is over 50; at least 1000 if --max-request-bytes is over 8 MiB).")
     private Integer electionTimeoutMs;
 
     @Mixin
@@ -75,7 +77,7 @@ public final class ServerOptions {
             names = "--max-request-bytes",
             defaultValue = "1572864",
             paramLabel = "BYTES",
-            description = "Maximum size of a request. Values over 8 MiB count as 8 MiB (default: ${DEFAULT-VALUE}).")
+            description = "Maximum size of a request. Values over 32 MiB count as 32 MiB (default: ${DEFAULT-VALUE}).")
     private int maxRequestBytes;
 
     @Option(
@@ -225,7 +227,7 @@ public final class ServerOptions {
         return maxRequestBytes <= ServerConfig.MAX_REQUEST_BYTES_MAX
                 ? List.of()
                 : List.of("--max-request-bytes " + maxRequestBytes
-                        + " is more than the page store supports: requests over " + ServerConfig.MAX_REQUEST_BYTES_MAX
+                        + " is more than Stele supports: requests over " + ServerConfig.MAX_REQUEST_BYTES_MAX
                         + " bytes are rejected");
     }
 
@@ -241,14 +243,20 @@ public final class ServerOptions {
         return DATA_DIRECTORY_DEFAULT;
     }
 
-    /** A heartbeat that is too slow for the default gets etcd's ratio of 1 to 10. */
+    /**
+     * A heartbeat that is too slow for the default gets etcd's ratio of 1 to 10. Long requests get etcd's default,
+     * because the leader sends no heartbeat while it copies one.
+     */
     private int electionTimeoutMs() {
         if (electionTimeoutMs != null) {
             return electionTimeoutMs;
         }
-        return 5L * heartbeatIntervalMs <= ELECTION_TIMEOUT_MS_DEFAULT
+        int timeoutMs = 5L * heartbeatIntervalMs <= ELECTION_TIMEOUT_MS_DEFAULT
                 ? ELECTION_TIMEOUT_MS_DEFAULT
                 : (int) Math.min(10L * heartbeatIntervalMs, ServerConfig.ELECTION_TIMEOUT_MS_MAX);
+        return maxRequestBytes > RequestLevel.BASE_LENGTH_MAX
+                ? Math.max(timeoutMs, ELECTION_TIMEOUT_MS_OF_ETCD)
+                : timeoutMs;
     }
 
     private OptionalSettings optionalSettings() {

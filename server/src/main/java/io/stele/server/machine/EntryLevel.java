@@ -87,7 +87,7 @@ public final class EntryLevel {
             }
             at += partLength;
         }
-        return level;
+        return length > RequestLevel.BASE_LENGTH_MAX ? Math.max(level, FeatureLevel.AUTH) : level;
     }
 
     private static int measure(DirectBuffer buffer, int offset, int limit) {

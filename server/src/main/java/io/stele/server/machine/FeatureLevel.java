@@ -10,7 +10,7 @@ public final class FeatureLevel {
     /** The first release. A member that reports no level has this one. */
     public static final int BASE = 1;
 
-    /** Enforced authentication (principals, tokens, session owners) and https peer URLs. */
+    /** Enforced authentication (principals, tokens, session owners), https peer URLs, requests over 8 MiB. */
     public static final int AUTH = 2;
 
     /** Label indexes. */

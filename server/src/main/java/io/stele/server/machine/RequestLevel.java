@@ -1,5 +1,6 @@
 package io.stele.server.machine;
 
+import io.stele.server.machine.request.Effect;
 import io.stele.server.machine.request.RequestType;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
@@ -11,13 +12,16 @@ import org.agrona.DirectBuffer;
 
 /** The cluster feature level that a request needs at admission: that of its row, unless its content is newer. */
 public final class RequestLevel {
+    /** The longest request that the WAL and the page store of a level 1 member hold. */
+    public static final int BASE_LENGTH_MAX = 8 * 1024 * 1024;
 
     private static final int PUBLISH = 6;
 
     private RequestLevel() {}
 
-    public static int of(RequestType type, DirectBuffer request, int offset) {
-        boolean isNewer = (type == RequestType.AUTH_CHANGE && enablesAuth(request, offset))
+    public static int of(RequestType type, DirectBuffer request, int offset, int length) {
+        boolean isNewer = (length > BASE_LENGTH_MAX && type.effect() != Effect.NONE)
+                || (type == RequestType.AUTH_CHANGE && enablesAuth(request, offset))
                 || (type == RequestType.MEMBER_CHANGE && setsNewerPeerUrl(request, offset));
         return Math.max(type.featureLevel(), isNewer ? FeatureLevel.AUTH : FeatureLevel.BASE);
     }

@@ -3,6 +3,7 @@ package io.stele.server.migration;
 import io.stele.index.AbsentKeyIndex;
 import io.stele.index.KeyIndex;
 import io.stele.server.machine.FeatureLevel;
+import io.stele.server.machine.RequestLevel;
 import io.stele.server.machine.StateCheck;
 import io.stele.server.machine.StateFounding;
 import io.stele.server.machine.StateMachine;
@@ -90,6 +91,10 @@ final class StateConversion {
         checkLength(version, "key", keyLength, KeyDescriptor.keyLengthMax(store.keyLengthMax()));
         int valueLengthMax = store.valueLengthMax() - RevisionDescriptor.HEADER_LENGTH_MAX - keyLength;
         checkLength(version, "value", version.value().capacity(), valueLengthMax);
+        if (RevisionDescriptor.HEADER_LENGTH_MAX + keyLength + version.value().capacity()
+                > RequestLevel.BASE_LENGTH_MAX) {
+            stamp.featureLevel(FeatureLevel.AUTH);
+        }
         history.add(version);
         while (store.wantsBackgroundWork()) {
             store.doBackgroundWork();

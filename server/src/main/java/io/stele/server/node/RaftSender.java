@@ -10,6 +10,7 @@ import io.stele.server.node.state.RoundTrips;
 import io.stele.server.node.state.StateView;
 import io.stele.server.peer.MessageWriter;
 import io.stele.server.peer.PendingAppend;
+import io.stele.transport.LongBuffer;
 import io.stele.transport.SendResult;
 import io.stele.transport.peer.PeerLane;
 import java.util.ArrayDeque;
@@ -28,6 +29,7 @@ final class RaftSender {
     private static final class Outbox {
         private final long memberId;
         private final ArrayDeque<PendingAppend> appends = new ArrayDeque<>();
+        private int lastFrameLength;
 
         Outbox(long memberId) {
             this.memberId = memberId;
@@ -93,6 +95,12 @@ final class RaftSender {
         if (outbox.appends.size() >= APPENDS_WAITING_MAX) {
             return;
         }
+        // Raft repeats a probe with every heartbeat, and a long entry takes many heartbeats to send.
+        if (!outbox.appends.isEmpty()
+                && isBlocked(outbox)
+                && outbox.appends.peekLast().isRepeatedBy(message)) {
+            spare.add(outbox.appends.pollLast());
+        }
         PendingAppend append = spare.isEmpty() ? new PendingAppend() : spare.poll();
         outbox.appends.add(append.set(message));
         drain(outbox);
@@ -130,10 +138,11 @@ final class RaftSender {
 
     private int drain(Outbox outbox) {
         int workCount = 0;
-        while (!outbox.appends.isEmpty()) {
+        while (!outbox.appends.isEmpty() && !isBlocked(outbox)) {
             PendingAppend append = outbox.appends.peek();
             boolean wanted = append.term() == log.status().term() && writer.writeAppend(append, log.reader());
             if (wanted) {
+                outbox.lastFrameLength = writer.length();
                 int result = peers.send(outbox.memberId, PeerLane.BULK, writer.buffer(), 0, writer.length());
                 if (result == SendResult.BACK_PRESSURED) {
                     return workCount;
@@ -148,6 +157,11 @@ final class RaftSender {
             workCount++;
         }
         return workCount;
+    }
+
+    /** Where entries are long, an append is encoded only when the link will take it. */
+    private boolean isBlocked(Outbox outbox) {
+        return outbox.lastFrameLength > LongBuffer.HEAP_LENGTH_MAX && peers.isBackPressured(outbox.memberId);
     }
 
     private void forget(Outbox outbox) {

@@ -4,6 +4,7 @@ import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.log.Entry;
 import io.stele.consensus.log.LogReader;
+import io.stele.transport.LongBuffer;
 import io.stele.transport.peer.codec.LogEntryEncoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import io.stele.transport.peer.codec.RaftMessageEncoder;
@@ -19,13 +20,15 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class MessageWriter {
     private static final int INITIAL_LENGTH = 16 * 1024;
-    private static final int KEPT_LENGTH_MAX = 1024 * 1024;
+    private static final int ENTRY_HEADER_LENGTH =
+            MessageHeaderEncoder.ENCODED_LENGTH + LogEntryEncoder.BLOCK_LENGTH + LogEntryEncoder.payloadHeaderLength();
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final RaftMessageEncoder message = new RaftMessageEncoder();
     private final LogEntryEncoder logEntry = new LogEntryEncoder();
     private final Entry entry = new Entry();
-    private ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(INITIAL_LENGTH);
+    private final ExpandableArrayBuffer reused = new ExpandableArrayBuffer(INITIAL_LENGTH);
+    private MutableDirectBuffer buffer = reused;
     private int length;
 
     private boolean holdsAppend;
@@ -93,9 +96,7 @@ public final class MessageWriter {
 
     private void begin(MessageType type, long term, int entryCount) {
         holdsAppend = false;
-        if (buffer.capacity() > KEPT_LENGTH_MAX) {
-            buffer = new ExpandableArrayBuffer(INITIAL_LENGTH);
-        }
+        buffer = reused;
         message.wrapAndApplyHeader(buffer, 0, header)
                 .term(term)
                 .messageType(type.code())
@@ -103,7 +104,11 @@ public final class MessageWriter {
     }
 
     private int putEntry(int at) {
-        MutableDirectBuffer target = buffer;
+        MutableDirectBuffer target = LongBuffer.orReused(reused, at + ENTRY_HEADER_LENGTH + entry.length());
+        if (target != buffer) { // Raft sends a long entry alone, so this copies the message's header only
+            target.putBytes(0, buffer, 0, at);
+            buffer = target;
+        }
         logEntry.wrapAndApplyHeader(target, at, header).term(entry.term()).entryType(entry.type());
         if (entry.length() > 0) {
             logEntry.putPayload(entry.buffer(), entry.offset(), entry.length());

@@ -24,6 +24,14 @@ public final class PendingAppend {
         return this;
     }
 
+    /** Whether the message asks for the same entries and the same reply as this one. */
+    public boolean isRepeatedBy(Message message) {
+        return term == message.term()
+                && logIndex == message.logIndex()
+                && entryCount == message.entryCount()
+                && flag == message.flag();
+    }
+
     public long term() {
         return term;
     }

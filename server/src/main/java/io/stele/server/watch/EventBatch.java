@@ -2,6 +2,7 @@ package io.stele.server.watch;
 
 import io.stele.server.machine.kv.HistoryReader;
 import io.stele.server.machine.record.RevisionView;
+import io.stele.transport.LongBuffer;
 import io.stele.transport.codec.KeyValueEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import java.util.Arrays;
@@ -16,6 +17,8 @@ import org.agrona.MutableDirectBuffer;
 final class EventBatch {
     private static final int NOT_ASKED = -1;
     private static final int KEPT_LENGTH = 1024 * 1024;
+    private static final int PAIR_OVERHEAD =
+            MessageHeaderEncoder.ENCODED_LENGTH + KeyValueEncoder.BLOCK_LENGTH + 2 * Integer.BYTES;
 
     /** One short event may be the end of a long value, and each watcher may want another one's. */
     private static final int PREVIOUS_BYTES_MAX = 8 * 1024 * 1024;
@@ -170,6 +173,8 @@ final class EventBatch {
         if (!history.before(EventRecordDescriptor.main(buffer, offset), main, sub, previous)) {
             return 0;
         }
+        previousBuffer = LongBuffer.expanded(
+                previousBuffer, previousEnd, PAIR_OVERHEAD + previous.keyLength() + previous.valueLength());
         keyValue.wrapAndApplyHeader(previousBuffer, previousEnd, header)
                 .createRevision(previous.createRevision())
                 .modRevision(history.foundMain())

@@ -1,5 +1,6 @@
 package io.stele.server.watch;
 
+import io.stele.transport.LongBuffer;
 import io.stele.transport.codec.EventFlagsEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.ReplyFlagsEncoder;
@@ -141,6 +142,7 @@ final class FrameWriter {
 
     private void append(int event, int from, int to) {
         int previousLength = withPrevious ? batch.previousLength(event) : 0;
+        frame = LongBuffer.expanded(frame, length, batch.wireLength(event) + previousLength);
         frame.putBytes(length, batch.buffer(), batch.wireOffset(event), batch.wireLength(event));
         byte addedFlags = EventFlagsEncoder.previous(lane.flags(from), previousLength > 0);
         if (addedFlags != 0) {

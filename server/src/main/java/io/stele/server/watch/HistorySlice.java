@@ -3,6 +3,7 @@ package io.stele.server.watch;
 import io.stele.server.machine.kv.ChangeListener;
 import io.stele.server.machine.kv.HistoryReader;
 import io.stele.server.machine.record.RevisionView;
+import io.stele.transport.LongBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -29,6 +30,14 @@ final class HistorySlice implements ChangeListener {
 
     void clear() {
         count = 0;
+    }
+
+    /** Gives back the memory of a long value, so that at most one slice holds one. */
+    void dropIfOversized() {
+        if (buffer != null && buffer.capacity() > LongBuffer.HEAP_LENGTH_MAX) {
+            buffer = null;
+            count = 0;
+        }
     }
 
     boolean covers(long main, int sub) {
@@ -62,6 +71,7 @@ final class HistorySlice implements ChangeListener {
         if (count > 0 && bytes + length > bytesMax) {
             return false;
         }
+        buffer = LongBuffer.expanded(buffer, bytes, length);
         EventRecordDescriptor.encode(buffer, bytes, main, sub, change, encoders);
         offsets[count++] = bytes;
         bytes += length;

@@ -36,6 +36,9 @@ final class HistorySlices {
                 oldest = slice;
             }
         }
+        for (HistorySlice slice : slices) {
+            slice.dropIfOversized();
+        }
         oldest.load(history, main, sub);
         oldest.lastUse = ++useCount;
         loadCount++;

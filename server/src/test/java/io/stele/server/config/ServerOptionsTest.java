@@ -363,9 +363,19 @@ final class ServerOptionsTest {
 
     @Test
     void shouldLowerARequestLimitThatIsTooHighAndWarn() {
-        ServerOptions options = CommandLine.populateCommand(new ServerOptions(), "--max-request-bytes=33554432");
-        assertEquals(ServerConfig.MAX_REQUEST_BYTES_MAX, options.toConfig().maxRequestBytes());
+        ServerOptions options = CommandLine.populateCommand(new ServerOptions(), "--max-request-bytes=33554433");
+        assertEquals(32 * 1024 * 1024, options.toConfig().maxRequestBytes());
         assertEquals(1, options.warnings().size());
+    }
+
+    @Test
+    void shouldDefaultToEtcdsElectionTimeoutForLongRequests() {
+        assertEquals(250, parse(Map.of(), "--max-request-bytes=8388608").electionTimeoutMs());
+        assertEquals(1000, parse(Map.of(), "--max-request-bytes=33554432").electionTimeoutMs());
+        assertEquals(
+                500,
+                parse(Map.of(), "--max-request-bytes=33554432", "--election-timeout=500")
+                        .electionTimeoutMs());
     }
 
     private static long retention(String mode, String retention) {

@@ -146,6 +146,9 @@ class FeatureLevelTest {
         assertEquals(2, levelOf(memberChange(5, "http://a:1,https://a:2", "")));
         assertEquals(1, levelOf(memberChange(6, "", "https://a:2")));
         assertEquals(2, levelOf(change(AuthChange.ENABLE, "", "")));
+        DirectBuffer put = AuthRequests.of(Request.put("k", "v".repeat(RequestLevel.BASE_LENGTH_MAX)));
+        assertEquals(2, levelOf(put));
+        assertEquals(2, EntryLevel.require(StateMachine.COMMAND, put, 0, put.capacity(), 2));
     }
 
     private static DirectBuffer memberChange(int operation, String peerUrls, String clientUrls) {
@@ -161,7 +164,7 @@ class FeatureLevelTest {
     }
 
     private static int levelOf(DirectBuffer request) {
-        return RequestLevel.of(RequestType.of(request, 0), request, 0);
+        return RequestLevel.of(RequestType.of(request, 0), request, 0, request.capacity());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.stele.transport.client;
 
+import io.stele.transport.LongBuffer;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -102,8 +103,7 @@ final class Ingress implements MessageHandler {
         if (!hasLongFrame.compareAndSet(false, true)) {
             return false;
         }
-        UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
-        copy.putBytes(0, frame, offset, length);
+        UnsafeBuffer copy = LongBuffer.copyOf(frame, offset, length);
         boolean isQueued = write(connectionId, new Attachment(newCaller, copy), nowNs, frame, offset, 0);
         if (!isQueued) {
             hasLongFrame.set(false);

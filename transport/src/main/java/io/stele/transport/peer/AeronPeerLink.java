@@ -428,6 +428,12 @@ public final class AeronPeerLink implements PeerLink {
     }
 
     @Override
+    public boolean isBackPressured(long memberId) {
+        Peer peer = peers.get(memberId);
+        return peer != null && peer.route.stream(PeerLane.BULK).isBackPressured();
+    }
+
+    @Override
     public void flush() {
         if (hasUnflushed) {
             for (int i = 0; i < inOrder.size(); i++) {

@@ -18,6 +18,7 @@ import static io.stele.transport.peer.PeerFrameDescriptor.SENDER_OFFSET;
 import static io.stele.transport.peer.PeerFrameDescriptor.VERSION;
 import static io.stele.transport.peer.PeerFrameDescriptor.VERSION_OFFSET;
 
+import io.stele.transport.LongBuffer;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -254,7 +255,7 @@ public final class FrameGate {
             frameLength = length;
             received = 0;
             if (frame.capacity() < length) {
-                frame.wrap(new byte[length]);
+                frame.wrap(LongBuffer.allocate(length));
             }
         }
 

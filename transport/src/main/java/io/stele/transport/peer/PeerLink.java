@@ -53,6 +53,11 @@ public interface PeerLink extends AutoCloseable {
      */
     int send(long memberId, PeerLane lane, DirectBuffer buffer, int offset, int length);
 
+    /** Whether a BULK frame would be refused for now, so that a long one need not be built; a hint. */
+    default boolean isBackPressured(long memberId) {
+        return false;
+    }
+
     /** Puts on the wire what was sent since the last flush. Called once a duty cycle. */
     void flush();
 

@@ -2,6 +2,7 @@ package io.stele.transport.peer;
 
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
+import io.stele.transport.LongBuffer;
 import io.stele.transport.SendResult;
 import java.util.Collection;
 import org.agrona.CloseHelper;
@@ -52,6 +53,11 @@ final class PeerStream {
 
     boolean isConnected() {
         return publication != null && publication.isConnected();
+    }
+
+    /** Whether the peer is there and nothing can be sent to it now. */
+    boolean isBackPressured() {
+        return isUnfinished || (isConnected() && publication.availableWindow() <= 0);
     }
 
     /** Goes on with another publication; the one before it, if there is one, has ended. */
@@ -112,8 +118,11 @@ final class PeerStream {
         int first = Math.min(length, pieceLengthMax);
         int result = offer(length, 0, buffer, offset, first);
         if (result == SendResult.QUEUED && first < length) {
-            unfinished.wrap(new byte[length]);
-            unfinished.putBytes(0, buffer, offset, length);
+            if (buffer instanceof LongBuffer) {
+                unfinished.wrap(buffer, offset, length);
+            } else {
+                unfinished.wrap(LongBuffer.copyOf(buffer, offset, length));
+            }
             sent = first;
             isUnfinished = true;
             goOn();

@@ -165,7 +165,7 @@ public final class SnapshotReader implements AutoCloseable {
             }
             int whole = SnapshotDescriptor.CHUNK_HEADER_LENGTH + chunkLength;
             if (chunk.capacity() < whole) {
-                chunk = new UnsafeBuffer(new byte[2 * whole]);
+                chunk = new UnsafeBuffer(new byte[whole + Math.min(whole, COPY_LENGTH)]);
             }
             chunk.putBytes(0, head);
             in.readFully(chunk.byteArray(), SnapshotDescriptor.CHUNK_HEADER_LENGTH, chunkLength);

@@ -10,7 +10,10 @@ import org.agrona.MutableDirectBuffer;
  * the header, chunks, the end.
  */
 public final class SnapshotWriter {
+    private static final int COPY_LENGTH = 16 * 1024;
+
     private final MessageDigest hash = sha256();
+    private final byte[] copy = new byte[COPY_LENGTH];
     private long length;
     private long entryCount;
 
@@ -58,9 +61,11 @@ public final class SnapshotWriter {
     }
 
     private int done(MutableDirectBuffer buffer, int offset, int bytes) {
-        byte[] copy = new byte[bytes];
-        buffer.getBytes(offset, copy);
-        hash.update(copy);
+        for (int at = 0; at < bytes; at += copy.length) {
+            int count = Math.min(copy.length, bytes - at);
+            buffer.getBytes(offset + at, copy, 0, count);
+            hash.update(copy, 0, count);
+        }
         length += bytes;
         return bytes;
     }

@@ -55,7 +55,7 @@ public final class ReplyEncoder {
     private static final int KEPT_LENGTH = 8 * 1024 * 1024;
 
     private static final byte[] TOO_LONG =
-            "stele: the reply is too long; read the keys in ranges".getBytes(StandardCharsets.US_ASCII);
+            "stele: the reply is too long; read the keys in ranges (limit: 20 MiB)".getBytes(StandardCharsets.US_ASCII);
 
     private static final byte[] NO_BYTES = new byte[0];
 
@@ -86,6 +86,7 @@ public final class ReplyEncoder {
     private int position;
     private int lengthMax = Integer.MAX_VALUE;
     private boolean overflowed;
+    private int longestValueLength;
     private long raftTerm;
 
     /** Starts a reply. */
@@ -95,6 +96,12 @@ public final class ReplyEncoder {
         }
         position = 0;
         overflowed = false;
+        longestValueLength = 0;
+    }
+
+    /** Of the values written since the last reset. */
+    public int longestValueLength() {
+        return longestValueLength;
     }
 
     /** The term that replies carry from now on. */
@@ -424,6 +431,7 @@ public final class ReplyEncoder {
     /** A pair whose content lies in the page store. */
     public void keyValue(RevisionView content, long modRevision) {
         if (hasRoom(content.keyLength() + content.valueLength())) {
+            longestValueLength = Math.max(longestValueLength, content.valueLength());
             keyValue.wrapAndApplyHeader(buffer, position, header);
             keyValue.createRevision(content.createRevision()).modRevision(modRevision);
             keyValue.version(content.version()).lease(content.lease());

@@ -2,6 +2,7 @@ package io.stele.server.node.envelope;
 
 import io.stele.server.machine.auth.Principal;
 import io.stele.server.machine.request.RequestType;
+import io.stele.transport.LongBuffer;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.TimingsFlag;
 import io.stele.transport.client.Caller;
@@ -167,7 +168,7 @@ public final class Envelope {
     public Envelope retain() {
         assert availableLength == length : "the request was dropped";
         if (!ownsBuffer) {
-            copyTo(length <= HEAD_LENGTH ? head : new UnsafeBuffer(new byte[length]), length);
+            copyTo(length <= HEAD_LENGTH ? head : LongBuffer.allocate(length), length);
         }
         return this;
     }

@@ -1,6 +1,7 @@
 package io.stele.server.node.envelope;
 
 import io.stele.server.node.member.Peers;
+import io.stele.transport.LongBuffer;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientHandler;
@@ -10,6 +11,7 @@ import io.stele.transport.peer.codec.ForwardedReplyEncoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongArrayList;
 
@@ -34,6 +36,9 @@ public final class PeerConnections implements ClientLink {
     private static final int PEER_SHIFT = 48;
     private static final long REQUEST_MASK = (1L << PEER_SHIFT) - 1;
     private static final int PEER_MASK = 0x7FFF;
+    private static final int REPLY_HEADER_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH
+            + ForwardedReplyEncoder.BLOCK_LENGTH
+            + ForwardedReplyEncoder.frameHeaderLength();
 
     private final ClientLink clients;
     private final Peers peers;
@@ -103,16 +108,20 @@ public final class PeerConnections implements ClientLink {
         }
         int number = (int) (connectionId >>> PEER_SHIFT) & PEER_MASK;
         long memberId = members.getLong(number);
+        if (length > LongBuffer.HEAP_LENGTH_MAX && peers.isBackPressured(memberId)) {
+            return SendResult.BACK_PRESSURED;
+        }
+        MutableDirectBuffer frame = LongBuffer.orReused(buffer, REPLY_HEADER_LENGTH + length);
         boolean isPartial = ReplySplitter.isPartial(source, offset);
         long piece = sentPieces.isEmpty() ? 0 : sentPieces.get(connectionId);
-        reply.wrapAndApplyHeader(buffer, 0, header)
+        reply.wrapAndApplyHeader(frame, 0, header)
                 .requestId(connectionId & REQUEST_MASK)
                 .partial((byte) (isPartial ? 1 : 0))
                 .outcome((byte) 0)
                 .piece((int) piece)
                 .bootId(lives.getLong(number));
         reply.putFrame(source, offset, length);
-        int result = peers.send(memberId, PeerLane.BULK, buffer, 0, reply.limit());
+        int result = peers.send(memberId, PeerLane.BULK, frame, 0, reply.limit());
         if (result == SendResult.QUEUED && isPartial) {
             sentPieces.put(connectionId, piece + 1);
         } else if (result != SendResult.BACK_PRESSURED && piece > 0) {

@@ -1,12 +1,12 @@
 package io.stele.server.node.envelope;
 
+import io.stele.transport.LongBuffer;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.codec.GoodbyeReason;
 import java.util.ArrayDeque;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Replies on their way to the client link.
@@ -27,6 +27,9 @@ public final class Replies {
     /** Replies kept for one connection that does not read. */
     static final int WAITING_BYTES_MAX = 24 * 1024 * 1024;
 
+    /** A frame with one very long value is off the heap and counts as no more than this, or it could never wait. */
+    static final int COUNTED_LENGTH_MAX = 9 * 1024 * 1024;
+
     /** What is longer is long. */
     private static final int SHORT_REPLY_LENGTH = 1024;
 
@@ -35,7 +38,7 @@ public final class Replies {
 
     private final ClientLink link;
     private final Long2ObjectHashMap<Waiting> waiting = new Long2ObjectHashMap<>();
-    private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
+
     private long waitingBytes;
     private long slowClientsClosed;
 
@@ -57,7 +60,7 @@ public final class Replies {
             return;
         }
         queue.add(buffer, offset, length);
-        waitingBytes += length;
+        waitingBytes += counted(length);
         if (queue.bytes > WAITING_BYTES_MAX) {
             close(connectionId, queue);
         }
@@ -136,14 +139,13 @@ public final class Replies {
             var entry = entries.next();
             Waiting queue = entry.getValue();
             while (!queue.frames.isEmpty()) {
-                byte[] frame = queue.frames.peek();
-                view.wrap(frame);
-                if (link.send(entry.getKey(), view, 0, frame.length) == SendResult.BACK_PRESSURED) {
+                DirectBuffer frame = queue.frames.peek();
+                if (link.send(entry.getKey(), frame, 0, frame.capacity()) == SendResult.BACK_PRESSURED) {
                     break;
                 }
                 queue.frames.poll();
-                queue.bytes -= frame.length;
-                waitingBytes -= frame.length;
+                queue.bytes -= counted(frame.capacity());
+                waitingBytes -= counted(frame.capacity());
                 workCount++;
             }
             if (queue.frames.isEmpty() && !queue.isClosed) {
@@ -173,16 +175,18 @@ public final class Replies {
         return slowClientsClosed;
     }
 
+    static int counted(int length) {
+        return Math.min(length, COUNTED_LENGTH_MAX);
+    }
+
     private static final class Waiting {
-        private final ArrayDeque<byte[]> frames = new ArrayDeque<>();
+        private final ArrayDeque<DirectBuffer> frames = new ArrayDeque<>();
         private long bytes;
         private boolean isClosed;
 
         void add(DirectBuffer buffer, int offset, int length) {
-            byte[] frame = new byte[length];
-            buffer.getBytes(offset, frame);
-            frames.add(frame);
-            bytes += length;
+            frames.add(LongBuffer.copyOf(buffer, offset, length));
+            bytes += counted(length);
         }
     }
 }

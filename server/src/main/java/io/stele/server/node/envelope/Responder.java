@@ -195,10 +195,11 @@ public final class Responder {
         if (reply.length() == 0) {
             return; // a slice of a range without matches
         }
-        if (!replies.hasPlaceFor(connectionId, reply.length())) {
+        int longest = reply.longestValueLength();
+        if (!replies.hasPlaceFor(connectionId, reply.length() - longest + Replies.counted(longest))) {
             reply.giveUp(state.machine().revision());
         }
-        // A range slice cannot be split. It exceeds the limit only for a value stored under a higher limit.
+        // A range slice cannot be split. It exceeds the limit only by one long value.
         boolean isSlice = RequestFrame.templateId(reply.buffer(), 0) == RangeReplyDecoder.TEMPLATE_ID;
         if (isSlice || reply.length() <= frameLengthMax) {
             replies.send(connectionId, reply.buffer(), 0, reply.length());

@@ -2,7 +2,6 @@ package io.stele.server.node.log;
 
 import io.stele.consensus.Fitness;
 import io.stele.consensus.HardState;
-import io.stele.consensus.Limits;
 import io.stele.consensus.Raft;
 import io.stele.consensus.RaftConfig;
 import io.stele.consensus.RaftTrace;
@@ -41,8 +40,7 @@ public final class RaftSetup {
             Membership membership,
             RaftTrace trace) {
         ServerConfig server = config.server();
-        int cycleBytes =
-                (int) Math.min(Limits.UNSTABLE_BYTES_MAX, (long) LONGEST_AT_ONCE_MAX * config.frameLengthMax());
+        int cycleBytes = LONGEST_AT_ONCE_MAX * config.frameLengthMax();
         RaftConfig raftConfig = new RaftConfig()
                 .memberId(config.memberId())
                 .seed(config.bootId())

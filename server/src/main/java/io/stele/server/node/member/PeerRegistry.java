@@ -174,6 +174,11 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     }
 
     @Override
+    public boolean isBackPressured(long memberId) {
+        return link.isBackPressured(memberId);
+    }
+
+    @Override
     public boolean isConnected(long memberId) {
         return link.isConnected(memberId);
     }

@@ -10,6 +10,9 @@ public interface Peers {
     /** Sends a frame without blocking; returns a {@link io.stele.transport.SendResult}. */
     int send(long memberId, PeerLane lane, DirectBuffer buffer, int offset, int length);
 
+    /** Whether a BULK frame would be refused for now, so that a long one need not be built; a hint. */
+    boolean isBackPressured(long memberId);
+
     /** Whether frames to the member can arrive; true for some time after it has stopped. */
     boolean isConnected(long memberId);
 

@@ -69,6 +69,6 @@ final class FeatureGate {
     }
 
     private int requiredLevel(Envelope request) {
-        return RequestLevel.of(request.type(), request.buffer(), request.offset());
+        return RequestLevel.of(request.type(), request.buffer(), request.offset(), request.length());
     }
 }

@@ -2,6 +2,7 @@ package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.server.machine.FeatureLevel;
+import io.stele.server.machine.RequestLevel;
 import io.stele.server.machine.auth.Principal;
 import io.stele.server.machine.auth.PrincipalEntry;
 import io.stele.server.machine.request.RequestType;
@@ -13,6 +14,7 @@ import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.transport.ApiError;
+import io.stele.transport.LongBuffer;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
@@ -31,6 +33,7 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -49,6 +52,11 @@ final class ForwardedRequests {
 
     private static final int LENGTH_LENGTH = Integer.BYTES;
     private static final int REQUEST_BLOCK_LENGTH_MIN = ForwardedRequestDecoder.bootIdEncodingOffset() + Long.BYTES;
+
+    private static final int REQUEST_OVERHEAD_MAX = MessageHeaderEncoder.ENCODED_LENGTH
+            + ForwardedRequestEncoder.BLOCK_LENGTH
+            + LENGTH_LENGTH
+            + PrincipalEntry.OVERHEAD_MAX;
 
     /** Every reply begins with the fields of a ping reply. */
     private static final int REPLY_LENGTH_MIN = MessageHeaderDecoder.ENCODED_LENGTH + PingReplyDecoder.BLOCK_LENGTH;
@@ -86,6 +94,9 @@ final class ForwardedRequests {
     private final PrincipalEntry principals = new PrincipalEntry();
     private long lastRequestId;
 
+    /** The last very long request. Nothing follows it until it is answered, which bounds what the leader holds. */
+    private long longRequestId;
+
     ForwardedRequests(
             NodeConfig config,
             RaftStatus raft,
@@ -109,12 +120,18 @@ final class ForwardedRequests {
         if (!peers.hasAcknowledged(leaderId) || !peers.isHeard(leaderId)) {
             return ApiError.NO_LEADER; // or it takes this life for a clone as yet, or has no way for the answer
         }
-        if (waiting.size() >= UNDER_WAY_MAX) {
+        if (waiting.size() >= UNDER_WAY_MAX
+                || (longRequestId == lastRequestId && waiting.containsKey(longRequestId))
+                || (envelope.length() > LongBuffer.HEAP_LENGTH_MAX && peers.isBackPressured(leaderId))) {
             return ApiError.TOO_MANY_REQUESTS;
         }
         long requestId = ++lastRequestId;
+        if (envelope.length() > RequestLevel.BASE_LENGTH_MAX) {
+            longRequestId = requestId;
+        }
+        MutableDirectBuffer frame = LongBuffer.orReused(buffer, REQUEST_OVERHEAD_MAX + envelope.length());
         requestEncoder
-                .wrapAndApplyHeader(buffer, 0, headerEncoder)
+                .wrapAndApplyHeader(frame, 0, headerEncoder)
                 .requestId(requestId)
                 .term(raft.term())
                 .bootId(config.bootId());
@@ -125,10 +142,10 @@ final class ForwardedRequests {
         requestEncoder.hasPrincipal((short) (hasPrincipal ? 1 : 0));
         if (hasPrincipal) {
             int frameAt = requestEncoder.limit() - envelope.length();
-            requestEncoder.limit(principals.append(envelope.principal(), buffer, requestEncoder.limit()));
-            buffer.putInt(frameAt - LENGTH_LENGTH, requestEncoder.limit() - frameAt, ByteOrder.LITTLE_ENDIAN);
+            requestEncoder.limit(principals.append(envelope.principal(), frame, requestEncoder.limit()));
+            frame.putInt(frameAt - LENGTH_LENGTH, requestEncoder.limit() - frameAt, ByteOrder.LITTLE_ENDIAN);
         }
-        int result = peers.send(leaderId, PeerLane.BULK, buffer, 0, requestEncoder.limit());
+        int result = peers.send(leaderId, PeerLane.BULK, frame, 0, requestEncoder.limit());
         if (result != SendResult.QUEUED) {
             return result == SendResult.BACK_PRESSURED ? ApiError.TOO_MANY_REQUESTS : ApiError.NO_LEADER;
         }

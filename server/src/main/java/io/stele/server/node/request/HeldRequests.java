@@ -15,6 +15,7 @@ import java.util.function.Consumer;
  * <pre>
  *   no leader is known       they wait for the election, as in etcd; requests that do not fit are refused
  *   the leader link is full  they wait; when this queue is full too, the node applies back pressure to clients
+ *   a long request is ahead  likewise
  *   the leader is not ready  during a leadership transfer, or behind another membership change
  * </pre>
  */
@@ -52,7 +53,7 @@ final class HeldRequests {
         }
     }
 
-    /** Holds a request for which the link to the leader has no capacity. */
+    /** Holds a request for which the link to the leader, or its log, has no capacity. */
     void holdBackPressured(Envelope request, long nowNs) {
         isBackPressured = true;
         keep(request, nowNs);

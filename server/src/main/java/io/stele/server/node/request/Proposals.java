@@ -4,24 +4,26 @@ import io.stele.consensus.ProposeResult;
 import io.stele.consensus.Proposer;
 import io.stele.consensus.log.Entry;
 import io.stele.server.machine.FeatureLevel;
+import io.stele.server.machine.RequestLevel;
 import io.stele.server.machine.StateMachine;
 import io.stele.server.machine.auth.PrincipalEntry;
 import io.stele.server.machine.record.MachineLimits;
 import io.stele.server.machine.request.Permission;
 import io.stele.server.machine.request.RequestType;
 import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
+import io.stele.transport.LongBuffer;
 import io.stele.transport.codec.LeaseGrantRequestDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** The leader's write path: checks alarms, disk space and quota, and proposes the request. */
 final class Proposals {
@@ -31,8 +33,6 @@ final class Proposals {
     /** The fewest bytes that a comparison or a range takes in a transaction. */
     private static final int LOOKUP_LENGTH_MIN = 16;
 
-    private static final int KEPT_LENGTH_MAX = 2 * 1024 * 1024;
-
     private static final int TTL_OFFSET =
             MessageHeaderEncoder.ENCODED_LENGTH + LeaseGrantRequestDecoder.ttlEncodingOffset();
 
@@ -40,6 +40,7 @@ final class Proposals {
     private final PendingProposals pending;
     private final HeldRequests held;
     private final Responder responder;
+    private final ReplicatedLog log;
     private final Proposer raft;
     private final QuotaGuard quota;
     private final DiskFullAdmission diskFull;
@@ -58,6 +59,7 @@ final class Proposals {
         this.pending = pending;
         this.held = held;
         this.responder = responder;
+        this.log = log;
         raft = log.proposer();
         quota = new QuotaGuard(state, config.server().quotaBackendBytes());
         diskFull = new DiskFullAdmission(log, state);
@@ -78,6 +80,10 @@ final class Proposals {
         ApiError refusal = pending.isFull() ? ApiError.TOO_MANY_REQUESTS : refusal(request);
         if (refusal != null) {
             responder.fail(request, refusal);
+            return;
+        }
+        if (mustWait(request)) {
+            held.holdBackPressured(request, nowNs);
             return;
         }
         long result = append(request);
@@ -127,6 +133,20 @@ final class Proposals {
         return fitsOnDisk && !quota.refuses(buffer, offset, length) ? null : ApiError.NO_SPACE;
     }
 
+    /**
+     * A very long request waits until the one before it is committed and the WAL has room, so that no duty cycle copies
+     * two of them or creates a segment. Later requests of this member's clients keep their order behind it. A follower
+     * does the same for its clients: see {@link ForwardedRequests}.
+     */
+    private boolean mustWait(Envelope request) {
+        if (request.length() <= RequestLevel.BASE_LENGTH_MAX) {
+            return held.isBackPressured() && request.origin() != Origin.FORWARDED;
+        }
+        return held.isBackPressured()
+                || raft.uncommittedBytes() > RequestLevel.BASE_LENGTH_MAX
+                || !log.canAppend(request.length() + PrincipalEntry.OVERHEAD_MAX);
+    }
+
     /** A new leader's unapplied entries may raise the level and enable authentication. */
     private boolean isLevelUncertain() {
         return state.machine().featureLevel() < FeatureLevel.AUTH
@@ -139,10 +159,7 @@ final class Proposals {
         if (!hasPrincipal && !raisesTtl) {
             return raft.propose(Entry.COMMAND, request.buffer(), request.offset(), request.length());
         }
-        // A long request gets a buffer of its own, so that its memory is not kept.
-        MutableDirectBuffer entry = request.length() <= KEPT_LENGTH_MAX
-                ? rewritten
-                : new UnsafeBuffer(new byte[request.length() + PrincipalEntry.OVERHEAD_MAX]);
+        MutableDirectBuffer entry = LongBuffer.orReused(rewritten, request.length() + PrincipalEntry.OVERHEAD_MAX);
         entry.putBytes(0, request.buffer(), request.offset(), request.length());
         if (raisesTtl) {
             entry.putLong(TTL_OFFSET, ttlMin, LeaseGrantRequestDecoder.BYTE_ORDER);

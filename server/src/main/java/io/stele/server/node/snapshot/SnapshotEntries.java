@@ -7,6 +7,7 @@ import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.Slice;
+import io.stele.transport.LongBuffer;
 import io.stele.transport.MalformedMessageException;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -43,6 +44,15 @@ final class SnapshotEntries {
             buffer.putBytes(valueAt, value.buffer(), value.offset(), value.length());
         }
         return KEY_OFFSET + key.length() + value.length();
+    }
+
+    /** The buffer itself, or a copy of its first {@code offset} bytes that a long entry then fills. */
+    static MutableDirectBuffer withRoom(MutableDirectBuffer buffer, int offset, int entryLength) {
+        MutableDirectBuffer target = LongBuffer.orReused(buffer, offset + entryLength);
+        if (target != buffer) {
+            target.putBytes(0, buffer, 0, offset);
+        }
+        return target;
     }
 
     /** Of the entry that a cursor is at. */

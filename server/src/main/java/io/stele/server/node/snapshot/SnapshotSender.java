@@ -13,6 +13,7 @@ import io.stele.transport.peer.codec.SnapshotChunkEncoder;
 import java.nio.ByteOrder;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
 
 /**
  * Sends the state as of one log index to a member that needs it, while everything goes on: the state is pinned, and
@@ -51,7 +52,7 @@ final class SnapshotSender {
     }
 
     private static final class Chunk {
-        private ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(2 * CHUNK_BYTES);
+        private MutableDirectBuffer buffer = new ExpandableArrayBuffer(2 * CHUNK_BYTES);
         private int length;
         private int entryCount;
         private long sentNs;
@@ -192,6 +193,7 @@ final class SnapshotSender {
         int at = DATA_OFFSET;
         int count = 0;
         while (at - DATA_OFFSET < CHUNK_BYTES && count < CHUNK_ENTRIES_MAX && seekEntry()) {
+            chunk.buffer = SnapshotEntries.withRoom(chunk.buffer, at, SnapshotEntries.length(cursor));
             at += SnapshotEntries.put(chunk.buffer, at, treeId, cursor);
             onEntry = cursor.next();
             count++;

@@ -12,13 +12,14 @@ import io.stele.transport.snapshot.SnapshotDescriptor;
 import io.stele.transport.snapshot.SnapshotHeader;
 import io.stele.transport.snapshot.SnapshotWriter;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
 
 /**
  * One snapshot on its way to a client: the state is pinned when it is asked for, and read piece by piece, whenever the
  * connection has room. One piece is in memory, whatever the state's size.
  */
 final class SnapshotStream {
-    /** Bytes of a piece, unless a single entry is longer. */
+    /** Bytes of a reply, and of a piece unless a single entry is longer. */
     private static final int PIECE_BYTES = 64 * 1024;
 
     private enum Part {
@@ -40,10 +41,13 @@ final class SnapshotStream {
     private final long estimatedBytes;
     private final SnapshotHeader fileHeader;
     private final SnapshotWriter writer = new SnapshotWriter();
-    private final ExpandableArrayBuffer piece = new ExpandableArrayBuffer(2 * PIECE_BYTES);
+    private final ExpandableArrayBuffer reused = new ExpandableArrayBuffer(2 * PIECE_BYTES);
     private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(2 * PIECE_BYTES);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final SnapshotReplyEncoder reply = new SnapshotReplyEncoder();
+    private MutableDirectBuffer piece = reused;
+    private int pieceLength;
+    private int sentLength;
     private Part part = Part.HEADER;
     private Cursor cursor;
     private int treeId = -1;
@@ -79,10 +83,10 @@ final class SnapshotStream {
                 state.machine().featureLevel());
     }
 
-    /** Sends the next piece; false after the last one. */
-    boolean sendNext(long nowNs) {
-        takenNs = nowNs;
-        int length = switch (part) {
+    private void makePiece() {
+        piece = reused;
+        sentLength = 0;
+        pieceLength = switch (part) {
             case HEADER -> {
                 part = Part.ENTRIES;
                 yield writer.header(piece, 0, fileHeader);
@@ -94,15 +98,26 @@ final class SnapshotStream {
             }
             case DONE -> throw new IllegalStateException("it is over");
         };
-        boolean isLast = part == Part.DONE;
-        long remaining = isLast ? 0 : Math.max(1, estimatedBytes - writer.length());
+    }
+
+    /** Sends the next reply; false after the last one. */
+    boolean sendNext(long nowNs) {
+        takenNs = nowNs;
+        if (sentLength == pieceLength) {
+            makePiece();
+        }
+        int offset = sentLength;
+        int length = Math.min(PIECE_BYTES, pieceLength - offset);
+        sentLength += length;
+        boolean isLast = part == Part.DONE && sentLength == pieceLength;
+        long remaining = isLast ? 0 : Math.max(1, estimatedBytes - writer.length() + pieceLength - sentLength);
         reply.wrapAndApplyHeader(frame, 0, header)
                 .correlationId(correlationId)
                 .revision(revision)
                 .raftTerm(responder.raftTerm())
                 .remainingBytes(remaining);
         reply.flags().clear().partial(!isLast);
-        reply.putData(piece, 0, length);
+        reply.putData(piece, offset, length);
         responder.send(connectionId, frame, 0, reply.limit());
         return !isLast;
     }
@@ -115,6 +130,7 @@ final class SnapshotStream {
             if (count > 0 && length + next > PIECE_BYTES) {
                 break;
             }
+            piece = SnapshotEntries.withRoom(piece, length, next);
             length += SnapshotEntries.put(piece, length, treeId, cursor);
             count++;
             onEntry = cursor.next();

@@ -3,6 +3,7 @@ package io.stele.server.node.state;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.MemberRules;
 import io.stele.server.config.ServerConfig;
+import io.stele.server.machine.RequestLevel;
 import io.stele.server.watch.WatchLimits;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -54,8 +55,9 @@ public record NodeConfig(
         return server.cluster().isListening();
     }
 
+    /** Longer replies are split, and a longer request is proposed alone. */
     public int frameLengthMax() {
-        return server.maxRequestBytes() + FRAME_SLACK_BYTES;
+        return Math.min(server.maxRequestBytes(), RequestLevel.BASE_LENGTH_MAX) + FRAME_SLACK_BYTES;
     }
 
     public long heartbeatNs() {

@@ -1,0 +1,92 @@
+package io.stele.gateway;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.stele.gateway.etcdserverpb.KVGrpc;
+import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
+import io.stele.gateway.etcdserverpb.PutRequest;
+import io.stele.gateway.etcdserverpb.SnapshotRequest;
+import io.stele.transport.snapshot.SnapshotReader;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One value that is longer than a page store region, than the limit of a response and than the parsed JSON text. */
+@Timeout(120)
+class LargeRequestTest {
+    private static final String[] FLAGS = {"--max-request-bytes=33554432", "--wal-segment-bytes=67108864"};
+    private static final ByteString KEY = ByteString.copyFromUtf8("k");
+
+    private final ByteString value = randomBytes(21 << 20);
+
+    @Test
+    void shouldStoreAndServeIt(@TempDir Path directory) throws Exception {
+        Path backup = directory.resolve("backup");
+        try (TestNode node = new TestNode(directory, FLAGS);
+                OutputStream out = Files.newOutputStream(backup)) {
+            String encoded = "\"value\":\"" + Base64.getEncoder().encodeToString(value.toByteArray()) + '"';
+            assertEquals(
+                    200, post(node, "put", "{\"key\":\"aw==\"," + encoded + "}").statusCode());
+            assertTrue(post(node, "range", "{\"key\":\"aw==\"}").body().contains(encoded));
+            ManagedChannel channel = node.channel();
+            PutRequest replacement = PutRequest.newBuilder()
+                    .setKey(KEY)
+                    .setIgnoreValue(true)
+                    .setPrevKv(true)
+                    .build();
+            assertTrue(value.equals(
+                    KVGrpc.newBlockingStub(channel).put(replacement).getPrevKv().getValue()));
+            var parts = MaintenanceGrpc.newBlockingStub(channel).snapshot(SnapshotRequest.getDefaultInstance());
+            while (parts.hasNext()) {
+                ByteString part = parts.next().getBlob();
+                assertTrue(part.size() <= 1 << 20, "gRPC clients take 4 MiB by default");
+                part.writeTo(out);
+            }
+        }
+        SnapshotReader.open(backup, true).close(); // verifies its SHA-256
+        assertTrue(Files.size(backup) > 2L * value.size());
+    }
+
+    @Test
+    void shouldRefuseItAtFeatureLevelOne(@TempDir Path directory) {
+        try (TestNode node = new TestNode(
+                directory, "--max-request-bytes=9000000", "--wal-segment-bytes=20971520", "--feature-level-max=1")) {
+            PutRequest put = PutRequest.newBuilder()
+                    .setKey(KEY)
+                    .setValue(value.substring(0, 8 << 20))
+                    .build();
+            var kv = KVGrpc.newBlockingStub(node.channel());
+            String message = assertThrows(StatusRuntimeException.class, () -> kv.put(put))
+                    .getMessage();
+            assertTrue(message.contains("level 2 is needed"), message);
+        }
+    }
+
+    private static HttpResponse<String> post(TestNode node, String method, String body) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.port() + "/v3/kv/" + method))
+                .version(HttpClient.Version.HTTP_1_1)
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+    }
+
+    private static ByteString randomBytes(int length) {
+        byte[] bytes = new byte[length];
+        new SplittableRandom(1).nextBytes(bytes);
+        return ByteString.copyFrom(bytes);
+    }
+}
