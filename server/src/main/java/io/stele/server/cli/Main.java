@@ -231,6 +231,9 @@ public final class Main implements Callable<Integer> {
         LogSetup.level(config.logLevel());
         logStart(config);
         options.warnings().forEach(LOG::warn);
+        if (command.commandLine().getDefaultValueProvider() instanceof FlagDefaults defaults) {
+            defaults.warnings().forEach(LOG::warn);
+        }
         if (!ignored.isEmpty()) {
             LOG.atLevel(ignored.stream().anyMatch(EtcdFlags::changesBehaviour) ? Level.WARN : Level.INFO)
                     .log("ignoring etcd flags that have no effect in Stele: {}", String.join(" ", ignored));

@@ -8,13 +8,18 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -27,7 +32,8 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * A YAML configuration file in etcd's format: flag names as keys, the TLS flags in sections, and durations as text or
- * as a number of nanoseconds. Unlike etcd, it rejects unknown keys: a misspelt one could turn a protection off.
+ * as a number of nanoseconds. As in etcd, the case of a key does not matter and an unknown key is ignored, here with a
+ * warning. The exception is a misspelt security key: ignoring it would start the member without that protection.
  */
 final class ConfigFile {
     /** Keys of etcd's that hold several flags, each with how these begin. */
@@ -48,7 +54,27 @@ final class ConfigFile {
     /** Flags of the command, not of the node. */
     private static final Set<String> LOG = Set.of("log-format", "log-outputs");
 
+    private static final int NO_BREAK_SPACE = 0xA0;
+
+    private static final String TLS_SECTION = "-transport-security";
+
+    private static final List<String> TLS_KEYS = List.of(
+            "cert-file",
+            "key-file",
+            "client-cert-file",
+            "client-key-file",
+            "client-cert-auth",
+            "trusted-ca-file",
+            "crl-file",
+            "auto-tls",
+            "allowed-cn",
+            "allowed-hostname");
+
+    private static final Pattern SECURITY_KEY =
+            Pattern.compile("security|cert|key-file|ca-file|crl|tls|cipher|allowed|auth-token$|whitelist|cors|audit");
+
     private final String path;
+    private final List<String> warnings = new ArrayList<>();
     private final CommandLine.Model.CommandSpec known =
             CommandLine.Model.CommandSpec.forAnnotatedObject(new ServerOptions());
     private final Map<String, Setting> settings = new HashMap<>();
@@ -76,7 +102,7 @@ final class ConfigFile {
                     : " (" + e.getContext() + " from line "
                             + (e.getContextMark().getLine() + 1) + ")";
             throw new ConfigException(path + ", line " + (e.getProblemMark().getLine() + 1) + ": invalid YAML: "
-                    + e.getProblem() + start);
+                    + e.getProblem() + start + noBreakSpace(e.getProblemMark()));
         } catch (YAMLException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new ConfigException("--config-file: cannot read '" + path + "': "
@@ -85,10 +111,21 @@ final class ConfigFile {
         return file;
     }
 
+    /** Text copied from a web page may have one. It is invisible, and the parser fails only on a later line. */
+    private static String noBreakSpace(Mark problem) {
+        boolean isNear = Arrays.stream(problem.getBuffer()).anyMatch(c -> c == NO_BREAK_SPACE);
+        return isNear ? "; the file has a no-break space (U+00A0): replace it with a space" : "";
+    }
+
     /** Null if the file does not set the flag. */
     String value(String flag) {
         Setting setting = settings.get(flag);
         return setting == null ? null : setting.value();
+    }
+
+    /** One line for each key that is ignored. */
+    List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     /** The file and line that set a flag. */
@@ -109,15 +146,16 @@ final class ConfigFile {
                     + ": expected lines of the form 'flag: value'");
         }
         noteLines("", root);
-        map.forEach((key, value) -> takeKey(String.valueOf(key), value));
+        map.forEach((key, value) -> takeKey(lowerCase(key), value));
     }
 
     private void noteLines(String section, Node node) {
         for (NodeTuple entry : node instanceof MappingNode mapping ? mapping.getValue() : List.<NodeTuple>of()) {
             if (entry.getKeyNode() instanceof ScalarNode key) {
-                lines.put(section + key.getValue(), key.getStartMark().getLine() + 1);
+                lines.put(
+                        section + lowerCase(key.getValue()), key.getStartMark().getLine() + 1);
                 if (section.isEmpty()) {
-                    noteLines(key.getValue() + ".", entry.getValueNode());
+                    noteLines(lowerCase(key.getValue()) + ".", entry.getValueNode());
                 }
             }
         }
@@ -128,7 +166,8 @@ final class ConfigFile {
         if (prefix == null) {
             put(key, key, value);
         } else if (value instanceof Map<?, ?> section) {
-            section.forEach((name, inner) -> put(key + "." + name, flag(key, prefix, String.valueOf(name)), inner));
+            section.forEach(
+                    (name, inner) -> put(key + "." + lowerCase(name), flag(key, prefix, lowerCase(name)), inner));
         } else if (value != null) {
             throw new ConfigException(placeOfKey(key) + ": '" + key + "' must be a section with keys of its own");
         }
@@ -146,7 +185,8 @@ final class ConfigFile {
         OptionSpec option = known.findOption("--" + name);
         boolean isKnown = option != null || EtcdFlags.isKnown(name) || LOG.contains(name);
         if (!isKnown) {
-            throw new ConfigException(placeOfKey(key) + ": unknown key '" + key + "'; see 'stele --help'");
+            onUnknown(key, value);
+            return;
         }
         boolean isList = value instanceof List && EtcdFlags.isList(name);
         if (value instanceof Map || (value instanceof List && !isList)) {
@@ -155,6 +195,35 @@ final class ConfigFile {
         if (value != null && !value.equals("")) {
             settings.put(name, new Setting(key, isList ? joined((List<?>) value) : text(option, value)));
         }
+    }
+
+    private void onUnknown(String key, Object value) {
+        String section = key.substring(0, key.indexOf('.') + 1);
+        String name = key.substring(section.length());
+        List<String> candidates = section.endsWith(TLS_SECTION + ".") ? TLS_KEYS : topLevelKeys();
+        String problem = placeOfKey(key) + ": unknown key '" + key.replaceAll("\\p{Cntrl}", "?") + "'";
+        String meant = Spelling.nearest(name, candidates, Math.min(2, name.length() / 4));
+        boolean isSet = value != null && !value.equals("") && !value.equals(false);
+        if (meant != null && isSet && SECURITY_KEY.matcher(meant).find() && !lines.containsKey(section + meant)) {
+            throw new ConfigException(problem + " looks like the security setting '" + meant
+                    + "', which would be off; correct or remove it");
+        }
+        String similar = candidates.stream()
+                .filter(candidate -> candidate.endsWith("-" + name) || name.endsWith("-" + candidate))
+                .findFirst()
+                .orElse(Spelling.nearest(name, candidates, name.length() / 3));
+        warnings.add(problem + " is ignored" + (similar == null ? "" : "; did you mean '" + similar + "'?"));
+    }
+
+    private List<String> topLevelKeys() {
+        List<String> keys = new ArrayList<>(SECTIONS.keySet());
+        keys.addAll(LOG);
+        known.options().forEach(option -> keys.add(option.longestName().substring(2)));
+        return keys;
+    }
+
+    private static String lowerCase(Object key) {
+        return String.valueOf(key).toLowerCase(Locale.ROOT);
     }
 
     /** Templates often write large integers as floating-point numbers, such as 8.589934592e+09. */

@@ -45,6 +45,11 @@ public final class FlagDefaults implements IDefaultValueProvider {
         return file == null ? EtcdFlags.fromEnvironment(environment, flag) : file.value(flag);
     }
 
+    /** The keys of the configuration file that are ignored, one line for each. */
+    public List<String> warnings() {
+        return file == null ? List.of() : file.warnings();
+    }
+
     /** Adds the file and line to an error message, if a flag that it names got its value there. */
     public String locate(String message) {
         Matcher flags = Pattern.compile("--([a-z0-9-]+)").matcher(message);

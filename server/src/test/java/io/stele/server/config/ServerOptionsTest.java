@@ -223,18 +223,55 @@ final class ServerOptionsTest {
     }
 
     @Test
-    void shouldRefuseAConfigFileWithUnknownKeysOrNoYaml(@TempDir Path directory) throws IOException {
-        Path unknown = Files.writeString(directory.resolve("unknown.yml"), "nmae: x\n");
+    void shouldWarnOfUnknownKeysAndStart(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("c.yml"), """
+                nmae: x
+                Max-Txn-Ops: 7
+                x-anchors: {a: [1]}
+                client-transport-security:
+                  ca-file: /old/ca.crt
+                  client_cert_auth: false
+                """);
+        String[] args = {"--config-file=" + file};
+        assertEquals(7, parse(Map.of(), args).maxTxnOps());
+        assertEquals(
+                List.of(
+                        file + ", line 1: unknown key 'nmae' is ignored; did you mean 'name'?",
+                        file + ", line 3: unknown key 'x-anchors' is ignored",
+                        file + ", line 5: unknown key 'client-transport-security.ca-file' is ignored; did you mean"
+                                + " 'trusted-ca-file'?",
+                        file + ", line 6: unknown key 'client-transport-security.client_cert_auth' is ignored; did you"
+                                + " mean 'client-cert-auth'?"),
+                new FlagDefaults(Map.of(), args).warnings());
+    }
+
+    @Test
+    void shouldRefuseAMisspeltSecurityKey(@TempDir Path directory) throws IOException {
+        Map<String, String> meant = Map.of(
+                "client-transport-security:\n  client-cert-auht: true", "client-cert-auth",
+                "peer-transport-security:\n  allowed_cn: m", "allowed-cn",
+                "peer_transport_security:\n  auto-tls: true", "peer-transport-security",
+                "tls-min-verison: TLS1.3", "tls-min-version");
+        for (var entry : meant.entrySet()) {
+            Path file = Files.writeString(directory.resolve("c.yml"), entry.getKey());
+            assertMessage("looks like the security setting '" + entry.getValue() + "'", "--config-file=" + file);
+        }
+    }
+
+    @Test
+    void shouldRefuseAConfigFileThatCannotBeUsed(@TempDir Path directory) throws IOException {
         Path lists = Files.writeString(directory.resolve("lists.yml"), "initial-cluster: [a, b]\n");
         Path broken = Files.writeString(directory.resolve("broken.yml"), "a: [1,\n");
         Path missing = directory.resolve("missing.yml");
-        assertMessage("line 1: unknown key 'nmae'", "--config-file=" + unknown);
+
         assertMessage("line 1: 'initial-cluster' takes a single value", "--config-file=" + lists);
         Path section =
                 Files.writeString(directory.resolve("section.yml"), "peer-transport-security:\n  cret-file: x\n");
         assertMessage("line 2: unknown key 'peer-transport-security.cret-file'", "--config-file=" + section);
         assertMessage("line 2: invalid YAML", "--config-file=" + broken);
         assertMessage("cannot read", "--config-file=" + missing);
+        Path pasted = Files.writeString(directory.resolve("pasted.yml"), "name:\u00a0m1\ndata-dir: d\n");
+        assertMessage("no-break space", "--config-file=" + pasted);
     }
 
     @ParameterizedTest
