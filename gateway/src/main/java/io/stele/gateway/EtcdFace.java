@@ -73,8 +73,11 @@ public final class EtcdFace implements ClientFace {
             refuse(channel, received);
             return;
         }
-        if (opening == null) {
+        if (threads == null) {
             threads = new GatewayThreads(channel);
+        }
+        if (opening == null) { // if a thread cannot start, this connection is refused and the next one tries again
+            threads.start();
             opening = CompletableFuture.supplyAsync(this::open, opener);
         }
         CompletableFuture<Gateway> opened = opening;
@@ -112,8 +115,9 @@ public final class EtcdFace implements ClientFace {
             isClosed = true;
             opened = opening;
         }
-        if (opened != null) {
-            Gateway gateway = opened.exceptionally(failed -> null).join(); // it has said why
+        if (threads != null) {
+            Gateway gateway =
+                    opened == null ? null : opened.exceptionally(failed -> null).join(); // it has said why
             CloseHelper.closeAll(gateway, threads::end);
         }
     }

@@ -33,6 +33,7 @@ import io.stele.gateway.service.MaintenanceService;
 import io.stele.gateway.service.PasswordHashing;
 import io.stele.gateway.service.WatchService;
 import io.stele.gateway.v2.VersionTwo;
+import io.stele.transport.client.DirectMemory;
 import io.stele.transport.client.FaceContext;
 import io.stele.transport.client.FaceSettings;
 import java.io.IOException;
@@ -46,11 +47,11 @@ final class Gateway implements AutoCloseable {
     /** What gRPC takes beyond the longest request, so that the refusal is an answer. */
     private static final int MESSAGE_SLACK_BYTES = 512 * 1024;
 
-    /** Of requests that have come in part, over all connections: an eighth of the direct memory by default. */
-    private static final long PARTIAL_BYTES_MAX = 64 * 1024 * 1024;
+    /** Of requests that have come in part, over all connections. */
+    private static final long PARTIAL_BYTES_MAX = DirectMemory.budget(64 * 1024 * 1024);
 
     /** Of answers that their callers have not taken, over all connections. */
-    private static final long UNREAD_BYTES_MAX = 64 * 1024 * 1024;
+    private static final long UNREAD_BYTES_MAX = DirectMemory.budget(64 * 1024 * 1024);
     /** No thread has less: the longest answer to a transaction is 20 MB. */
     private static final long UNREAD_BYTES_MIN = 16 * 1024 * 1024;
 
@@ -148,7 +149,8 @@ final class Gateway implements AutoCloseable {
                 .workerEventLoopGroup(threads)
                 .directExecutor()
                 .addStreamTracerFactory(new PartialMessages(partial::get))
-                .addStreamTracerFactory(new OpenCalls(() -> headers.get().of(unread.get().current().channel())))
+                .addStreamTracerFactory(new OpenCalls(
+                        () -> headers.get().of(unread.get().current().channel())))
                 .addStreamTracerFactory(methods.traffic())
                 .maxInboundMessageSize(context.requestBytesMax() + MESSAGE_SLACK_BYTES)
                 .maxInboundMetadataSize(METADATA_BYTES_MAX)

@@ -5,6 +5,7 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.config.Version;
 import io.stele.transport.client.ClientFace;
 import io.stele.transport.client.ClientLinkContext;
+import io.stele.transport.client.DirectMemory;
 import io.stele.transport.client.FaceContext;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.client.PortProtocol;
@@ -26,7 +27,9 @@ final class ClientListeners implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientListeners.class);
 
     /** Memory for partly received native requests: so many bytes, or so many of the longest if that is more. */
-    private static final long PARTIAL_BYTES_MIN = 64L * 1024 * 1024;
+    private static final long PARTIAL_BYTES_MIN = DirectMemory.budget(64 * 1024 * 1024);
+
+    private static final long QUEUED_BYTES_MAX = DirectMemory.budget(64 * 1024 * 1024);
 
     private static final int PARTIAL_REQUESTS_MIN = 5;
 
@@ -51,6 +54,7 @@ final class ClientListeners implements AutoCloseable {
         context.identity(clusterId, memberId, config.name(), Version.NUMBER)
                 .requestBytesMax(config.maxRequestBytes())
                 .partialBytesMax(Math.max(PARTIAL_BYTES_MIN, (long) PARTIAL_REQUESTS_MIN * config.maxRequestBytes()))
+                .queueBytesMax(QUEUED_BYTES_MAX)
                 .socketsMax(DescriptorBudget.clientSockets(ClientLinkContext.CONNECTIONS_MAX_DEFAULT))
                 .goodbyes(new GoodbyeLog(SystemNanoClock.INSTANCE, LOG::warn));
         ServiceLoader.load(ClientFace.class).forEach(faces::add);

@@ -4,6 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -96,6 +97,11 @@ final class PeerBuffers implements AutoCloseable {
 
     boolean inMemory() {
         return lockFile != null;
+    }
+
+    static boolean isSharedMemoryFull() {
+        File directory = SHARED_MEMORY.toFile();
+        return directory.getTotalSpace() > 0 && directory.getUsableSpace() == 0;
     }
 
     private static boolean hasRoom(Path sharedMemory) {

@@ -79,6 +79,11 @@ public final class Server implements AutoCloseable {
         return launch.run();
     }
 
+    /** Whether the file system that holds the peer buffers by default has no space left. */
+    public static boolean isSharedMemoryFull() {
+        return PeerBuffers.isSharedMemoryFull();
+    }
+
     /** Where clients may connect to, with the ports that were really taken. */
     public List<ListenUrl> clientUrls() {
         return listeners.clientUrls();

@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import io.stele.gateway.call.Answer;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.DirectMemory;
 import io.stele.transport.client.FaceContext;
 import io.stele.transport.client.LocalHandler;
 import java.util.function.BiFunction;
@@ -13,10 +14,10 @@ import java.util.function.Consumer;
 /** What one thread needs to ask the node: a connection, a writer and a reader. */
 public final class NodeCalls {
     /** Memory of long answers, all threads together. */
-    private static final long ASSEMBLED_BYTES_MAX = 128L * 1024 * 1024;
+    private static final long ASSEMBLED_BYTES_MAX = DirectMemory.budget(128 * 1024 * 1024);
 
     /** Memory of requests that the node has no room for, all threads together. */
-    private static final int WAITING_BYTES_MAX = 128 * 1024 * 1024;
+    private static final int WAITING_BYTES_MAX = (int) DirectMemory.budget(128 * 1024 * 1024);
 
     private final FaceContext context;
     private final EventLoop eventLoop;

@@ -31,6 +31,11 @@ public final class GatewayThreads extends MultiThreadIoEventLoopGroup {
         return like instanceof UnixChannel ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     }
 
+    /** Starts the threads that are not running yet. Throws {@link OutOfMemoryError} at the host's thread limit. */
+    public void start() {
+        forEach(thread -> thread.execute(() -> {}));
+    }
+
     /** The thread that this runs on. */
     public EventLoop current() {
         for (EventExecutor thread : this) {
@@ -57,7 +62,8 @@ public final class GatewayThreads extends MultiThreadIoEventLoopGroup {
 
     /** Ends the threads; returns when they are gone. */
     public void end() {
-        shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        forEach(thread -> thread.terminationFuture().awaitUninterruptibly());
     }
 
     /** Servers register what they accept, and those that were moved here are. */

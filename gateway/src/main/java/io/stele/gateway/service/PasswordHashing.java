@@ -44,7 +44,7 @@ public final class PasswordHashing implements AutoCloseable {
                 String hash = PasswordHash.of(password, cost);
                 caller.execute(() -> hashed.accept(hash));
             });
-        } catch (RejectedExecutionException e) {
+        } catch (RejectedExecutionException | OutOfMemoryError e) { // the queue is full, or no thread can start
             failed.accept(Statuses.of(ApiError.TOO_MANY_REQUESTS));
         }
     }

@@ -12,6 +12,7 @@ import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.wire.RangeWriter;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.client.DirectMemory;
 import io.stele.transport.codec.RangeReplyDecoder;
 import java.util.concurrent.TimeUnit;
 
@@ -27,11 +28,11 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
     /** A limit on pairs up to which a range is taken for short, until a second slice comes. */
     private static final long SHORT_RANGE_PAIRS = 100;
 
-    /** Longer lists are refused: half of the direct memory there is by default. */
-    static final int LENGTH_MAX = 256 * 1024 * 1024;
+    /** Longer lists are refused: a response is assembled in full. */
+    static final int LENGTH_MAX = (int) DirectMemory.budget(256 * 1024 * 1024);
 
     private static final Status TOO_LONG = Status.RESOURCE_EXHAUSTED.withDescription(
-            "stele: range response exceeds 256 MiB; page with a limit or use RangeStream");
+            "stele: range response exceeds " + (LENGTH_MAX >> 20) + " MiB; page with a limit or use RangeStream");
 
     /** After so long the others do not wait any more for an answer that its caller takes slowly. */
     static final long STALLED_SECONDS = 20;

@@ -16,6 +16,7 @@ import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
+import io.stele.transport.client.DirectMemory;
 import io.stele.transport.client.LocalHandler;
 import io.stele.transport.codec.WatchCanceledReplyDecoder;
 import io.stele.transport.codec.WatchCreatedReplyDecoder;
@@ -43,10 +44,10 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     /** Watches that are asked for before the first of them is there. */
     private static final int CREATING_MAX = 1_000;
     /** Longer revisions end the watch: two of them leave memory for everybody else. */
-    private static final long REVISION_BYTES_MAX = 192L * 1024 * 1024;
+    private static final long REVISION_BYTES_MAX = DirectMemory.budget(192 * 1024 * 1024);
 
-    private static final String TOO_LONG =
-            "stele: the events of one revision exceed 192 MiB; list the keys again and restart the watch";
+    private static final String TOO_LONG = "stele: the events of one revision exceed " + (REVISION_BYTES_MAX >> 20)
+            + " MiB; list the keys again and restart the watch";
 
     private final NodeCalls node;
     private final Answer<WireMessage> answer;

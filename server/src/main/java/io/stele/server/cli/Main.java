@@ -13,6 +13,7 @@ import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.member.WentBackException;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;
+import io.stele.transport.client.DirectMemory;
 import io.stele.transport.snapshot.SnapshotException;
 import io.stele.transport.tls.TlsException;
 import java.io.IOException;
@@ -82,6 +83,9 @@ public final class Main implements Callable<Integer> {
     static final int FAILED = 1;
 
     private static final long ENDED_POLL_MS = 500;
+
+    /** Copies of the longest request that the gateway's budgets, the log and the replies can hold together. */
+    private static final int REQUESTS_IN_DIRECT_MEMORY = 24;
 
     private static final Logger LOG = LoggerFactory.getLogger(Main.class);
 
@@ -197,10 +201,14 @@ public final class Main implements Callable<Integer> {
         return null;
     }
 
-    /** Java reports EMFILE and ENFILE only as text, which {@code bin/stele} keeps in English. */
+    /**
+     * Java reports EMFILE and ENFILE only as text, which {@code bin/stele} keeps in English. It reports a page of
+     * shared memory that cannot be allocated as an {@link InternalError}.
+     */
     private static boolean isOutOfResources(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof OutOfMemoryError
+                    || (cause instanceof InternalError && Server.isSharedMemoryFull())
                     || (cause instanceof IOException
                             && String.valueOf(cause.getMessage()).contains("Too many open files"))) {
                 return true;
@@ -260,12 +268,22 @@ public final class Main implements Callable<Integer> {
                 config.name(),
                 config.dataDirectory().toAbsolutePath());
         LOG.info(
-                "Java {}, {} CPUs, heap limit {} MiB; heartbeat interval {} ms, election timeout {} ms",
+                "Java {}, {} CPUs, heap limit {} MiB, direct memory limit {} MiB; heartbeat interval {} ms, election"
+                        + " timeout {} ms",
                 Runtime.version(),
                 runtime.availableProcessors(),
                 runtime.maxMemory() >> 20,
+                DirectMemory.limit() >> 20,
                 config.heartbeatIntervalMs(),
                 config.electionTimeoutMs());
+        long neededBytes = (long) REQUESTS_IN_DIRECT_MEMORY * config.maxRequestBytes();
+        if (DirectMemory.limit() < neededBytes) {
+            LOG.warn(
+                    "--max-request-bytes {} needs {} MiB of direct memory; concurrent large requests may stop this"
+                            + " member: give it more memory, or lower the flag",
+                    config.maxRequestBytes(),
+                    neededBytes >> 20);
+        }
         LOG.info("client listeners {}, advertised as {}", config.listenClientUrls(), config.advertiseClientUrls());
         if (config.cluster().isListening()) {
             LOG.info("peer listeners {} (TCP and UDP)", config.cluster().listenPeerUrls());
@@ -275,7 +293,7 @@ public final class Main implements Callable<Integer> {
     private int serve(ServerConfig config, CountDownLatch ended) throws InterruptedException {
         CountDownLatch stopRequested = new CountDownLatch(1);
         String notifySocket = System.getenv(SystemdNotifier.VARIABLE);
-        Server server = Server.launch(config, Main::halt);
+        Server server = launch(config);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopGracefully(stopRequested, ended)));
         try (server) {
             LOG.info("serving client requests on {}", server.clientUrls());
@@ -300,6 +318,16 @@ public final class Main implements Callable<Integer> {
         }
         LOG.info("stopped");
         return exitCode;
+    }
+
+    /** An error would leave the threads that did start running, and so the process alive without serving. */
+    private static Server launch(ServerConfig config) {
+        try {
+            return Server.launch(config, Main::halt);
+        } catch (Error e) {
+            halt("start-up", e);
+            throw e;
+        }
     }
 
     private static String reason(Server server) {

@@ -82,6 +82,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         table = new ConnectionTable(context.connectionsMax + peersMax, context.connectionsMax);
         threads = new NetworkThreads(
                 "stele-net", context.loopCount, context.useEpoll, () -> new SpinStrategy(context.spinNs));
+        threads.start(); // Netty would wait for ever for a bind on a thread that cannot start
         ingress = new Ingress(context.ringCapacity());
         drivenLoop = context.driven ? threads.drivenLoop() : null;
         NetworkLoop[] own = new NetworkLoop[context.loopCount];

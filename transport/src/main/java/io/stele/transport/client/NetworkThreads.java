@@ -112,6 +112,8 @@ final class NetworkThreads implements AutoCloseable {
 
     @Override
     public void close() {
-        group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+        // The group's own future is completed by yet another thread, which may not be able to start.
+        var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+        group.forEach(thread -> thread.terminationFuture().awaitUninterruptibly());
     }
 }

@@ -57,6 +57,7 @@ public final class AeronPeerLink implements PeerLink {
     private final FrameAuthenticator authenticator;
     private final KeyExchange keyExchange;
     private final PeerListeners listeners;
+    private final BufferBacking backing = new BufferBacking(this::onError);
     private final Long2ObjectHashMap<Peer> peers = new Long2ObjectHashMap<>();
     private final List<Peer> inOrder = new ArrayList<>();
     private final ManyToOneConcurrentArrayQueue<InetSocketAddress> absences =
@@ -218,6 +219,7 @@ public final class AeronPeerLink implements PeerLink {
                         .build();
                 stream.open(driver.aeron().addExclusivePublication(channel, PeerDriver.streamId(stream.lane())));
                 unusedAttempts.remove(place);
+                backing.onNewStream();
             }
         }
     }
@@ -379,6 +381,9 @@ public final class AeronPeerLink implements PeerLink {
             inOrder.get(i).renewal.onTick(nowNs);
         }
         listeners.onTick(nowNs);
+        if (context.inMemory) {
+            backing.onTick(context.directory, inOrder.size());
+        }
     }
 
     /** Restarts the driver if it needs that; returns whether there is one. */
@@ -472,6 +477,7 @@ public final class AeronPeerLink implements PeerLink {
     private boolean admit(SetupFlyweight setup, InetSocketAddress source) {
         if (sessions.isAllowed(setup.sessionId(), setup.termLength(), setup.mtuLength())) {
             listeners.refreshSoon();
+            backing.onNewStream();
             return true;
         }
         counters.onRefused(PeerRefusal.UNKNOWN_STREAM);
