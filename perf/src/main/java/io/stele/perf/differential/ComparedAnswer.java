@@ -7,7 +7,11 @@ import io.stele.gateway.etcdserverpb.HashResponse;
 import io.stele.gateway.etcdserverpb.LeaseLeasesResponse;
 import io.stele.gateway.etcdserverpb.LeaseStatus;
 import io.stele.gateway.etcdserverpb.LeaseTimeToLiveResponse;
+import io.stele.gateway.etcdserverpb.Member;
+import io.stele.gateway.etcdserverpb.MemberAddResponse;
 import io.stele.gateway.etcdserverpb.MemberListResponse;
+import io.stele.gateway.etcdserverpb.MemberRemoveResponse;
+import io.stele.gateway.etcdserverpb.MemberUpdateResponse;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
@@ -75,11 +79,22 @@ final class ComparedAnswer {
         } else if (response instanceof StatusResponse status) {
             return List.of(status.getHeader(), status.getErrorsList(), status.getIsLearner());
         } else if (response instanceof MemberListResponse list) {
-            return list.getMembersList().stream()
-                    .map(member -> member.getIsLearner())
-                    .toList();
+            return roles(list.getMembersList());
+        } else if (response instanceof MemberAddResponse added) {
+            return List.of(roles(List.of(added.getMember())), roles(added.getMembersList()));
+        } else if (response instanceof MemberUpdateResponse updated) {
+            return roles(updated.getMembersList());
+        } else if (response instanceof MemberRemoveResponse removed) {
+            return roles(removed.getMembersList());
         }
         return response;
+    }
+
+    private static List<String> roles(List<Member> members) {
+        return members.stream()
+                .map(member -> member.getIsLearner() ? "learner " + member.getPeerURLsList() : "voter")
+                .sorted()
+                .toList();
     }
 
     /** Since etcd 3.7 a range of keys alone tells no leases. */

@@ -7,6 +7,7 @@ import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.perf.crash.NodeProcess;
 import io.stele.perf.crash.ScratchDirectory;
 import io.stele.perf.load.BenchException;
+import io.stele.server.FreePorts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.LongFunction;
 
 /** The same requests to Stele and to etcd, one after the other: the same answers, codes and texts. */
 public final class DifferentialRun {
@@ -59,12 +61,16 @@ public final class DifferentialRun {
         if (!EtcdProcess.isInstalled()) {
             throw new BenchException("no etcd is on the PATH: install it, or give --endpoints and --peer-endpoints");
         }
-        List<String> flags = List.of("--bcrypt-cost", String.valueOf(BCRYPT_COST));
+        String peerUrl = "http://127.0.0.1:" + FreePorts.find(1)[0];
+        List<String> flags = List.of(
+                "--bcrypt-cost=" + BCRYPT_COST,
+                "--listen-peer-urls=" + peerUrl,
+                "--initial-advertise-peer-urls=" + peerUrl);
         try (ScratchDirectory scratch = new ScratchDirectory("stele-differential");
                 EtcdProcess etcd = new EtcdProcess(scratch.path(), BCRYPT_COST);
                 NodeProcess node = NodeProcess.start(
                         scratch.path().resolve("stele"), scratch.path().resolve("stele.log"), flags)) {
-            DifferentialResult result = run(plan, node.endpoint(), etcd.endpoint(), progress);
+            DifferentialResult result = run(plan, node.endpoint(), etcd.endpoint(), progress, true);
             if (result.differences().isEmpty()) {
                 scratch.onPassed();
             }
@@ -74,14 +80,19 @@ public final class DifferentialRun {
 
     /** Between two empty servers. */
     public static DifferentialResult run(DifferentialPlan plan, String stele, String etcd, IntConsumer progress) {
+        return run(plan, stele, etcd, progress, false);
+    }
+
+    private static DifferentialResult run(
+            DifferentialPlan plan, String stele, String etcd, IntConsumer progress, boolean changesMembers) {
 
         try (ServerCalls ours = new ServerCalls(stele);
                 ServerCalls theirs = new ServerCalls(etcd)) {
-            return new DifferentialRun(plan, progress, ours, theirs).compareAll();
+            return new DifferentialRun(plan, progress, ours, theirs).compareAll(changesMembers);
         }
     }
 
-    private DifferentialResult compareAll() {
+    private DifferentialResult compareAll(boolean changesMembers) {
 
         Random random = new Random(~plan.seed());
         UserRequests users = new UserRequests(random);
@@ -91,6 +102,9 @@ public final class DifferentialRun {
             enableAuth(theirs);
         }
         Function<Message, String> sender = plan.auth() ? identities::sender : request -> Identities.ANONYMOUS;
+        if (changesMembers) {
+            compareLearner(plan.auth() ? Identities.ROOT : Identities.ANONYMOUS);
+        }
         for (int round = 0; !isDone(); round++) {
             if (round % OTHERS_EVERY == 0) { // the first time on an empty store
                 data.others().forEach(request -> compare(sender.apply(request), request));
@@ -111,6 +125,14 @@ public final class DifferentialRun {
 
         return new DifferentialResult(
                 version.text(), sent, refused, deniedCount, explained, differences, version.omissions(plan.auth()));
+    }
+
+    /** The life of a learner that never starts. Each server gives it an ID of its own. */
+    private void compareLearner(String user) {
+        for (LongFunction<Message> step : OperatorRequests.learner(FreePorts.find(2))) {
+            Message shown = step.apply(0);
+            compare(kind(shown), user, shown, server -> server.answer(user, step.apply(server.learnerId(user))));
+        }
     }
 
     private boolean isDone() {

@@ -14,8 +14,10 @@ import io.stele.gateway.etcdserverpb.MemberUpdateRequest;
 import io.stele.gateway.etcdserverpb.MoveLeaderRequest;
 import io.stele.gateway.etcdserverpb.StatusRequest;
 import java.util.List;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
-/** Maintenance and membership requests. None changes the membership: a single member would lose its quorum. */
+/** Maintenance and membership requests. None changes the voters: a single member would lose its quorum. */
 final class OperatorRequests {
     private static final long UNKNOWN_MEMBER = 9;
 
@@ -45,5 +47,26 @@ final class OperatorRequests {
                         .setID(UNKNOWN_MEMBER)
                         .addPeerURLs("http://127.0.0.1:1")
                         .build());
+    }
+
+    /** Adds, moves and removes a learner at two unused ports. Each step takes the learner's ID. */
+    static List<LongFunction<Message>> learner(int[] ports) {
+        Message add = MemberAddRequest.newBuilder()
+                .addPeerURLs("http://127.0.0.1:" + ports[0])
+                .setIsLearner(true)
+                .build();
+        List<LongFunction<Message>> changes = List.of(
+                id -> add,
+                id -> add,
+                id -> MemberPromoteRequest.newBuilder().setID(id).build(),
+                id -> MoveLeaderRequest.newBuilder().setTargetID(id).build(),
+                id -> MemberUpdateRequest.newBuilder()
+                        .setID(id)
+                        .addPeerURLs("http://127.0.0.1:" + ports[1])
+                        .build(),
+                id -> MemberRemoveRequest.newBuilder().setID(id).build());
+        return changes.stream()
+                .flatMap(change -> Stream.<LongFunction<Message>>of(change, id -> AlarmRequest.getDefaultInstance()))
+                .toList();
     }
 }

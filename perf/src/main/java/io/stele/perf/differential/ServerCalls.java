@@ -20,6 +20,9 @@ import io.stele.gateway.etcdserverpb.ClusterGrpc;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.LeaseGrpc;
 import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
+import io.stele.gateway.etcdserverpb.Member;
+import io.stele.gateway.etcdserverpb.MemberListRequest;
+import io.stele.gateway.etcdserverpb.MemberListResponse;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
@@ -87,6 +90,17 @@ final class ServerCalls implements AutoCloseable {
         } catch (StatusRuntimeException e) {
             return e.getMessage();
         }
+    }
+
+    /** The ID of the only learner; 0 if there is none. */
+    long learnerId(String user) {
+        return answer(user, MemberListRequest.getDefaultInstance()) instanceof MemberListResponse list
+                ? list.getMembersList().stream()
+                        .filter(Member::getIsLearner)
+                        .mapToLong(Member::getID)
+                        .findFirst()
+                        .orElse(0)
+                : 0;
     }
 
     /** The response that creates a watch, with the past events that follow it, however they were batched. */
