@@ -69,6 +69,13 @@ class HttpGatewayTest {
         assertTrue(body.contains("\"value\":\"MQ==\""), body);
     }
 
+    @Test
+    void shouldNameTheLimitOfAnOversizedBody() throws Exception {
+        HttpResponse<String> refused = post("/v3/kv/put", " ".repeat(3_000_000));
+        assertEquals(413, refused.statusCode());
+        assertTrue(refused.body().contains("exceeds 2621440 bytes; see --max-request-bytes"), refused.body());
+    }
+
     /** Made text it would be on the heap several times: one list could end the process. */
     @Test
     void shouldRefuseAListThatIsTooLongForJson() throws Exception {

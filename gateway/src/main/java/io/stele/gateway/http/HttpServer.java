@@ -37,7 +37,12 @@ public final class HttpServer {
     private final int bodyLengthMax;
 
     /** {@code more}: what is served beside the API. */
-    public HttpServer(MethodTable methods, Supplier<NodeCalls> calls, Supplier<HeaderBudget> headerBudget, FaceContext context, List<HttpSite> more) {
+    public HttpServer(
+            MethodTable methods,
+            Supplier<NodeCalls> calls,
+            Supplier<HeaderBudget> headerBudget,
+            FaceContext context,
+            List<HttpSite> more) {
         this.methods = methods;
         this.headerBudget = headerBudget;
         sites = List.copyOf(more);
@@ -61,12 +66,14 @@ public final class HttpServer {
     private void serve(
             Channel channel, PartialRequests requests, UnreadAnswers unread, ByteBuf received, boolean onlyMetrics) {
         HttpDoor door = new HttpDoor(access);
-        MeteredHeaders headers = new MeteredHeaders(headerBudget.get().of(channel), LINE_LENGTH_MAX + HEADERS_LENGTH_MAX);
+        MeteredHeaders headers =
+                new MeteredHeaders(headerBudget.get().of(channel), LINE_LENGTH_MAX + HEADERS_LENGTH_MAX);
         // How many requests may wait is not the codec's to say: what they take is on a budget.
         channel.pipeline()
                 .addLast(unread)
                 .addLast(new IdleStateHandler(true, 0, 0, IDLE_SECONDS_MAX, TimeUnit.SECONDS))
                 .addLast(headers.beforeCodec(), new HttpServerCodec(DECODING, Integer.MAX_VALUE), headers.afterCodec())
+                .addLast(new OversizedBodies(bodyLengthMax))
                 .addLast(new MeteredAggregator(bodyLengthMax, requests))
                 .addLast(door)
                 .addLast(new HttpHandler(methods, routes, pages, sites, door, requests, unread, onlyMetrics));

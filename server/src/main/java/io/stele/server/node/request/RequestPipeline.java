@@ -25,6 +25,7 @@ import io.stele.transport.client.ClientLink;
 import io.stele.transport.codec.ErrorCode;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.slf4j.LoggerFactory;
 
 /**
  * Owns the client link and every request until its reply. All entry paths end in {@link #submit(Envelope)}:
@@ -47,6 +48,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     private final Responder responder;
     private final Admission admission;
+    private final LimitLog limitLog;
     private final AccessControl access;
     private final PendingProposals pending = new PendingProposals(RaftSetup.PENDING_MAX);
     private final LinearizableReads reads;
@@ -91,6 +93,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 time.source(),
                 diagnostics.requestObserver(connections));
         admission = new Admission(raft, state);
+        limitLog = new LimitLog(config.server(), LoggerFactory.getLogger(LimitLog.class)::warn, time.nanoTime());
         access = new AccessControl(config, raft, state, responder, time, this::submit);
         reads = new LinearizableReads(config.bootId());
         held = new HeldRequests(raft, peers, pending, responder, this::submit);
@@ -126,6 +129,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         try {
             ApiError refusal = admission.refusal(request);
             if (refusal != null) {
+                limitLog.onRefused(refusal, request.length(), time.nanoTime());
                 responder.fail(request, refusal);
             } else if (access.admit(request, time.nanoTime())) {
                 request.dropUnusedToken();
