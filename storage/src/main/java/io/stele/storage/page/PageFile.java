@@ -100,6 +100,10 @@ final class PageFile implements AutoCloseable {
                 throw new StorageException(
                         StorageException.Kind.CORRUPT, "file '" + name + "' has no valid root in any of its slots");
             }
+            if (file.length() < PageDescriptor.META_AREA_BYTES) {
+                throw new StorageException(
+                        StorageException.Kind.CORRUPT, "file '" + name + "' is truncated to " + file.length() + " bytes");
+            }
             if (toWrite) {
                 settle(file, meta);
             }

@@ -291,4 +291,15 @@ final class CorruptionTest {
             store.close();
         }
     }
+
+    @Test
+    void shouldReportAFileCutWithinItsRootsAsDamage() {
+        HeapFileStore heap = new HeapFileStore(8 << 20);
+        PageStore.open(heap, new PageStoreContext()).close();
+        heap.open("pages").truncate(PageDescriptor.META_BYTES);
+        StorageException failure =
+                assertThrows(StorageException.class, () -> PageStore.open(heap, new PageStoreContext()));
+        assertEquals(StorageException.Kind.CORRUPT, failure.kind());
+        assertEquals("file 'pages' is truncated to 4096 bytes", failure.getMessage());
+    }
 }
