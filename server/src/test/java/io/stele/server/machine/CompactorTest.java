@@ -1,8 +1,8 @@
 package io.stele.server.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.stele.server.machine.kv.ChangeListener;
 import io.stele.server.machine.model.Request;
 import io.stele.server.machine.record.RevisionView;

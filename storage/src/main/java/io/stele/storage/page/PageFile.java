@@ -102,7 +102,8 @@ final class PageFile implements AutoCloseable {
             }
             if (file.length() < PageDescriptor.META_AREA_BYTES) {
                 throw new StorageException(
-                        StorageException.Kind.CORRUPT, "file '" + name + "' is truncated to " + file.length() + " bytes");
+                        StorageException.Kind.CORRUPT,
+                        "file '" + name + "' is truncated to " + file.length() + " bytes");
             }
             if (toWrite) {
                 settle(file, meta);
