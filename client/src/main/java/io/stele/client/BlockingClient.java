@@ -1,14 +1,16 @@
 package io.stele.client;
 
 import io.stele.transport.codec.ErrorCode;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 
 /**
- * Blocking forms of the {@link KvClient} and {@link LeaseClient} calls. They throw {@link SteleException} directly. Use
- * {@link #await} for any other call or recipe.
+ * Blocking forms of the {@link KvClient}, {@link LeaseClient} and {@link IndexClient} calls. They throw {@link
+ * SteleException} directly. Use {@link #await} for any other call or recipe.
  */
 public final class BlockingClient {
     private final ClientView client;
@@ -80,6 +82,13 @@ public final class BlockingClient {
         return await(client.kv().get(key, options));
     }
 
+    /** Reads the first page now, and each further one when an iteration reaches it. See {@link KvClient#page}. */
+    public Iterable<Page> pages(Bytes key, GetOptions options) {
+        Page first = await(client.kv().page(key, options));
+        return () -> Stream.iterate(first, Objects::nonNull, page -> page.hasNext() ? await(page.next()) : null)
+                .iterator();
+    }
+
     public DeleteResult delete(String key) {
         return await(client.kv().delete(key));
     }
@@ -98,6 +107,22 @@ public final class BlockingClient {
 
     public CompactResult compact(long revision, boolean physical) {
         return await(client.kv().compact(revision, physical));
+    }
+
+    public IndexResult createIndex(IndexDefinition index) {
+        return await(client.index().create(index));
+    }
+
+    public IndexResult awaitIndexReady(String name) {
+        return await(client.index().awaitReady(name));
+    }
+
+    public IndexResult listIndexes() {
+        return await(client.index().list());
+    }
+
+    public IndexResult dropIndex(String name) {
+        return await(client.index().drop(name));
     }
 
     public LeaseGrantResult grant(long ttl) {

@@ -44,6 +44,9 @@ abstract class Call<T> implements ReplyHandler {
 
     boolean isLogin;
 
+    /** Whether a server without label indexes must not get this request. */
+    boolean needsIndexes;
+
     /** The auth token of the current attempt. */
     Authenticator.Token authToken;
 

@@ -13,7 +13,12 @@ public interface ClientView {
         return prefix.isEmpty() ? this : new NamespacedView(this, new Namespace(prefix));
     }
 
-    /** Returns blocking forms of the key-value and lease calls. */
+    /** Label indexes. */
+    default IndexClient index() {
+        return kv().index();
+    }
+
+    /** Returns blocking forms of the key-value, lease and index calls. */
     default BlockingClient blocking() {
         return new BlockingClient(this);
     }

@@ -20,6 +20,8 @@ public final class GetOptions {
     private boolean keysOnly;
     private boolean countOnly;
     private boolean serializable;
+    private Bytes selector;
+    private boolean skipsCount;
 
     private GetOptions() {}
 
@@ -38,6 +40,8 @@ public final class GetOptions {
         copy.keysOnly = keysOnly;
         copy.countOnly = countOnly;
         copy.serializable = serializable;
+        copy.selector = selector;
+        copy.skipsCount = skipsCount;
         return copy;
     }
 
@@ -117,6 +121,41 @@ public final class GetOptions {
         GetOptions copy = copy();
         copy.serializable = true;
         return copy;
+    }
+
+    /**
+     * Keeps only the keys whose labels match a Kubernetes label selector, such as {@code app=web,!canary}. The
+     * count is then that of the matches. One {@link IndexClient index} must cover the whole range. A selector cannot
+     * be used in a transaction, with revision bounds or with another order than ascending keys.
+     */
+    public GetOptions withSelector(String value) {
+        GetOptions copy = copy();
+        copy.selector = Bytes.of(value);
+        return copy;
+    }
+
+    /** Lets a selector query stop at its limit instead of counting the remaining matches. */
+    GetOptions withoutCount() {
+        GetOptions copy = copy();
+        copy.skipsCount = true;
+        return copy;
+    }
+
+    /** Null without a selector. */
+    Bytes selector() {
+        return selector;
+    }
+
+    boolean skipsCount() {
+        return skipsCount;
+    }
+
+    boolean isInKeyOrder() {
+        return sortTarget == SortTarget.KEY && (sortOrder == SortOrder.NONE || sortOrder == SortOrder.ASCEND);
+    }
+
+    boolean hasRevisionBounds() {
+        return (minModRevision | maxModRevision | minCreateRevision | maxCreateRevision) != 0;
     }
 
     KeyRange range() {

@@ -6,6 +6,7 @@ import io.stele.transport.TimingsFlag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Reads, writes and transactions. Futures fail with a {@link SteleException}. */
@@ -25,6 +26,11 @@ public sealed class KvClient permits NamespacedKv {
     /** Returns a client whose results carry {@link Header#timings}. */
     public KvClient timed() {
         return new KvClient(client, true);
+    }
+
+    /** The indexes of the same key space. */
+    IndexClient index() {
+        return new IndexClient(client, Bytes.EMPTY);
     }
 
     private byte[] encoded(Op op) {
@@ -76,9 +82,18 @@ public sealed class KvClient permits NamespacedKv {
         return get(key, options, UnaryOperator.identity());
     }
 
-    CompletableFuture<GetResult> get(Bytes key, GetOptions options, UnaryOperator<GetResult> translation) {
+    /**
+     * Reads the first page of a range, with or without a selector. The limit is the page size.
+     *
+     * @throws IllegalArgumentException unless the options have a limit and return pairs in ascending key order
+     */
+    public CompletableFuture<Page> page(Bytes key, GetOptions options) {
+        return Page.first(this, key, options);
+    }
+
+    <R> CompletableFuture<R> get(Bytes key, GetOptions options, Function<GetResult, R> translation) {
         byte[] request = encoded(new Op.Get(key, options));
-        return client.start(new Call<GetResult>(client, request, false) {
+        Call<R> call = new Call<>(client, request, false) {
             private List<KeyValue> pairs;
 
             @Override
@@ -96,10 +111,12 @@ public sealed class KvClient permits NamespacedKv {
             }
 
             @Override
-            GetResult decode(ReplyReader reader, MessageSequence reply) {
+            R decode(ReplyReader reader, MessageSequence reply) {
                 return translation.apply(reader.get(reply, pairs));
             }
-        });
+        };
+        call.needsIndexes = options.selector() != null;
+        return client.start(call);
     }
 
     /**
@@ -109,7 +126,7 @@ public sealed class KvClient permits NamespacedKv {
     public CompletableFuture<StreamResult> stream(Bytes key, GetOptions options, KeyValueHandler handler) {
         byte[] request = encoded(new Op.Get(key, options));
         SteleClient streams = client.streams();
-        return streams.start(new Call<StreamResult>(streams, request, false) {
+        Call<StreamResult> call = new Call<>(streams, request, false) {
             private boolean isStarted;
 
             @Override
@@ -127,7 +144,9 @@ public sealed class KvClient permits NamespacedKv {
             StreamResult decode(ReplyReader reader, MessageSequence reply) {
                 return reader.stream(reply, handler);
             }
-        });
+        };
+        call.needsIndexes = options.selector() != null;
+        return streams.start(call);
     }
 
     public CompletableFuture<DeleteResult> delete(String key) {

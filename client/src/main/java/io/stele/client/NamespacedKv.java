@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 
@@ -21,6 +22,11 @@ final class NamespacedKv extends KvClient {
     }
 
     @Override
+    IndexClient index() {
+        return whole.index().inside(namespace.prefix());
+    }
+
+    @Override
     CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options, UnaryOperator<PutResult> translation) {
         return whole.put(
                 namespace.key(key, KeyRange.ONE),
@@ -30,7 +36,7 @@ final class NamespacedKv extends KvClient {
     }
 
     @Override
-    CompletableFuture<GetResult> get(Bytes key, GetOptions options, UnaryOperator<GetResult> translation) {
+    <R> CompletableFuture<R> get(Bytes key, GetOptions options, Function<GetResult, R> translation) {
         return whole.get(
                 namespace.key(key, options.range()),
                 namespace.options(options),

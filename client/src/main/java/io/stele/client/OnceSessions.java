@@ -10,6 +10,8 @@ import io.stele.transport.codec.AuthChangeRequestDecoder;
 import io.stele.transport.codec.CompactRequestDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
 import io.stele.transport.codec.ErrorCode;
+import io.stele.transport.codec.IndexCreateRequestDecoder;
+import io.stele.transport.codec.IndexDropRequestDecoder;
 import io.stele.transport.codec.LeaseGrantRequestDecoder;
 import io.stele.transport.codec.LeaseRevokeRequestDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
@@ -80,6 +82,8 @@ final class OnceSessions {
                     CompactRequestDecoder.TEMPLATE_ID,
                     LeaseGrantRequestDecoder.TEMPLATE_ID,
                     LeaseRevokeRequestDecoder.TEMPLATE_ID,
+                    IndexCreateRequestDecoder.TEMPLATE_ID,
+                    IndexDropRequestDecoder.TEMPLATE_ID,
                     AuthChangeRequestDecoder.TEMPLATE_ID -> call.isWrite;
             default -> false;
         };

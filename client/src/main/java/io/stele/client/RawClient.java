@@ -3,10 +3,12 @@ package io.stele.client;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
 import io.stele.transport.codec.AuthReadRequestDecoder;
+import io.stele.transport.codec.IndexListRequestDecoder;
 import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
 import io.stele.transport.codec.LeaseLeasesRequestDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
+import io.stele.transport.codec.SelectRequestDecoder;
 import io.stele.transport.codec.StatusRequestDecoder;
 import org.agrona.DirectBuffer;
 
@@ -67,6 +69,8 @@ public final class RawClient {
     private static boolean isWrite(int templateId) {
         return switch (templateId) {
             case RangeRequestDecoder.TEMPLATE_ID,
+                    SelectRequestDecoder.TEMPLATE_ID,
+                    IndexListRequestDecoder.TEMPLATE_ID,
                     StatusRequestDecoder.TEMPLATE_ID,
                     LeaseTimeToLiveRequestDecoder.TEMPLATE_ID,
                     LeaseKeepAliveRequestDecoder.TEMPLATE_ID,

@@ -401,11 +401,11 @@ final class ReplyReader implements KeyValueView {
         return new LeaseListResult(header(decoder.revision(), decoder.raftTerm()), Collections.unmodifiableList(ids));
     }
 
-    private Header header(long revision, long raftTerm) {
+    Header header(long revision, long raftTerm) {
         return new Header(identity.clusterId(), identity.memberId(), revision, raftTerm, timings);
     }
 
-    private static void expect(MessageSequence reply, int templateId) {
+    static void expect(MessageSequence reply, int templateId) {
         if (reply.templateId() != templateId) {
             throw new MalformedMessageException("expected message " + templateId + ", got " + reply.templateId());
         }

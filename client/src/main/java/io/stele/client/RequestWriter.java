@@ -26,6 +26,7 @@ import io.stele.transport.codec.MoveLeaderRequestEncoder;
 import io.stele.transport.codec.OpenSessionRequestEncoder;
 import io.stele.transport.codec.PutRequestEncoder;
 import io.stele.transport.codec.RangeRequestEncoder;
+import io.stele.transport.codec.SelectRequestEncoder;
 import io.stele.transport.codec.SnapshotRequestEncoder;
 import io.stele.transport.codec.StatusRequestEncoder;
 import io.stele.transport.codec.TxnRequestEncoder;
@@ -38,6 +39,7 @@ final class RequestWriter {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final PutRequestEncoder put = new PutRequestEncoder();
     private final RangeRequestEncoder range = new RangeRequestEncoder();
+    private final SelectRequestEncoder select = new SelectRequestEncoder();
     private final DeleteRangeRequestEncoder delete = new DeleteRangeRequestEncoder();
     private final TxnRequestEncoder txn = new TxnRequestEncoder();
     private final CompareEncoder compare = new CompareEncoder();
@@ -202,7 +204,11 @@ final class RequestWriter {
         if (op instanceof Op.Put value) {
             put(value);
         } else if (op instanceof Op.Get value) {
-            get(value);
+            if (value.options().selector() == null) {
+                get(value);
+            } else {
+                select(value, depth);
+            }
         } else if (op instanceof Op.Delete value) {
             delete(value);
         } else if (op instanceof Op.Txn value) {
@@ -245,6 +251,29 @@ final class RequestWriter {
         byte[] end = options.end(op.key()).array();
         range.putKey(key, 0, key.length).putRangeEnd(end, 0, end.length);
         limit = range.limit();
+    }
+
+    private void select(Op.Get op, int depth) {
+        GetOptions options = op.options();
+        if (depth > 1) {
+            throw new IllegalArgumentException("a selector cannot be used in a transaction");
+        }
+        if (!options.isInKeyOrder() || options.hasRevisionBounds()) {
+            throw new IllegalArgumentException("a selector cannot be combined with sorting or with revision bounds");
+        }
+        select.wrapAndApplyHeader(buffer, limit, header);
+        select.correlationId(0).revision(options.revision()).pairLimit(options.limit());
+        select.flags()
+                .clear()
+                .keysOnly(options.keysOnly())
+                .countOnly(options.countOnly())
+                .serializable(options.serializable())
+                .skipCount(options.skipsCount());
+        byte[] key = options.start(op.key()).array();
+        byte[] end = options.end(op.key()).array();
+        byte[] selector = options.selector().array();
+        select.putKey(key, 0, key.length).putRangeEnd(end, 0, end.length).putSelector(selector, 0, selector.length);
+        limit = select.limit();
     }
 
     private void delete(Op.Delete op) {

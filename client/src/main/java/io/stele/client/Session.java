@@ -140,6 +140,10 @@ final class Session implements ServerHandler {
         return credentials.isSupported();
     }
 
+    boolean supportsIndexes() {
+        return connection.wireVersion() >= IndexFrames.SCHEMA_VERSION_MIN;
+    }
+
     // ---- any thread
 
     /** Sends a request that is encoded but for its correlation id. Returns a SendResult. */

@@ -483,6 +483,10 @@ public final class SteleClient implements ClientView, AutoCloseable {
                 call.fail(error.code(), Outcome.NOT_APPLIED, error.text());
                 return SendResult.QUEUED;
             }
+            if (call.needsIndexes && !session.supportsIndexes()) {
+                call.fail(ErrorCode.UNIMPLEMENTED, Outcome.NOT_APPLIED, IndexFrames.unsupported(identity));
+                return SendResult.QUEUED;
+            }
             call.identity = identity;
             call.authToken = authenticator.token();
             call.isLost = false;

@@ -84,6 +84,14 @@ public final class Watch implements AutoCloseable {
         client.resume(this);
     }
 
+    /**
+     * Asks for a call of this watch's {@link WatchListener#onProgress}. There is none if the watch is paused, ended or
+     * disconnected, or if the member has not reached the watch's revision.
+     */
+    public void requestProgress() {
+        client.requestProgress(this);
+    }
+
     /** Cancels the watch. Apart from a call that has already begun, the listener receives only {@code onEnd}. */
     @Override
     public void close() {

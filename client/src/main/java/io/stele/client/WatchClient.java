@@ -23,6 +23,11 @@ public final class WatchClient implements AutoCloseable {
 
     private static final long BACKOFF_MIN_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long BACKOFF_MAX_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final List<ApiError> CODED_REFUSALS = List.of(
+            ApiError.PERMISSION_DENIED,
+            ApiError.RANGE_NOT_INDEXED,
+            ApiError.INDEX_DROPPED,
+            ApiError.FEATURE_LEVEL_TOO_LOW);
     private static final System.Logger LOG = System.getLogger(WatchClient.class.getName());
 
     private final ClientContext context;
@@ -98,6 +103,14 @@ public final class WatchClient implements AutoCloseable {
             }
         });
         return result;
+    }
+
+    void requestProgress(Watch watch) {
+        runUnlessClosed(() -> {
+            if (watch.state == Watch.State.ACTIVE && connection != null && connection.isOpen()) {
+                connection.progress(watch);
+            }
+        });
     }
 
     void pause(Watch watch) {
@@ -366,12 +379,18 @@ public final class WatchClient implements AutoCloseable {
         ErrorCode code = switch (end.cause()) {
             case CANCELED, CLOSED -> ErrorCode.CANCELLED;
             case COMPACTED -> ErrorCode.OUT_OF_RANGE;
-            case REFUSED ->
-                end.text().equals(ApiError.PERMISSION_DENIED.text())
-                        ? ErrorCode.PERMISSION_DENIED
-                        : ErrorCode.INVALID_ARGUMENT;
+            case REFUSED -> refusalCode(end.text());
         };
         return new SteleException(code, Outcome.NOT_APPLIED, end.text());
+    }
+
+    private static ErrorCode refusalCode(String text) {
+        for (ApiError error : CODED_REFUSALS) {
+            if (text.startsWith(error.text())) {
+                return error.code();
+            }
+        }
+        return text.startsWith(IndexFrames.UNSUPPORTED) ? ErrorCode.UNIMPLEMENTED : ErrorCode.INVALID_ARGUMENT;
     }
 
     static SteleException lost(String text) {

@@ -102,11 +102,21 @@ final class WatchConnection implements ServerHandler {
         send();
     }
 
+    /** Like the periodic request, but tells this watch's listener. */
+    void progress(Watch watch) {
+        wanted.add(new Question(Kind.BOOKMARK, watch, null, 0));
+        send();
+    }
+
     private void send() {
         while (isOpen() && asked.size() < IN_FLIGHT_MAX && !wanted.isEmpty()) {
             Question next = wanted.peek();
             int length = encode(next);
-            if (length > 0) {
+            String refusal = length > 0 && next.kind == Kind.CREATE ? refusal(next.watch, length) : null;
+            if (refusal != null) {
+                // Later, because the caller may be iterating over the watches.
+                connection.schedule(() -> refuse(next, refusal), 0);
+            } else if (length > 0) {
                 long correlationId = ++lastCorrelationId;
                 int result = credentials.present();
                 if (result == SendResult.QUEUED) {
@@ -118,11 +128,25 @@ final class WatchConnection implements ServerHandler {
                     return;
                 }
                 asked.put(correlationId, next);
-                if (next.watch != null) {
+                if (next.kind == Kind.CREATE) {
                     next.watch.authToken = credentials.presented();
                 }
             }
             wanted.poll();
+        }
+    }
+
+    /** Why the server would answer this request by closing the connection of all watches; null if it would not. */
+    private String refusal(Watch watch, int length) {
+        if (watch.options.selector() != null && connection.wireVersion() < IndexFrames.SCHEMA_VERSION_MIN) {
+            return IndexFrames.unsupported(server);
+        }
+        return length > server.frameLengthMax() ? ApiError.REQUEST_TOO_LARGE.text() : null;
+    }
+
+    private void refuse(Question create, String text) {
+        if (isAsked(create.watch, create.watchId)) {
+            client.end(create.watch, new WatchEnd(WatchEnd.Cause.REFUSED, text, 0));
         }
     }
 
@@ -203,7 +227,7 @@ final class WatchConnection implements ServerHandler {
     private Question answered(DirectBuffer buffer, int offset) {
         Question question = asked.remove(ReplySplitter.correlationId(buffer, offset));
         if (question != null) {
-            bookmarkAsked &= question.kind != Kind.BOOKMARK;
+            bookmarkAsked &= question.kind != Kind.BOOKMARK || question.watch != null;
             send();
         }
         return question;
@@ -214,7 +238,8 @@ final class WatchConnection implements ServerHandler {
         for (int i = 0; i < frames.watchCount(); i++) {
             Watch watch = client.find(frames.watchId(i));
             if (watch != null) {
-                client.guarded(watch, () -> watch.onEvents(events));
+                WatchEvents seen = watch.options.selector() == null ? events : frames.selected(events);
+                client.guarded(watch, () -> watch.onEvents(seen));
             }
         }
     }
@@ -247,7 +272,7 @@ final class WatchConnection implements ServerHandler {
         }
         if (compactRevision > 0) {
             client.end(watch, new WatchEnd(WatchEnd.Cause.COMPACTED, WatchClient.COMPACTED, compactRevision));
-        } else if (isPushed && !Authenticator.isDenial(reason)) {
+        } else if (isPushed && !Authenticator.isDenial(reason) && !reason.startsWith(ApiError.INDEX_DROPPED.text())) {
             watch.onLost();
             client.leave(this, reason); // this member cannot serve it any more, another one may
         } else {
@@ -270,6 +295,9 @@ final class WatchConnection implements ServerHandler {
         Question question = answered(buffer, offset);
         if (question == null || question.kind != Kind.PROGRESS) {
             client.onBookmark(upTo.revision());
+            if (question != null && question.watch != null) {
+                client.guarded(question.watch, () -> question.watch.onProgress(upTo));
+            }
             return;
         }
         client.onProgress(upTo);

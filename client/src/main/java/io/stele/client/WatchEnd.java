@@ -13,7 +13,7 @@ public record WatchEnd(Cause cause, String text, long compactRevision) {
         CANCELED,
         /** Undelivered events were compacted. Read the keys again and watch from the following revision. */
         COMPACTED,
-        /** The server rejected or ended the watch, for example because the user lacks permission. */
+        /** The server rejected or ended the watch, for example for lack of permission or of an index. */
         REFUSED,
         /** The client was closed. */
         CLOSED

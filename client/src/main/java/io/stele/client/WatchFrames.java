@@ -8,12 +8,15 @@ import io.stele.transport.client.ServerIdentity;
 import io.stele.transport.codec.EventFlagsDecoder;
 import io.stele.transport.codec.KeyValueDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.SelectWatchRequestEncoder;
 import io.stele.transport.codec.WatchCancelRequestEncoder;
 import io.stele.transport.codec.WatchCreateRequestEncoder;
 import io.stele.transport.codec.WatchEventDecoder;
 import io.stele.transport.codec.WatchEventsDecoder;
+import io.stele.transport.codec.WatchFlagsEncoder;
 import io.stele.transport.codec.WatchProgressRequestEncoder;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
@@ -27,8 +30,13 @@ final class WatchFrames {
     private final HeapBuffer buffer = new HeapBuffer();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final WatchCreateRequestEncoder create = new WatchCreateRequestEncoder();
+    private final SelectWatchRequestEncoder select = new SelectWatchRequestEncoder();
     private final WatchCancelRequestEncoder cancel = new WatchCancelRequestEncoder();
     private final WatchProgressRequestEncoder progress = new WatchProgressRequestEncoder();
+
+    /** The events of the last frame that are flagged as entering a selection. */
+    private final BitSet entered = new BitSet();
+
     private int idsOffset;
     private int idCount;
 
@@ -38,22 +46,38 @@ final class WatchFrames {
     }
 
     int create(Watch watch) {
-        create.wrapAndApplyHeader(buffer, 0, header)
+        WatchOptions options = watch.options;
+        byte[] key = options.start(watch.key).array();
+        byte[] end = options.end(watch.key).array();
+        if (options.selector() == null) {
+            create.wrapAndApplyHeader(buffer, 0, header)
+                    .correlationId(0)
+                    .watchId(watch.watchId)
+                    .startRevision(watch.nextRevision());
+            write(options, create.flags());
+            return create.putKey(key, 0, key.length)
+                    .putRangeEnd(end, 0, end.length)
+                    .limit();
+        }
+        byte[] selector = options.selector().array();
+        select.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(0)
                 .watchId(watch.watchId)
                 .startRevision(watch.nextRevision());
-        WatchOptions options = watch.options;
-        create.flags()
-                .clear()
+        write(options, select.flags());
+        return select.putKey(key, 0, key.length)
+                .putRangeEnd(end, 0, end.length)
+                .putSelector(selector, 0, selector.length)
+                .limit();
+    }
+
+    private static void write(WatchOptions options, WatchFlagsEncoder into) {
+        into.clear()
                 .previous(options.previous())
                 .progressNotify(options.progressNotify())
                 .noPut(options.noPut())
                 .noDelete(options.noDelete())
                 .requireLeader(options.requireLeader());
-        byte[] key = options.start(watch.key).array();
-        byte[] end = options.end(watch.key).array();
-        create.putKey(key, 0, key.length).putRangeEnd(end, 0, end.length);
-        return create.limit();
     }
 
     int cancel(long watchId) {
@@ -78,10 +102,23 @@ final class WatchFrames {
         idCount = head.watchIdsLength() / Long.BYTES;
         idsOffset = head.limit() + WatchEventsDecoder.watchIdsHeaderLength();
         List<WatchEvent> events = new ArrayList<>((int) Math.min(count, 1024));
+        entered.clear();
         for (long remaining = count; remaining > 0; remaining--) {
-            events.add(readEvent());
+            events.add(readEvent(events.size()));
         }
         return new WatchEvents(from, events, isFragment);
+    }
+
+    /** The last frame as a selector watch presents it: only an event that enters the selection has no previous pair. */
+    WatchEvents selected(WatchEvents batch) {
+        List<WatchEvent> events = new ArrayList<>(batch.events().size());
+        for (WatchEvent event : batch.events()) {
+            KeyValue previous = event.previous() == null
+                    ? new KeyValue(event.pair().key(), Bytes.EMPTY, 0, 0, 0, 0)
+                    : event.previous();
+            events.add(new WatchEvent(event.isDelete(), event.pair(), entered.get(events.size()) ? null : previous));
+        }
+        return new WatchEvents(batch.header(), events, batch.isFragment());
     }
 
     int watchCount() {
@@ -92,11 +129,14 @@ final class WatchFrames {
         return sequence.buffer().getLong(idsOffset + i * Long.BYTES, LITTLE_ENDIAN);
     }
 
-    private WatchEvent readEvent() {
+    private WatchEvent readEvent(int index) {
         sequence.next(WatchEventDecoder.TEMPLATE_ID);
         event.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
         flags.wrap(sequence.buffer(), sequence.bodyOffset() + WatchEventDecoder.flagsEncodingOffset());
-        boolean isDelete = flags.deleted();
+        boolean isDelete = flags.deleted() || flags.left();
+        if (flags.entered()) {
+            entered.set(index);
+        }
         boolean hasPrevious = flags.previous();
         byte[] key = new byte[event.keyLength()];
         event.getKey(key, 0, key.length);

@@ -14,6 +14,7 @@ public final class WatchOptions {
     private boolean fragments;
     private boolean withoutLeader;
     private boolean nonBlocking;
+    private Bytes selector;
 
     private WatchOptions() {}
 
@@ -29,6 +30,7 @@ public final class WatchOptions {
         copy.fragments = fragments;
         copy.withoutLeader = withoutLeader;
         copy.nonBlocking = nonBlocking;
+        copy.selector = selector;
         return copy;
     }
 
@@ -110,6 +112,22 @@ public final class WatchOptions {
         WatchOptions copy = copy();
         copy.nonBlocking = true;
         return copy;
+    }
+
+    /**
+     * Follows only the keys whose labels match a Kubernetes label selector, and reports those that enter and leave the
+     * selection; see {@link WatchEvent#selectorChange}. Leaving counts as a deletion. One {@link IndexClient index}
+     * must cover the whole range, and the revision before the start revision must not be compacted.
+     */
+    public WatchOptions withSelector(String value) {
+        WatchOptions copy = copy();
+        copy.selector = Bytes.of(value);
+        return copy;
+    }
+
+    /** Null without a selector. */
+    Bytes selector() {
+        return selector;
     }
 
     boolean nonBlocking() {

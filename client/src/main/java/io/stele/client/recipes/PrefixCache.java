@@ -27,14 +27,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A local copy of all keys with a prefix. It lists them, follows them with a watch, and lists them again if the
- * revisions it needs were compacted.
+ * A local copy of all keys with a prefix, or of those that match a label selector. It lists them, follows them with a
+ * watch, and lists them again if the revisions it needs were compacted.
  *
  * <p>Reads are local and always show the store as it was at one revision, which never decreases. They lag behind the
  * store, without limit while the cluster is unreachable; use {@link #awaitRevision} to read your own write.
  */
 public final class PrefixCache implements AutoCloseable {
     private static final long RETRY_MS = 500;
+    private static final long PROGRESS_MIN_MS = 5;
     private static final System.Logger LOG = System.getLogger(PrefixCache.class.getName());
 
     /** The cached keys as they were at one revision. Immutable. */
@@ -45,6 +46,7 @@ public final class PrefixCache implements AutoCloseable {
     private final ClientView client;
     private final Bytes prefix;
     private final Consumer<WatchEvent> listener;
+    private final GetOptions listOptions;
     private final WatchOptions options;
     private final CompletableFuture<PrefixCache> opened = new CompletableFuture<>();
     private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
@@ -56,18 +58,23 @@ public final class PrefixCache implements AutoCloseable {
 
     private Watch watch;
     private boolean isFailing;
+    private boolean isPolling;
     private volatile boolean isClosed;
 
-    private PrefixCache(ClientView client, String prefix, Consumer<WatchEvent> listener, WatchOptions options) {
+    private PrefixCache(
+            ClientView client, String prefix, Consumer<WatchEvent> listener, GetOptions list, WatchOptions options) {
         this.client = client;
         this.prefix = Bytes.of(prefix);
         this.listener = listener;
+        listOptions = list.withPrefix();
         this.options = options.withPrefix().withProgressNotify();
     }
 
     /** Completes when the keys are loaded, or fails if they cannot be listed. */
     public static CompletableFuture<PrefixCache> open(ClientView client, String prefix) {
-        return new PrefixCache(client, prefix, event -> {}, WatchOptions.DEFAULT.withNonBlockingListener()).start();
+        return new PrefixCache(
+                        client, prefix, event -> {}, GetOptions.DEFAULT, WatchOptions.DEFAULT.withNonBlockingListener())
+                .start();
     }
 
     /**
@@ -75,7 +82,23 @@ public final class PrefixCache implements AutoCloseable {
      * them. After a compaction only the net differences are reported. The cache waits for the listener.
      */
     public static CompletableFuture<PrefixCache> open(ClientView client, String prefix, Consumer<WatchEvent> listener) {
-        return new PrefixCache(client, prefix, listener, WatchOptions.DEFAULT).start();
+        return new PrefixCache(client, prefix, listener, GetOptions.DEFAULT, WatchOptions.DEFAULT).start();
+    }
+
+    /**
+     * Caches only the keys that match a label selector; see {@link GetOptions#withSelector}. If the index is dropped,
+     * the cache logs a warning and stays at its revision until an index covers the prefix again.
+     */
+    public static CompletableFuture<PrefixCache> open(ClientView client, String prefix, String selector) {
+        WatchOptions options = WatchOptions.DEFAULT.withSelector(selector).withNonBlockingListener();
+        return new PrefixCache(client, prefix, event -> {}, GetOptions.DEFAULT.withSelector(selector), options).start();
+    }
+
+    /** Also reports changes. A key that stopped matching while a compaction overtook the cache is reported deleted. */
+    public static CompletableFuture<PrefixCache> open(
+            ClientView client, String prefix, String selector, Consumer<WatchEvent> listener) {
+        WatchOptions options = WatchOptions.DEFAULT.withSelector(selector);
+        return new PrefixCache(client, prefix, listener, GetOptions.DEFAULT.withSelector(selector), options).start();
     }
 
     /** Returns the pair with this full key, if it exists. */
@@ -102,10 +125,7 @@ public final class PrefixCache implements AutoCloseable {
         return revision;
     }
 
-    /**
-     * Completes when the cache has reached the revision. Pass that of a change under the prefix: the cache learns of
-     * other revisions only from the server's periodic progress notifications.
-     */
+    /** Completes when the cache has reached the revision, whether or not that changed a cached key. */
     public synchronized CompletableFuture<Void> awaitRevision(long wanted) {
         requireOpen();
         if (revision >= wanted) {
@@ -114,7 +134,24 @@ public final class PrefixCache implements AutoCloseable {
         Waiter waiter = new Waiter(wanted, new CompletableFuture<>());
         waiters.add(waiter);
         var unused = waiter.reached.whenComplete((done, failure) -> waiters.remove(waiter));
+        if (!isPolling) {
+            isPolling = true;
+            pollProgress(PROGRESS_MIN_MS);
+        }
         return waiter.reached;
+    }
+
+    /** A revision that changed no cached key brings no event, so ask the server how far the watch is. */
+    private void pollProgress(long delayMs) {
+        CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS).execute(() -> {
+            synchronized (this) {
+                isPolling = !isClosed && !waiters.isEmpty();
+                if (isPolling) {
+                    watch.requestProgress();
+                    pollProgress(Math.min(RETRY_MS, 2 * delayMs));
+                }
+            }
+        });
     }
 
     /** Stops following the store, as closing the client does. Later reads throw {@link IllegalStateException}. */
@@ -151,7 +188,7 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     private CompletableFuture<Void> load() {
-        return client.kv().get(prefix, GetOptions.DEFAULT.withPrefix()).thenAcceptAsync(listed -> {
+        return client.kv().get(prefix, listOptions).thenAcceptAsync(listed -> {
             report(replace(listed));
             follow();
         });

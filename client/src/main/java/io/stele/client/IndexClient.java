@@ -1,0 +1,84 @@
+package io.stele.client;
+
+import io.stele.transport.ApiError;
+import io.stele.transport.MessageSequence;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Manages label indexes, which {@link GetOptions#withSelector} and {@link WatchOptions#withSelector} need. With
+ * authentication enabled, all calls require the {@code root} role.
+ *
+ * <p>In a namespace, prefixes are relative to it and only the indexes inside it are listed. Names are shared by all
+ * namespaces.
+ */
+public final class IndexClient {
+    private static final long POLL_MS = 100;
+
+    private final SteleClient client;
+    private final Bytes namespace;
+
+    IndexClient(SteleClient client, Bytes namespace) {
+        this.client = client;
+        this.namespace = namespace;
+    }
+
+    IndexClient inside(Bytes prefix) {
+        return new IndexClient(client, namespace.plus(prefix));
+    }
+
+    /** Creates an index. It can be queried at once, and adds the existing keys in the background. */
+    public CompletableFuture<IndexResult> create(IndexDefinition index) {
+        return start(IndexFrames.create(index.withPrefix(namespace.plus(index.prefix()))), true);
+    }
+
+    /** Drops an index and ends the selector watches that use it. The keys stay. */
+    public CompletableFuture<IndexResult> drop(String name) {
+        return start(IndexFrames.drop(name), true);
+    }
+
+    /** Lists the indexes with their progress. */
+    public CompletableFuture<IndexResult> list() {
+        return start(IndexFrames.list(), false);
+    }
+
+    /** Completes when the index is built, however long that takes; cancel to give up. Fails if it does not exist. */
+    public CompletableFuture<IndexResult> awaitReady(String name) {
+        CompletableFuture<IndexResult> ready = new CompletableFuture<>();
+        poll(name, ready);
+        return ready;
+    }
+
+    private void poll(String name, CompletableFuture<IndexResult> ready) {
+        var unused = list().whenComplete((listed, failure) -> {
+            if (failure != null) {
+                ready.completeExceptionally(failure);
+                return;
+            }
+            List<IndexStatus> found = listed.indexes().stream()
+                    .filter(index -> index.definition().name().equals(name))
+                    .toList();
+            if (found.isEmpty()) {
+                ApiError error = ApiError.INDEX_NOT_FOUND;
+                ready.completeExceptionally(new SteleException(error.code(), Outcome.NOT_APPLIED, error.text(name)));
+            } else if (found.get(0).isReady()) {
+                ready.complete(new IndexResult(listed.header(), found));
+            } else if (!ready.isDone()) {
+                CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS)
+                        .execute(() -> poll(name, ready));
+            }
+        });
+    }
+
+    private CompletableFuture<IndexResult> start(byte[] request, boolean isWrite) {
+        Call<IndexResult> call = new Call<>(client, request, isWrite) {
+            @Override
+            IndexResult decode(ReplyReader reader, MessageSequence reply) {
+                return IndexFrames.read(reader, reply, namespace);
+            }
+        };
+        call.needsIndexes = true;
+        return client.start(call);
+    }
+}

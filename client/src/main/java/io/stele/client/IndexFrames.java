@@ -1,0 +1,89 @@
+package io.stele.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.stele.transport.HeapBuffer;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.client.ServerIdentity;
+import io.stele.transport.codec.IndexCreateRequestEncoder;
+import io.stele.transport.codec.IndexDropRequestEncoder;
+import io.stele.transport.codec.IndexItemDecoder;
+import io.stele.transport.codec.IndexListRequestEncoder;
+import io.stele.transport.codec.IndexReplyDecoder;
+import io.stele.transport.codec.IndexState;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Reads and writes the messages that manage label indexes. */
+final class IndexFrames {
+    /** The first schema version with indexes and selectors. Older servers close the connection on these messages. */
+    static final int SCHEMA_VERSION_MIN = 2;
+
+    static final String UNSUPPORTED = "stele: the server does not support label indexes and selectors";
+
+    private IndexFrames() {}
+
+    static String unsupported(ServerIdentity server) {
+        return UNSUPPORTED + ": member " + Long.toHexString(server.memberId()) + " runs release "
+                + server.serverVersion() + "; upgrade it to 0.2.0 or newer";
+    }
+
+    static byte[] create(IndexDefinition index) {
+        HeapBuffer buffer = new HeapBuffer();
+        byte[] name = index.name().getBytes(UTF_8);
+        byte[] prefix = index.prefix().array();
+        byte[] pointer = index.labelsPointer().getBytes(UTF_8);
+        IndexCreateRequestEncoder request = new IndexCreateRequestEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .format(index.format())
+                .putName(name, 0, name.length)
+                .putPrefix(prefix, 0, prefix.length)
+                .putLabelsPointer(pointer, 0, pointer.length);
+        return Arrays.copyOf(buffer.byteArray(), request.limit());
+    }
+
+    static byte[] drop(String index) {
+        HeapBuffer buffer = new HeapBuffer();
+        byte[] name = index.getBytes(UTF_8);
+        IndexDropRequestEncoder request = new IndexDropRequestEncoder()
+                .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
+                .putName(name, 0, name.length);
+        return Arrays.copyOf(buffer.byteArray(), request.limit());
+    }
+
+    static byte[] list() {
+        HeapBuffer buffer = new HeapBuffer();
+        IndexListRequestEncoder request =
+                new IndexListRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        return Arrays.copyOf(buffer.byteArray(), request.limit());
+    }
+
+    /** Keeps the indexes inside the namespace, and strips it from their prefixes. */
+    static IndexResult read(ReplyReader reader, MessageSequence reply, Bytes namespace) {
+        ReplyReader.expect(reply, IndexReplyDecoder.TEMPLATE_ID);
+        IndexReplyDecoder head =
+                new IndexReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        List<IndexStatus> indexes = new ArrayList<>();
+        IndexItemDecoder item = new IndexItemDecoder();
+        for (long remaining = head.indexCount(); remaining > 0; remaining--) {
+            reply.next(IndexItemDecoder.TEMPLATE_ID);
+            item.wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+            String name = item.name();
+            byte[] bytes = new byte[item.prefixLength()];
+            item.getPrefix(bytes, 0, bytes.length);
+            Bytes prefix = Bytes.wrap(bytes);
+            if (prefix.startsWith(namespace)) {
+                indexes.add(new IndexStatus(
+                        new IndexDefinition(name, prefix.from(namespace.length()), item.format(), item.labelsPointer()),
+                        item.state() == IndexState.READY,
+                        item.keyCount(),
+                        item.indexedCount(),
+                        item.unparsableCount(),
+                        item.readyRevision()));
+            }
+        }
+        return new IndexResult(reader.header(head.revision(), head.raftTerm()), List.copyOf(indexes));
+    }
+}
