@@ -18,6 +18,7 @@ import io.stele.client.Op;
 import io.stele.client.OpResult;
 import io.stele.client.PutOptions;
 import io.stele.client.PutResult;
+import io.stele.client.SelectorChange;
 import io.stele.client.SnapshotResult;
 import io.stele.client.StatusResult;
 import io.stele.client.SteleClient;
@@ -120,7 +121,7 @@ final class ClientStore implements Store {
         }
     }
 
-    private static <T> T await(CompletableFuture<T> future) {
+    static <T> T await(CompletableFuture<T> future) {
         try {
             return future.join();
         } catch (CompletionException e) {
@@ -320,6 +321,11 @@ final class ClientStore implements Store {
     }
 
     @Override
+    public Indexes indexes() {
+        return new ClientIndexes(client().index());
+    }
+
+    @Override
     public void snapshot(SnapshotTaker taker) {
         AtomicReference<RuntimeException> refused = new AtomicReference<>();
         AtomicLong taken = new AtomicLong();
@@ -364,7 +370,8 @@ final class ClientStore implements Store {
         }
         options = operation.previous() ? options.withPrevious() : options;
         options = operation.progressNotify() ? options.withProgressNotify() : options;
-        client().watch().watch(bytes(operation.key()), options, new WatchReplies(replies));
+        options = operation.selector() == null ? options : options.withSelector(Octets.text(operation.selector()));
+        client().watch().watch(bytes(operation.key()), options, new WatchReplies(operation, replies));
     }
 
     @Override
@@ -374,10 +381,12 @@ final class ClientStore implements Store {
 
     /** Words what a watch hears. */
     private static final class WatchReplies implements WatchListener {
+        private final Operation.Watch operation;
         private final Consumer<Reply.Watched> replies;
         private Reply.Header last = new Reply.Header(0, 0, 0, 0);
 
-        WatchReplies(Consumer<Reply.Watched> replies) {
+        WatchReplies(Operation.Watch operation, Consumer<Reply.Watched> replies) {
+            this.operation = operation;
             this.replies = replies;
         }
 
@@ -386,10 +395,23 @@ final class ClientStore implements Store {
             last = header(events.header());
             List<Reply.Event> list = new ArrayList<>();
             for (WatchEvent event : events.events()) {
-                Reply.Pair previous = event.previous() == null ? null : pair(event.previous());
-                list.add(new Reply.Event(event.isDelete(), pair(event.pair()), previous));
+                list.add(event(event));
             }
             replies.accept(new Reply.Watched(last, list, 0, false, ""));
+        }
+
+        private Reply.Event event(WatchEvent event) {
+            Reply.Pair previous = event.previous() == null || !operation.previous() ? null : pair(event.previous());
+            if (operation.selector() == null) {
+                return new Reply.Event(event.isDelete(), pair(event.pair()), previous);
+            }
+            SelectorChange change = event.selectorChange();
+            return new Reply.Event(
+                    change == SelectorChange.DELETED,
+                    pair(event.pair()),
+                    previous,
+                    change == SelectorChange.ENTERED,
+                    event.isDelete());
         }
 
         @Override
@@ -495,6 +517,7 @@ final class ClientStore implements Store {
                 .withCreateRevisions(bounds.minCreate(), bounds.maxCreate())
                 .withModRevisions(bounds.minModify(), bounds.maxModify());
         options = range.end().isEmpty() ? options : options.withRange(bytes(range.end()));
+        options = range.selector() == null ? options : options.withSelector(Octets.text(range.selector()));
         options = form.keysOnly() ? options.withKeysOnly() : options;
         options = form.countOnly() ? options.withCountOnly() : options;
         return form.serializable() ? options.withSerializable() : options;

@@ -49,6 +49,7 @@ final class CommandTable {
                         endpoint(),
                         get(),
                         new Command("help [command]", "Help about any command").does(Help::command),
+                        index(),
                         lease(),
                         lock(),
                         makeMirror(),
@@ -103,6 +104,7 @@ final class CommandTable {
                         Flag.bool("prefix", "Get keys with matching prefix"),
                         Flag.bool("print-value-only", "Only write values when using the \"simple\" output format"),
                         Flag.number("rev", "Specify the kv revision"),
+                        Flag.string("selector", "", "Get the keys that match this label selector; see \"help index\""),
                         Flag.string("sort-by", "", "Sort target; CREATE, KEY, MODIFY, VALUE, or VERSION"),
                         Flag.bool("stream", "Ignored: ranges are always streamed"))
                 .does(KvCommands::get);
@@ -128,6 +130,24 @@ final class CommandTable {
                 .flags(Flag.bool("interactive", "Input transaction in interactive mode")
                         .withShorthand('i'))
                 .does(TxnCommand::run);
+    }
+
+    private static Command index() {
+        return new Command("index <subcommand>", "Manages label indexes, which get and watch use for --selector")
+                .describe(Descriptions.INDEX)
+                .children(
+                        new Command("create <name> [options]", "Creates an index, which is built in the background")
+                                .flags(
+                                        Flag.string("format", "", "format of the values: json or kubernetes"),
+                                        Flag.string(
+                                                "labels", "", "for json: JSON pointer to the object with the labels"),
+                                        Flag.string("prefix", "", "prefix of the keys to index"),
+                                        Flag.bool("wait", "return only when the existing keys are indexed"))
+                                .does(IndexCommands::create),
+                        new Command("drop <name>", "Drops an index; its keys stay").does(IndexCommands::drop),
+                        new Command("list", "Lists the indexes and their progress")
+                                .describe(Descriptions.INDEX_LIST)
+                                .does(IndexCommands::list));
     }
 
     private static Command alarm() {

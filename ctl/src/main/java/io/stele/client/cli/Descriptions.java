@@ -53,6 +53,23 @@ final class Descriptions {
             The version is the Stele release that the member runs. --feature-level appends the highest feature level
             that the member offers and the level that the cluster uses.""";
 
+    static final String INDEX = """
+            A label index lets get and watch select the keys under a prefix by the labels in their values.
+            Selectors have Kubernetes' syntax. One index must cover the whole range that is read.
+
+            $ stelectl index create pods --prefix /registry/pods/ --format kubernetes
+            $ stelectl index create services --prefix svc/ --format json --labels /metadata/labels
+            $ stelectl get svc/ --prefix --selector 'app=web,tier in (a,b),!canary'
+            $ stelectl watch svc/ --prefix --selector app=web
+
+            A watch prints ENTER when a put makes a key match, PUT while it matches, LEAVE when a put makes it
+            stop matching, and DELETE. To read in pages, use --limit, then repeat with the first page's --rev and
+            a range that starts after its last key.""";
+
+    static final String INDEX_LIST = """
+            Lists the indexes and their progress. The simple format prints one line per index: name, prefix, format,
+            labels pointer, state (building or ready), keys, indexed keys and keys whose value cannot be parsed.""";
+
     static final String SHELL = """
             Runs stelectl commands, one per line, over one connection.
 

@@ -77,7 +77,7 @@ final class FieldsFormat implements OutputFormat {
     public void watched(Reply.Watched reply) {
         header(reply.header());
         for (Reply.Event event : reply.events()) {
-            field("Type", event.deletion() ? "DELETE" : "PUT");
+            field("Type", event.type());
             if (event.previous() != null) {
                 pair("Prev", event.previous());
             }
@@ -133,6 +133,23 @@ final class FieldsFormat implements OutputFormat {
         header(reply.header());
         for (long id : reply.ids()) {
             field("ID", lease(id));
+        }
+    }
+
+    @Override
+    public void indexes(Reply.Indexes reply) {
+        header(reply.header());
+        for (Reply.Index index : reply.indexes()) {
+            quoted("Name", index.name());
+            quoted("Prefix", index.prefix());
+            quoted("Format", index.format());
+            quoted("Labels", index.labels());
+            quoted("State", index.state());
+            field("KeyCount", index.progress().keys());
+            field("IndexedCount", index.progress().indexed());
+            field("UnparsableCount", index.progress().unparsable());
+            field("ReadyRevision", index.progress().readyRevision());
+            console.println("");
         }
     }
 

@@ -110,6 +110,7 @@ final class JsonFormat implements OutputFormat {
         json.beginList("Events");
         for (Reply.Event event : reply.events()) {
             json.begin().numberIfSet("type", event.deletion() ? 1 : 0);
+            json.flagIfSet("entered", event.entered()).flagIfSet("left", event.left());
             pairFields(json.begin("kv"), event.pair());
             json.end();
             if (event.previous() != null) {
@@ -197,6 +198,25 @@ final class JsonFormat implements OutputFormat {
         json.beginList("leases");
         for (long id : reply.ids()) {
             json.begin().number("id", id).end();
+        }
+        println(json.endList().end());
+    }
+
+    @Override
+    public void indexes(Reply.Indexes reply) {
+        JsonText json = header(new JsonText().begin(), reply.header()).beginList("indexes");
+        for (Reply.Index index : reply.indexes()) {
+            json.begin()
+                    .text("name", index.name())
+                    .bytesIfSet("prefix", index.prefix())
+                    .text("format", index.format())
+                    .textIfSet("labels", index.labels())
+                    .text("state", index.state())
+                    .number("key_count", index.progress().keys())
+                    .number("indexed_count", index.progress().indexed())
+                    .number("unparsable_count", index.progress().unparsable())
+                    .numberIfSet("ready_revision", index.progress().readyRevision())
+                    .end();
         }
         println(json.endList().end());
     }

@@ -58,13 +58,18 @@ final class KvCommands {
         boolean valuesOnly = invocation.flag("print-value-only");
         invocation.format();
         OutputFormat format = invocation.anyFormat(valuesOnly);
-        if (operation.form().countOnly() && !(format instanceof FieldsFormat)) {
+        boolean countOnly = operation.form().countOnly();
+        if (countOnly && operation.selector() == null && !(format instanceof FieldsFormat)) {
             throw Invocation.badArguments("--count-only is only for `--write-out=fields`");
         }
         if (valuesOnly && !(format instanceof SimpleFormat)) {
             throw Invocation.badArguments("print-value-only is only for `--write-out=simple`");
         }
-        if (format instanceof SimpleFormat simple) {
+        if (format instanceof SimpleFormat && countOnly) {
+            invocation
+                    .console()
+                    .println(String.valueOf(invocation.store().range(operation).count()));
+        } else if (format instanceof SimpleFormat simple) {
             invocation.store().stream(operation, simple::pair);
         } else {
             format.range(invocation.store().range(operation));
@@ -95,7 +100,7 @@ final class KvCommands {
                         "unknown consistency flag " + GoQuote.quote(invocation.text("consistency")));
         };
         String[] span = span(invocation);
-        return new Operation.Range(
+        Operation.Range range = new Operation.Range(
                 span[0],
                 span[1],
                 Math.max(0, invocation.number("rev")),
@@ -103,7 +108,22 @@ final class KvCommands {
                 order(invocation.text("order")),
                 target(invocation.text("sort-by")),
                 bounds(invocation),
-                new Operation.Form(keysOnly, countOnly, serializable));
+                new Operation.Form(keysOnly, countOnly, serializable),
+                invocation.line().given("selector"));
+        if (range.selector() != null) {
+            checkSelectable(range);
+        }
+        return range;
+    }
+
+    private static void checkSelectable(Operation.Range range) {
+        if (range.target() != Operation.Target.KEY || range.order() == Operation.Order.DESCEND) {
+            throw Invocation.badArguments(
+                    "`--selector` returns keys in ascending order; drop `--sort-by` and `--order`");
+        }
+        if (!range.bounds().equals(new Operation.Bounds(0, 0, 0, 0))) {
+            throw Invocation.badArguments("`--selector` cannot be combined with minimum or maximum revisions");
+        }
     }
 
     private static Operation.Order order(String name) {

@@ -12,14 +12,30 @@ sealed interface Operation {
     /** Deletes a key or a range of them; an empty end: the one key. */
     record Delete(String key, String end, boolean previous) implements Operation {}
 
-    /** Reads a key or a range of them. */
+    /** Reads a key or a range of them; the selector is null if there is none. */
     record Range(
-            String key, String end, long revision, long limit, Order order, Target target, Bounds bounds, Form form)
-            implements Operation {}
+            String key,
+            String end,
+            long revision,
+            long limit,
+            Order order,
+            Target target,
+            Bounds bounds,
+            Form form,
+            String selector)
+            implements Operation {
+        Range(String key, String end, long revision, long limit, Order order, Target target, Bounds bounds, Form form) {
+            this(key, end, revision, limit, order, target, bounds, form, null);
+        }
+    }
 
     /** Wants to be told of changes of a key or a range of them, from a revision on; 0: the next one. */
-    record Watch(String key, String end, long revision, boolean previous, boolean progressNotify)
-            implements Operation {}
+    record Watch(String key, String end, long revision, boolean previous, boolean progressNotify, String selector)
+            implements Operation {
+        Watch(String key, String end, long revision, boolean previous, boolean progressNotify) {
+            this(key, end, revision, previous, progressNotify, null);
+        }
+    }
 
     /** Direction of a range. */
     enum Order {

@@ -36,6 +36,13 @@ interface OutputFormat {
 
     void leases(Reply.Leases reply);
 
+    void indexes(Reply.Indexes reply);
+
+    /** The simple format prints the text, and the others the index. */
+    default void indexChanged(Reply.Indexes reply, String text) {
+        indexes(reply);
+    }
+
     void members(Reply.Members reply);
 
     void memberAdded(Reply.Members reply);

@@ -25,7 +25,19 @@ sealed interface Reply {
     record Txn(Header header, boolean succeeded, List<Reply> replies) implements Reply {}
 
     /** One change; of a deletion, the pair is key and mod revision. */
-    record Event(boolean deletion, Pair pair, Pair previous) {}
+    record Event(boolean deletion, Pair pair, Pair previous, boolean entered, boolean left) {
+        Event(boolean deletion, Pair pair, Pair previous) {
+            this(deletion, pair, previous, false, false);
+        }
+
+        /** ENTER and LEAVE are puts that make a key match a selector, or stop matching it. */
+        String type() {
+            if (deletion) {
+                return "DELETE";
+            }
+            return entered ? "ENTER" : left ? "LEAVE" : "PUT";
+        }
+    }
 
     /** Of a watch, again and again: changes, or how far it is, or that it has ended. */
     record Watched(Header header, List<Event> events, long compactRevision, boolean canceled, String reason)
@@ -52,6 +64,19 @@ sealed interface Reply {
 
     /** Of the question who the members are, and of a change; changed is 0 where nothing was. */
     record Members(Header header, List<Member> members, long changed) implements Reply {}
+
+    /** One label index; labels is the JSON pointer. */
+    record Index(String name, String prefix, String format, String labels, IndexProgress progress) {
+        String state() {
+            return progress.ready ? "ready" : "building";
+        }
+    }
+
+    /** How many of the keys under an index's prefix are indexed, and how many of those cannot be parsed. */
+    record IndexProgress(boolean ready, long keys, long indexed, long unparsable, long readyRevision) {}
+
+    /** The index that was created or dropped, or all. */
+    record Indexes(Header header, List<Index> indexes) implements Reply {}
 
     /** One alarm: NOSPACE or CORRUPT. */
     record Alarm(long memberId, String kind) {}

@@ -58,7 +58,7 @@ final class SimpleFormat implements OutputFormat {
     @Override
     public void watched(Reply.Watched reply) {
         for (Reply.Event event : reply.events()) {
-            console.println(event.deletion() ? "DELETE" : "PUT");
+            console.println(event.type());
             if (event.previous() != null) {
                 pair(event.previous());
             }
@@ -108,6 +108,18 @@ final class SimpleFormat implements OutputFormat {
         for (long id : reply.ids()) {
             console.println(GoNumber.hex16(id));
         }
+    }
+
+    @Override
+    public void indexes(Reply.Indexes reply) {
+        for (Reply.Index index : reply.indexes()) {
+            console.println(String.join(", ", TableFormat.indexRow(index)));
+        }
+    }
+
+    @Override
+    public void indexChanged(Reply.Indexes reply, String text) {
+        console.println(text);
     }
 
     @Override

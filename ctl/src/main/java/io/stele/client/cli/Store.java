@@ -55,6 +55,8 @@ interface Store extends AutoCloseable {
 
     Users users();
 
+    Indexes indexes();
+
     /** All of a snapshot, piece by piece; what the taker throws ends it. */
     void snapshot(SnapshotTaker taker);
 

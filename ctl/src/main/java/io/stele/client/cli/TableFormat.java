@@ -3,7 +3,7 @@ package io.stele.client.cli;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A drawn table, for members and the state of endpoints; answers about keys and leases have no such form. */
+/** A drawn table, for members, indexes and the state of endpoints; answers about keys and leases have no such form. */
 final class TableFormat implements OutputFormat {
     private static final List<String> STATUS_TITLES = List.of(
             "ENDPOINT",
@@ -27,6 +27,9 @@ final class TableFormat implements OutputFormat {
     private static final List<String> HEALTH_TITLES = List.of("ENDPOINT", "HEALTH", "TOOK", "ERROR");
 
     private static final List<String> HASH_TITLES = List.of("ENDPOINT", "HASH", "HASH REVISION");
+
+    private static final List<String> INDEX_TITLES =
+            List.of("NAME", "PREFIX", "FORMAT", "LABELS", "STATE", "KEYS", "INDEXED", "UNPARSABLE");
 
     private final Console console;
 
@@ -165,6 +168,24 @@ final class TableFormat implements OutputFormat {
             titles.addAll(List.of("MEMBER FEATURE LEVEL", "CLUSTER FEATURE LEVEL"));
         }
         draw(titles, rows);
+    }
+
+    @Override
+    public void indexes(Reply.Indexes reply) {
+        draw(INDEX_TITLES, reply.indexes().stream().map(TableFormat::indexRow).toList());
+    }
+
+    /** Prefix and pointer are quoted, because they may be empty or contain any byte. */
+    static List<String> indexRow(Reply.Index index) {
+        return List.of(
+                index.name(),
+                GoQuote.quote(index.prefix()),
+                index.format(),
+                GoQuote.quote(index.labels()),
+                index.state(),
+                String.valueOf(index.progress().keys()),
+                String.valueOf(index.progress().indexed()),
+                String.valueOf(index.progress().unparsable()));
     }
 
     @Override

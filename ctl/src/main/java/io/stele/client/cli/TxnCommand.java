@@ -81,6 +81,11 @@ final class TxnCommand {
         } catch (CliException e) {
             throw new CliException(CliException.INVALID_INPUT, "invalid txn request: " + line + "; " + reason(e));
         }
+        if (part.line().given("selector") != null) {
+            throw new CliException(
+                    CliException.INVALID_INPUT,
+                    "invalid txn request: " + line + "; --selector cannot be used in a transaction");
+        }
         return switch (part.line().command().name()) {
             case "put" -> KvCommands.putOperation(part, false);
             case "get" -> KvCommands.rangeOperation(part);

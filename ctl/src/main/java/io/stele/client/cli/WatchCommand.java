@@ -42,7 +42,9 @@ final class WatchCommand {
             Flag.bool("prefix", "Watch on a prefix if prefix is set"),
             Flag.bool("prev-kv", "get the previous key-value pair before the event happens"),
             Flag.bool("progress-notify", "get periodic watch progress notification from server"),
-            Flag.number("rev", "Revision to start watching")
+            Flag.number("rev", "Revision to start watching"),
+            Flag.string(
+                    "selector", "", "Watch the keys that match this label selector, including ENTER and LEAVE events")
         };
     }
 
@@ -147,7 +149,13 @@ final class WatchCommand {
             end = key.isEmpty() ? Operation.NO_END : Operation.prefixEnd(key);
             key = key.isEmpty() ? Operation.NO_END : key;
         }
-        return new Operation.Watch(key, end, one.number("rev"), one.flag("prev-kv"), one.flag("progress-notify"));
+        return new Operation.Watch(
+                key,
+                end,
+                one.number("rev"),
+                one.flag("prev-kv"),
+                one.flag("progress-notify"),
+                one.line().given("selector"));
     }
 
     private void print(Reply.Watched reply, OutputFormat format, List<String> program) {
@@ -207,7 +215,7 @@ final class WatchCommand {
         }
         Map<String, String> variables = Map.of(
                 "ETCD_WATCH_REVISION", String.valueOf(revision),
-                "ETCD_WATCH_EVENT_TYPE", event.deletion() ? "\"DELETE\"" : "\"PUT\"",
+                "ETCD_WATCH_EVENT_TYPE", GoQuote.quote(event.type()),
                 "ETCD_WATCH_KEY", GoQuote.quote(event.pair().key()),
                 "ETCD_WATCH_VALUE", GoQuote.quote(event.pair().value()));
         try {

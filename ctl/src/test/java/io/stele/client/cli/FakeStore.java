@@ -26,6 +26,7 @@ final class FakeStore implements Store {
     private long compacted = -1;
     private long nextLease = FIRST_LEASE;
     int closedCount;
+    Indexes indexes;
 
     /** Takes whoever watches, when the past has been told. */
     Consumer<Consumer<Reply.Watched>> watchers = replies -> {};
@@ -226,6 +227,11 @@ final class FakeStore implements Store {
                 .mapToLong(versions -> versions.headMap(upTo, true).hashCode() & 0xffffL)
                 .sum();
         return new Reply.HashKv(header(), hash, compacted, upTo);
+    }
+
+    @Override
+    public Indexes indexes() {
+        return indexes;
     }
 
     @Override

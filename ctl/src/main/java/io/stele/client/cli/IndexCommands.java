@@ -1,0 +1,71 @@
+package io.stele.client.cli;
+
+import io.stele.transport.codec.LabelFormat;
+
+/** index create, list and drop. */
+final class IndexCommands {
+    private IndexCommands() {}
+
+    static int create(Invocation invocation) {
+        String name = name(invocation);
+        String prefix = invocation.line().given("prefix");
+        if (prefix == null) {
+            throw Invocation.badArguments("index create needs --prefix; use --prefix '' for all keys");
+        }
+        LabelFormat labelFormat = labelFormat(invocation);
+        OutputFormat format = invocation.anyFormat(false);
+        Indexes indexes = invocation.store().indexes();
+        Reply.Indexes created = indexes.create(name, prefix, labelFormat, invocation.text("labels"));
+        if (invocation.flag("wait")) {
+            created = indexes.awaitReady(name);
+        }
+        Reply.IndexProgress progress = created.indexes().get(0).progress();
+        format.indexChanged(
+                created,
+                "Index " + name + " created"
+                        + (progress.ready() ? "" : "; \"stelectl index list\" shows its progress"));
+        return 0;
+    }
+
+    private static LabelFormat labelFormat(Invocation invocation) {
+        boolean hasPointer = invocation.line().given("labels") != null;
+        String format = invocation.text("format");
+        if (format.equals("json") && !hasPointer) {
+            throw Invocation.badArguments(
+                    "--format json needs --labels, such as /metadata/labels; use --labels '' for the whole value");
+        }
+        if (format.equals("kubernetes") && hasPointer) {
+            throw Invocation.badArguments("--labels is only for --format json");
+        }
+        return switch (format) {
+            case "json" -> LabelFormat.JSON;
+            case "kubernetes" -> LabelFormat.KUBERNETES;
+            default ->
+                throw Invocation.badArguments("--format must be json or kubernetes, not " + GoQuote.quote(format));
+        };
+    }
+
+    static int list(Invocation invocation) {
+        if (!invocation.arguments().isEmpty()) {
+            throw Invocation.badArguments("index list takes no arguments");
+        }
+        OutputFormat format = invocation.anyFormat(false);
+        format.indexes(invocation.store().indexes().list());
+        return 0;
+    }
+
+    static int drop(Invocation invocation) {
+        String name = name(invocation);
+        OutputFormat format = invocation.anyFormat(false);
+        format.indexChanged(invocation.store().indexes().drop(name), "Index " + name + " dropped");
+        return 0;
+    }
+
+    private static String name(Invocation invocation) {
+        if (invocation.arguments().size() != 1) {
+            throw Invocation.badArguments(
+                    "index " + invocation.line().command().name() + " needs the index name as its only argument");
+        }
+        return invocation.arguments().get(0);
+    }
+}
