@@ -69,6 +69,7 @@ public final class BenchCommand implements Callable<Integer> {
         root.addSubcommand(new FencingCommand(console));
         root.addSubcommand(new KubernetesCommand(console));
         root.addSubcommand(new ListsCommand(console));
+        root.addSubcommand(new LabelsCommand(console));
         root.addSubcommand(new DifferentialCommand(console));
         root.addSubcommand(new JmhCommand());
         root.setUsageHelpWidth(120);
