@@ -6,6 +6,8 @@ import io.stele.index.KeyIndex;
 import io.stele.server.machine.FeatureLevel;
 import io.stele.server.machine.StateCheck;
 import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.index.Index;
+import io.stele.server.machine.index.IndexCatalog;
 import io.stele.server.machine.record.MachineLimits;
 import io.stele.server.node.DirectoryVersions;
 import io.stele.server.node.state.StateExchange;
@@ -108,6 +110,11 @@ public final class DirectoryCheck {
                 index.doWork(INDEX_STEP);
             }
             StateCheck.run(machine).forEach(problem -> problems.add("state: " + problem));
+            IndexCatalog catalog = machine.indexes().catalog();
+            for (Index each : problems.isEmpty() ? catalog.all() : List.<Index>of()) {
+                progress.accept("index " + each.name() + ": " + catalog.indexedCount(each) + " of "
+                        + catalog.keyCount(each) + " keys indexed, " + catalog.unparsableCount(each) + " unparsable");
+            }
             boolean startsOver = StateExchange.logStartsOver(machine, walLast, machine.appliedTerm());
             if (!startsOver && (walFirst > machine.appliedIndex() + 1 || walLast < machine.appliedIndex())) {
                 problems.add("state: the pages end at entry " + machine.appliedIndex() + ", but the WAL holds entries "
