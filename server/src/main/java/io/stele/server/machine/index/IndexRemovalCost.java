@@ -1,6 +1,10 @@
 package io.stele.server.machine.index;
 
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
 import io.stele.server.machine.kv.KeyRange;
+import io.stele.server.machine.kv.LeaseTable;
+import io.stele.storage.page.Slice;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;
 import io.stele.transport.codec.LeaseExpireRequestDecoder;
@@ -21,12 +25,15 @@ final class IndexRemovalCost {
 
     private final IndexCatalog catalog;
     private final IndexTree tree;
+    private final LeaseTable leases;
+    private final Slice attached = new Slice();
     private final MessageSequence parts = new MessageSequence();
     private final KeyRange range = new KeyRange();
 
-    IndexRemovalCost(IndexCatalog catalog, IndexTree tree) {
+    IndexRemovalCost(IndexCatalog catalog, IndexTree tree, LeaseTable leases) {
         this.catalog = catalog;
         this.tree = tree;
+        this.leases = leases;
     }
 
     /** For a request that removes at most {@code keyCount} keys. */
@@ -50,14 +57,24 @@ final class IndexRemovalCost {
     private boolean mayDeleteFrom(Index index, DirectBuffer request, int offset, int length) {
         parts.wrap(request, offset, length);
         while (parts.next()) {
-            int templateId = parts.templateId();
-            boolean endsLease = templateId == LeaseRevokeRequestDecoder.TEMPLATE_ID
-                    || templateId == LeaseExpireRequestDecoder.TEMPLATE_ID;
-            if (endsLease || (templateId == DeleteRangeRequestDecoder.TEMPLATE_ID && overlaps(index))) {
+            boolean mayDelete = switch (parts.templateId()) {
+                case DeleteRangeRequestDecoder.TEMPLATE_ID -> overlaps(index);
+                case LeaseRevokeRequestDecoder.TEMPLATE_ID ->
+                    hasLeasedKey(index, LeaseRevokeRequestDecoder.leaseIdEncodingOffset());
+                case LeaseExpireRequestDecoder.TEMPLATE_ID ->
+                    hasLeasedKey(index, LeaseExpireRequestDecoder.leaseIdEncodingOffset());
+                default -> false;
+            };
+            if (mayDelete) {
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean hasLeasedKey(Index index, int leaseIdOffset) {
+        long leaseId = parts.buffer().getLong(parts.bodyOffset() + leaseIdOffset, LITTLE_ENDIAN);
+        return leases.ceilingKey(leaseId, index.prefix, attached) && index.contains(attached);
     }
 
     private boolean overlaps(Index index) {

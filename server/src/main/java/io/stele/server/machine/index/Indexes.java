@@ -2,6 +2,7 @@ package io.stele.server.machine.index;
 
 import io.stele.server.machine.kv.KeyRange;
 import io.stele.server.machine.kv.KeySpace;
+import io.stele.server.machine.kv.LeaseTable;
 import io.stele.server.machine.record.MachineLimits;
 import io.stele.server.machine.record.Stamp;
 import io.stele.server.machine.record.StateDigest;
@@ -33,7 +34,7 @@ public final class Indexes {
         space.observer(writer);
         operations = new IndexOperations(catalog, tree, writer, space, stamp);
         queries = new IndexQueries(catalog, tree, space, limits);
-        removalCost = new IndexRemovalCost(catalog, tree);
+        removalCost = new IndexRemovalCost(catalog, tree, new LeaseTable(store, stamp, digest));
     }
 
     public IndexCatalog catalog() {

@@ -13,15 +13,19 @@ public final class Labels {
     /** Of all names and values together. */
     public static final int BYTES_MAX = 4 * 1024 * 1024;
 
+    private static final int FIRST_COUNT = 16;
+    private static final int FIRST_BYTES = 512;
+    /** Larger arrays are given back. */
     private static final int KEPT_COUNT = 1024;
+
     private static final int KEPT_BYTES = 64 * 1024;
     private static final int NO_VALUE = -1;
 
-    private byte[] bytes = new byte[KEPT_BYTES];
+    private byte[] bytes = new byte[FIRST_BYTES];
     /** By order of arrival: where the name begins, where the value begins, and where it ends or {@link #NO_VALUE}. */
-    private int[] bounds = new int[3 * KEPT_COUNT];
+    private int[] bounds = new int[3 * FIRST_COUNT];
     /** By position: the index into {@link #bounds}. */
-    private int[] order = new int[KEPT_COUNT];
+    private int[] order = new int[FIRST_COUNT];
 
     private int count;
     private int length;
@@ -31,11 +35,11 @@ public final class Labels {
 
     public void clear() {
         if (bytes.length > KEPT_BYTES) {
-            bytes = new byte[KEPT_BYTES];
+            bytes = new byte[FIRST_BYTES];
         }
         if (order.length > KEPT_COUNT) {
-            order = new int[KEPT_COUNT];
-            bounds = new int[3 * KEPT_COUNT];
+            order = new int[FIRST_COUNT];
+            bounds = new int[3 * FIRST_COUNT];
         }
         count = 0;
         length = 0;

@@ -234,6 +234,11 @@ class IndexTest {
         assertEquals(0, removalBytes(Request.deleteRange("p0", "\0")));
         assertTrue(removalBytes(Request.delete("p/a")) > 0);
         assertTrue(removalBytes(Request.deleteRange("a", "z")) > 0);
+        fixture.ask(new Request.LeaseGrant(1, 60));
+        fixture.ask(Request.put("a", "", 1));
+        fixture.ask(Request.put("z", "", 1));
+        assertEquals(0, removalBytes(new Request.LeaseRevoke(1)));
+        fixture.ask(Request.put("p/b", "", 1));
         assertTrue(removalBytes(new Request.LeaseRevoke(1)) > 0);
     }
 
