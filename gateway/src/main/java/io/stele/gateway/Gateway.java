@@ -24,6 +24,7 @@ import io.stele.gateway.service.AuthService;
 import io.stele.gateway.service.ClusterService;
 import io.stele.gateway.service.ElectionService;
 import io.stele.gateway.service.HealthService;
+import io.stele.gateway.service.IndexService;
 import io.stele.gateway.service.KvService;
 import io.stele.gateway.service.LeaderGate;
 import io.stele.gateway.service.LeaderMonitor;
@@ -131,6 +132,9 @@ final class Gateway implements AutoCloseable {
         methods.addAll(gate.guard(auth.roleMethods()));
         methods.addAll(gate.guard(new LockService(calls::get).methods()));
         methods.addAll(gate.guard(new ElectionService(calls::get).methods()));
+        IndexService indexes = new IndexService(calls::get);
+        methods.addAll(gate.guard(indexes.methods()));
+        methods.addAll(indexes.watchMethods());
         methods.addAll(new HealthService().methods());
         List<HttpSite> more = context.settings().enableV2()
                 ? List.of(new VersionTwo(calls::get, context.memberName(), context.serverVersion()))

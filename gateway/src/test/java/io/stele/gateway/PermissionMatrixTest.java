@@ -14,8 +14,13 @@ import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.node.AuthChangeRequest;
+import io.stele.gateway.node.IndexMessages;
 import io.stele.gateway.node.RequestWriter;
 import io.stele.gateway.node.RequestWriter.MemberChange;
+import io.stele.gateway.stelepb.IndexCreateRequest;
+import io.stele.gateway.stelepb.IndexDropRequest;
+import io.stele.gateway.stelepb.SelectRequest;
+import io.stele.gateway.stelepb.SelectWatchRequest;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageTable;
 import io.stele.transport.RequestFrame;
@@ -70,6 +75,7 @@ final class PermissionMatrixTest {
         secured.asRoot("LeaseGrant", "ID:1 TTL:900");
         secured.asRoot("Campaign", "name:'k/e' lease:1");
         grantLeaseToRevoke();
+        secured.asRoot("IndexCreate", "name:'k' prefix:'k/' format:'json'");
     }
 
     @AfterAll
@@ -207,6 +213,17 @@ final class PermissionMatrixTest {
                         V3Calls.request("Compact", "revision:99999"))),
                 ok(Role.READER, out.watchCreate(watch.getCreateRequest(), false)),
                 ok(Role.ANONYMOUS, out.watchCancel(1)),
+                ok(Role.READER, IndexMessages.select(out, (SelectRequest) V3Calls.request("Select", "key:'k/a'"))),
+                ok(
+                        Role.READER,
+                        IndexMessages.watch(
+                                out, (SelectWatchRequest) V3Calls.request("SelectWatch", "key:'k/a'"), false)),
+                ok(Role.ROOT, IndexMessages.list(out)),
+                of(
+                        Role.ROOT,
+                        Status.Code.INVALID_ARGUMENT,
+                        IndexMessages.create(out, IndexCreateRequest.getDefaultInstance())),
+                of(Role.ROOT, Status.Code.NOT_FOUND, IndexMessages.drop(out, IndexDropRequest.getDefaultInstance())),
                 ok(Role.ANONYMOUS, out.watchProgress()),
                 ok(Role.NO_ROLE, out.leaseGrant(0, 900)),
                 ok(Role.WRITER, out.leaseRevoke(REVOKED_LEASE)),

@@ -18,6 +18,7 @@ import io.stele.gateway.etcdserverpb.LeaseGrpc;
 import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchResponse;
+import io.stele.gateway.stelepb.LabelIndexGrpc;
 import io.stele.gateway.v3electionpb.ElectionGrpc;
 import io.stele.gateway.v3lockpb.LockGrpc;
 import io.stele.transport.metrics.GrpcCodes;
@@ -61,7 +62,8 @@ final class V3Calls {
                         MaintenanceGrpc.getServiceDescriptor(),
                         AuthGrpc.getServiceDescriptor(),
                         LockGrpc.getServiceDescriptor(),
-                        ElectionGrpc.getServiceDescriptor())
+                        ElectionGrpc.getServiceDescriptor(),
+                        LabelIndexGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream())
                 .map(method -> (MethodDescriptor<Message, Message>) method)
                 .collect(Collectors.toMap(MethodDescriptor::getBareMethodName, method -> method));

@@ -41,6 +41,7 @@ final class JsonRoutes {
         service("etcdserverpb.Maintenance", maintenance + "transfer-leadership", "MoveLeader");
         service("etcdserverpb.Maintenance", maintenance + "downgrade", "Downgrade");
         auth();
+        indexes();
         service("v3lockpb.Lock", "lock/lock", "Lock", "lock/unlock", "Unlock");
         String election = "election/";
         service("v3electionpb.Election", election + "campaign", "Campaign", election + "proclaim", "Proclaim");
@@ -58,6 +59,12 @@ final class JsonRoutes {
         service(name, "auth/role/add", "RoleAdd", "auth/role/get", "RoleGet", "auth/role/list", "RoleList");
         service(name, "auth/role/delete", "RoleDelete", "auth/role/grant", "RoleGrantPermission");
         service(name, "auth/role/revoke", "RoleRevokePermission");
+    }
+
+    private void indexes() {
+        String name = "stelepb.LabelIndex";
+        service(name, "stele/index/create", "IndexCreate", "stele/index/drop", "IndexDrop");
+        service(name, "stele/index/list", "IndexList", "stele/select", "Select", "stele/watch", "SelectWatch");
     }
 
     private void service(String service, String... pathsAndMethods) {

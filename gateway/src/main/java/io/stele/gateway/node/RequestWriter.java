@@ -335,6 +335,15 @@ public final class RequestWriter {
         return this;
     }
 
+    /** Ends a request whose fixed fields were written into {@link #buffer}, up to {@code blockEnd}. */
+    RequestWriter withParts(int blockEnd, ByteString... parts) {
+        limit = blockEnd;
+        for (ByteString part : parts) {
+            writeBytes(part);
+        }
+        return this;
+    }
+
     private void writePut(PutRequest request) {
         put.wrapAndApplyHeader(buffer, limit, header);
         put.correlationId(0).sessionId(0).sequence(0).lease(request.getLease());

@@ -9,12 +9,14 @@ import io.stele.gateway.node.AssemblyBudget;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.NodeConnection;
 import io.stele.gateway.node.ReplyHandler;
+import io.stele.gateway.node.RequestWriter;
 import io.stele.gateway.wire.RangeWriter;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.DirectMemory;
 import io.stele.transport.codec.RangeReplyDecoder;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /**
  * One range, put together from what the node sends in slices.
@@ -42,6 +44,7 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
     private final RangeWriter writer = new RangeWriter(ByteBufAllocator.DEFAULT);
     private final RangeReplyDecoder decoder = new RangeReplyDecoder();
     private RangeRequest request;
+    private UnaryOperator<RequestWriter> write;
     private NodeConnection asked;
     private long correlationId;
     private NodeConnection lane;
@@ -55,6 +58,12 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
     }
 
     void start(RangeRequest range) {
+        start(range, out -> out.range(range));
+    }
+
+    /** For any request that is answered like a range. {@code range} tells how long the answer may be. */
+    void start(RangeRequest range, UnaryOperator<RequestWriter> writeRequest) {
+        write = writeRequest;
         request = range;
         boolean isShort = range.getRangeEnd().isEmpty()
                 || range.getCountOnly()
@@ -72,7 +81,7 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
             lane = node.openLane();
         }
         asked = isShort ? node.connection() : lane;
-        correlationId = asked.call(answer.caller(), node.writer().range(request), this);
+        correlationId = asked.call(answer.caller(), write.apply(node.writer()), this);
         if (lane != null && !answer.isOver()) {
             share = node.budget().begin(this);
         }

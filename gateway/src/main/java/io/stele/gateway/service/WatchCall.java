@@ -10,6 +10,7 @@ import io.stele.gateway.etcdserverpb.WatchResponse;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.NodeConnection;
 import io.stele.gateway.node.ReplyHandler;
+import io.stele.gateway.node.RequestWriter;
 import io.stele.gateway.node.Statuses;
 import io.stele.gateway.wire.EventsWriter;
 import io.stele.gateway.wire.WireMessage;
@@ -25,6 +26,7 @@ import io.stele.transport.codec.WatchProgressReplyDecoder;
 import io.stele.transport.metrics.GrpcCodes;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -59,6 +61,8 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     private final WatchFlow flow;
 
     private int creatingCount;
+    /** Whether the stream is for one watch, and ends with it. */
+    private boolean isForOne;
     /** Of all watches; what several of them wait for counts for each. */
     private long pendingBytes;
 
@@ -84,7 +88,10 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         requireLeader = "true".equals(answer.metadata(LeaderGate.WANTED));
         lane = node.openLane(this);
         flow = new WatchFlow(node, answer, lane);
-        answer.onReady(() -> flow.goOn(pendingBytes));
+        answer.onReady(() -> {
+            flow.goOn(pendingBytes);
+            endIfOver();
+        });
         answer.onCancel(this::leave);
         if (requireLeader) {
             LeaderMonitor.ask(node, failure -> {
@@ -127,9 +134,20 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     public void onEnd() {}
 
     private void create(WatchCreateRequest request) {
-        Watch watch = new Watch(request.getFragment());
+        create(node.writer().watchCreate(request, requireLeader), new Watch(request.getFragment()));
+    }
+
+    /** Creates the stream's only watch. The function writes its request, given whether it requires a leader. */
+    void createOnly(BiFunction<RequestWriter, Boolean, RequestWriter> write) {
+        isForOne = true;
+        if (!answer.isOver()) {
+            create(write.apply(node.writer(), requireLeader), new Watch(false));
+        }
+    }
+
+    private void create(RequestWriter request, Watch watch) {
         creatingCount++;
-        lane.call(answer.caller(), node.writer().watchCreate(request, requireLeader), new ReplyHandler() {
+        lane.call(answer.caller(), request, new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
                 creatingCount--;
@@ -189,7 +207,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
 
     /** A watch that is denied, or is one too many, does not end the other watches of the stream. */
     private void onNotCreated(Status status, long revision, long raftTerm) {
-        if (status.getCode() != Status.Code.RESOURCE_EXHAUSTED && !Statuses.isAuthFailure(status)) {
+        if (isForOne || (status.getCode() != Status.Code.RESOURCE_EXHAUSTED && !Statuses.isAuthFailure(status))) {
             fail(status);
             return;
         }
@@ -355,6 +373,14 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
 
     private void send(WatchResponse.Builder response) {
         flow.send(WireMessage.of(response.build()));
+        endIfOver();
+    }
+
+    private void endIfOver() {
+        if (isForOne && creatingCount == 0 && watches.isEmpty() && flow.isAllSent() && !answer.isOver()) {
+            answer.end();
+            leave();
+        }
     }
 
     private void fail(Status status) {

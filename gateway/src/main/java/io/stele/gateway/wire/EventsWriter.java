@@ -11,7 +11,7 @@ import io.stele.transport.codec.WatchEventDecoder;
  *
  * <pre>
  *   | 0x5A length Event | 0x5A length Event | ...
- *   Event:  | 0x08 type | 0x12 length KeyValue | 0x1A length KeyValue before |
+ *   Event:  | 0x08 type | 0x12 length KeyValue | 0x1A length KeyValue before | 0x20 transition, of selector watches |
  * </pre>
  */
 public final class EventsWriter {
@@ -19,7 +19,10 @@ public final class EventsWriter {
     private static final int TAG_TYPE = 0x08;
     private static final int TAG_PAIR = 0x12;
     private static final int TAG_PREVIOUS = 0x1A;
+    private static final int TAG_TRANSITION = 0x20;
     private static final int TYPE_DELETE = 1;
+    private static final int ENTERED = 1;
+    private static final int LEFT = 2;
 
     private final WireBuffer out;
     private final WatchEventDecoder event = new WatchEventDecoder();
@@ -55,7 +58,8 @@ public final class EventsWriter {
         reply.next(WatchEventDecoder.TEMPLATE_ID);
         event.wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         EventFlagsDecoder flags = event.flags();
-        boolean deleted = flags.deleted();
+        boolean deleted = flags.deleted() || flags.left();
+        int transition = flags.left() ? LEFT : flags.entered() ? ENTERED : 0;
         boolean hasPrevious = flags.previous();
         if (firstRevision == 0) {
             firstRevision = event.modRevision();
@@ -78,13 +82,14 @@ public final class EventsWriter {
                     previous.version(),
                     previous.lease());
         }
-        write(deleted ? TYPE_DELETE : 0, hasPrevious);
+        write(deleted ? TYPE_DELETE : 0, hasPrevious, transition);
     }
 
-    private void write(int type, boolean hasPrevious) {
+    private void write(int type, boolean hasPrevious, int transition) {
         int pairLength = pair.length();
         int previousLength = hasPrevious ? previousPair.length() : 0;
         int length = WireBuffer.fieldLength(type)
+                + WireBuffer.fieldLength(transition)
                 + WireBuffer.bytesLength(pairLength)
                 + WireBuffer.bytesLength(previousLength);
         out.room(1 + WireBuffer.varintLength(length) + length);
@@ -99,5 +104,6 @@ public final class EventsWriter {
             out.varint(previousLength);
             previousPair.write(out);
         }
+        out.field(TAG_TRANSITION, transition);
     }
 }

@@ -1,0 +1,69 @@
+package io.stele.gateway.service;
+
+import io.stele.gateway.call.Answer;
+import io.stele.gateway.call.Method;
+import io.stele.gateway.etcdserverpb.RangeRequest;
+import io.stele.gateway.node.IndexMessages;
+import io.stele.gateway.node.NodeCalls;
+import io.stele.gateway.stelepb.IndexCreateRequest;
+import io.stele.gateway.stelepb.IndexDropRequest;
+import io.stele.gateway.stelepb.IndexListRequest;
+import io.stele.gateway.stelepb.IndexResponse;
+import io.stele.gateway.stelepb.LabelIndexGrpc;
+import io.stele.gateway.stelepb.SelectRequest;
+import io.stele.gateway.stelepb.SelectWatchRequest;
+import io.stele.gateway.wire.WireMarshaller;
+import io.stele.gateway.wire.WireMessage;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Label indexes, label queries and selector watches. */
+public final class IndexService {
+    private final Supplier<NodeCalls> calls;
+
+    public IndexService(Supplier<NodeCalls> calls) {
+        this.calls = calls;
+    }
+
+    public List<Method<?, ?>> methods() {
+        return List.of(
+                Method.of(LabelIndexGrpc.getIndexCreateMethod(), this::create),
+                Method.of(LabelIndexGrpc.getIndexDropMethod(), this::drop),
+                Method.of(LabelIndexGrpc.getIndexListMethod(), this::list),
+                Method.of(WireMarshaller.of(LabelIndexGrpc.getSelectMethod()), this::select));
+    }
+
+    /** Apart from the others, because a watch is not for the {@link LeaderGate}. */
+    public List<Method<?, ?>> watchMethods() {
+        return List.of(Method.of(WireMarshaller.of(LabelIndexGrpc.getSelectWatchMethod()), this::watch));
+    }
+
+    private void create(IndexCreateRequest request, Answer<IndexResponse> answer) {
+        NodeCalls node = calls.get();
+        node.ask(IndexMessages.create(node.writer(), request), answer, IndexMessages::indexes);
+    }
+
+    private void drop(IndexDropRequest request, Answer<IndexResponse> answer) {
+        NodeCalls node = calls.get();
+        node.ask(IndexMessages.drop(node.writer(), request), answer, IndexMessages::indexes);
+    }
+
+    private void list(IndexListRequest unused, Answer<IndexResponse> answer) {
+        NodeCalls node = calls.get();
+        node.ask(IndexMessages.list(node.writer()), answer, IndexMessages::indexes);
+    }
+
+    private void select(SelectRequest request, Answer<WireMessage> answer) {
+        RangeRequest extent = RangeRequest.newBuilder()
+                .setRangeEnd(request.getRangeEnd())
+                .setLimit(request.getLimit())
+                .setCountOnly(request.getCountOnly())
+                .build();
+        new RangeCall(calls.get(), answer).start(extent, out -> IndexMessages.select(out, request));
+    }
+
+    private void watch(SelectWatchRequest request, Answer<WireMessage> answer) {
+        new WatchCall(calls.get(), answer)
+                .createOnly((out, requireLeader) -> IndexMessages.watch(out, request, requireLeader));
+    }
+}
