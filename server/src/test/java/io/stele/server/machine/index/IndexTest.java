@@ -1,7 +1,6 @@
 package io.stele.server.machine.index;
 
 import static io.stele.server.machine.index.IndexRequests.build;
-import static io.stele.server.machine.index.IndexRequests.create;
 import static io.stele.server.machine.index.IndexRequests.drop;
 import static io.stele.server.machine.index.IndexRequests.purge;
 import static io.stele.server.machine.index.IndexRequests.select;
@@ -61,8 +60,8 @@ class IndexTest {
             put("p/" + i, "app", "web");
         }
         fixture.ask(Request.put("p/bad", "not json"));
-        assertNull(apply(create("pods", "p/")));
-        assertNull(apply(create("empty", "q/")));
+        assertNull(apply(IndexRequests.create("pods", "p/")));
+        assertNull(apply(IndexRequests.create("empty", "q/")));
         apply(build(8));
         fixture.checkpoint();
         fixture.restart();
@@ -78,20 +77,20 @@ class IndexTest {
 
     @Test
     void shouldNameTheCauseOfEachRefusal() {
-        assertNull(apply(create("pods", "p/")));
-        assertRefused("index already exists: \"pods\"", create("pods", "q/"));
-        assertRefused("another index: \"pods\" has \"p/\"", create("b", "p/a"));
-        assertRefused("another index: \"pods\" has \"p/\"", create("b", ""));
-        assertRefused("the name \"a\\x0ab\" must", create("a\nb", "q/"));
-        assertRefused("the name \"\" must", create("", "q/"));
-        assertRefused("the prefix is longer than 1024 bytes", create("b", "q".repeat(5000)));
-        assertRefused("must be empty or begin with a slash", create("b", "q/", 1, "labels"));
-        assertRefused("~ must be followed by 0 or 1", create("b", "q/", 1, "/a~"));
-        assertRefused("pointer is longer than 512 bytes", create("b", "q/", 1, "/".repeat(513)));
-        assertRefused("takes no labels pointer", create("b", "q/", 2, "/l"));
-        assertRefused("must be json or kubernetes", create("b", "q/", 0, ""));
+        assertNull(apply(IndexRequests.create("pods", "p/")));
+        assertRefused("index already exists: \"pods\"", IndexRequests.create("pods", "q/"));
+        assertRefused("another index: \"pods\" has \"p/\"", IndexRequests.create("b", "p/a"));
+        assertRefused("another index: \"pods\" has \"p/\"", IndexRequests.create("b", ""));
+        assertRefused("the name \"a\\x0ab\" must", IndexRequests.create("a\nb", "q/"));
+        assertRefused("the name \"\" must", IndexRequests.create("", "q/"));
+        assertRefused("the prefix is longer than 1024 bytes", IndexRequests.create("b", "q".repeat(5000)));
+        assertRefused("must be empty or begin with a slash", IndexRequests.create("b", "q/", 1, "labels"));
+        assertRefused("~ must be followed by 0 or 1", IndexRequests.create("b", "q/", 1, "/a~"));
+        assertRefused("pointer is longer than 512 bytes", IndexRequests.create("b", "q/", 1, "/".repeat(513)));
+        assertRefused("takes no labels pointer", IndexRequests.create("b", "q/", 2, "/l"));
+        assertRefused("must be json or kubernetes", IndexRequests.create("b", "q/", 0, ""));
         assertRefused("index not found: \"b\"", drop("b"));
-        DirectBuffer unknown = create("b", "q/", 3, "");
+        DirectBuffer unknown = IndexRequests.create("b", "q/", 3, "");
         assertEquals(ApiError.INDEX_FORMAT_UNKNOWN, fixture.machine().validate(unknown, 0, unknown.capacity()));
         assertThrows(UnsupportedVersionException.class, () -> apply(unknown));
 
@@ -107,13 +106,13 @@ class IndexTest {
     @Test
     void shouldReuseAnIdOnlyAfterItsEntriesArePurged() {
         for (int i = 1; i <= IndexDescriptor.ID_MAX; i++) {
-            assertNull(apply(create("i" + i, i + "/")));
+            assertNull(apply(IndexRequests.create("i" + i, i + "/")));
             put(i + "/a", "app", "web");
         }
         assertNull(apply(drop("i255")));
-        assertRefused("too many indexes: the limit is 255", create("more", "255/"));
+        assertRefused("too many indexes: the limit is 255", IndexRequests.create("more", "255/"));
         apply(purge(100));
-        assertNull(apply(create("more", "255/")));
+        assertNull(apply(IndexRequests.create("more", "255/")));
         apply(build(100));
         assertEquals(1, ((Reply.Range) read(select("255/", "2550", "app=web")).finish()).count());
         fixture.check();
@@ -122,7 +121,7 @@ class IndexTest {
     /** A slice has a fixed number of steps, so one slice proves that the query did not walk the keys. */
     @Test
     void shouldReadOnlyTheKeysThatPostingsName() {
-        apply(create("pods", "p/"));
+        apply(IndexRequests.create("pods", "p/"));
         for (int i = 0; i < 2000; i++) {
             put("p/" + i, "state", "pending");
             String rare = i % 400 == 0 ? ",\"canary\":\"" + i + "\"" : "";
@@ -157,7 +156,7 @@ class IndexTest {
 
     @Test
     void shouldWriteNothingWhenTheLabelsStayOrTheKeyIsOutside() {
-        apply(create("pods", "p/"));
+        apply(IndexRequests.create("pods", "p/"));
         put("p/a", "app", "web");
         List<String> entries = entries();
         put("p/a", "app", "web");
@@ -168,7 +167,7 @@ class IndexTest {
 
     @Test
     void shouldBoundTheEntriesOfAKeyWithManyLabelsOrALongName() {
-        apply(create("all", ""));
+        apply(IndexRequests.create("all", ""));
         String labels =
                 IntStream.range(0, 5000).mapToObj(i -> "\"n" + i + "\":\"v\"").collect(Collectors.joining(","));
         fixture.ask(Request.put("p/many", "{\"l\":{" + labels + "}}"));
@@ -183,7 +182,7 @@ class IndexTest {
 
     @Test
     void shouldFindEachKindOfDamageInACheckAndInAReceivedState() {
-        apply(create("pods", "p/"));
+        apply(IndexRequests.create("pods", "p/"));
         put("p/a", "app", "db");
         put("p/a", "app", "web");
         BTree tree = fixture.store().tree(TreeIds.INDEXES);
@@ -213,7 +212,7 @@ class IndexTest {
 
     @Test
     void shouldSurviveARestoreWithLaterRevisions() {
-        apply(create("pods", "p/"));
+        apply(IndexRequests.create("pods", "p/"));
         put("p/a", "app", "db");
         put("p/a", "app", "web");
         MachineRestore.begin(fixture.store(), List.of(new MemberRecord(1, "a", List.of(), List.of())), 1000, true);
@@ -228,7 +227,7 @@ class IndexTest {
 
     @Test
     void shouldChargeOnlyIndexedDeletionsForIndexPages() {
-        apply(create("pods", "p/"));
+        apply(IndexRequests.create("pods", "p/"));
         put("p/a", "app", "web");
         assertEquals(0, removalBytes(Request.deleteRange("a", "p/")));
         assertEquals(0, removalBytes(Request.deleteRange("p0", "\0")));
