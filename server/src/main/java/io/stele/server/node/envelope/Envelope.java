@@ -30,6 +30,7 @@ public final class Envelope {
     private static final int FOOTPRINT_BYTES = 416;
 
     private static final int UNUSED_TOKEN_LENGTH_MAX = 64;
+    private static final long NOT_AUTHORIZED = -1;
     private static final int STAGE_COUNT = Stage.values().length;
 
     private final UnsafeBuffer head = new UnsafeBuffer(new byte[HEAD_LENGTH]);
@@ -52,6 +53,7 @@ public final class Envelope {
     private long receivedNs;
     private long stageBeganNs;
     private long deadlineNs;
+    private long authorizedIndex;
 
     /** Begins a request that arrived at {@code nowNs}. */
     public Envelope open(Origin from, long connection, DirectBuffer request, int at, int requestLength, long nowNs) {
@@ -60,6 +62,7 @@ public final class Envelope {
         origin = from;
         caller = Caller.ANONYMOUS;
         principal = from == Origin.INTERNAL ? Principal.INTERNAL : Principal.ANONYMOUS;
+        authorizedIndex = NOT_AUTHORIZED;
         connectionId = connection;
         correlationId = ReplySplitter.correlationId(request, at);
         buffer = request;
@@ -99,6 +102,16 @@ public final class Envelope {
     /** Sets the result of authentication. */
     public void authenticated(Principal value) {
         principal = value;
+        authorizedIndex = NOT_AUTHORIZED;
+    }
+
+    /** Records that the state at this applied index allows the request. */
+    public void authorizedAt(long appliedIndex) {
+        authorizedIndex = appliedIndex;
+    }
+
+    public boolean isAuthorizedAt(long appliedIndex) {
+        return authorizedIndex == appliedIndex;
     }
 
     public Envelope listener(ReplyListener value) {

@@ -69,9 +69,17 @@ final class AccessControl implements AutoCloseable {
 
     /** Why the state denies an authenticated request now; null if it allows it. */
     static ApiError denial(StateView state, Envelope request) {
-        return state.machine()
+        long appliedIndex = state.machine().appliedIndex();
+        if (request.isAuthorizedAt(appliedIndex)) {
+            return null; // the authorizer depends on nothing but the state
+        }
+        ApiError denial = state.machine()
                 .authorizer()
                 .check(request.principal(), request.type(), request.buffer(), request.offset(), request.length());
+        if (denial == null) {
+            request.authorizedAt(appliedIndex);
+        }
+        return denial;
     }
 
     void startThreads(Wakeable node) {
