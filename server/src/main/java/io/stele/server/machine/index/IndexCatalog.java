@@ -177,7 +177,7 @@ public final class IndexCatalog {
 
     /** Frees the ID of a dropped index that has no entries left. */
     void remove(Index index) {
-        definitionOf(index).remove();
+        tree.remove(definitionOf(index).get());
         byId[index.id] = null;
         refresh();
     }

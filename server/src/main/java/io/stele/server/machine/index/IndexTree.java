@@ -30,6 +30,7 @@ final class IndexTree {
     private int keyLength;
     private boolean isCounted;
     private boolean isInDigest;
+    private boolean isFound;
 
     IndexTree(PageStore store, Stamp stamp, StateDigest digest) {
         tree = store.tree(TreeIds.INDEXES);
@@ -59,8 +60,19 @@ final class IndexTree {
         return tree.get(key, 0, keyLength, value) ? value : null;
     }
 
+    /** Like {@link #get}, for a {@link #putSought} that may come next and need not search again. */
+    Slice seekForPut() {
+        isFound = tree.seekForPut(key, 0, keyLength, value);
+        return isFound ? value : null;
+    }
+
     void put(DirectBuffer newValue, int length) {
-        if (tree.seekForPut(key, 0, keyLength, value)) {
+        seekForPut();
+        putSought(newValue, length);
+    }
+
+    void putSought(DirectBuffer newValue, int length) {
+        if (isFound) {
             onRemoved(value);
         }
         tree.putSought(newValue, 0, length, isCounted);
@@ -74,13 +86,18 @@ final class IndexTree {
         put(EMPTY, 0);
     }
 
-    /** Removes an entry that must exist. */
-    void remove() {
-        if (get() == null) {
+    /** Removes an entry that must exist. {@code stored} is its value, as just read. */
+    void remove(Slice stored) {
+        if (stored != null) {
+            onRemoved(stored);
+        }
+        if (!tree.remove(key, 0, keyLength)) {
             throw new IllegalStateException("the index entry " + Quoted.of(key, 0, keyLength) + " is missing");
         }
-        onRemoved(value);
-        tree.remove(key, 0, keyLength);
+    }
+
+    void removePosting() {
+        remove(value.wrap(EMPTY, 0, 0));
     }
 
     /** Removes the first entry of an index; false if it has none. */
@@ -92,7 +109,7 @@ final class IndexTree {
         Slice first = cursor.key();
         int header = IndexDescriptor.HEADER_LENGTH;
         at(id, IndexDescriptor.term(first), first.buffer(), first.offset() + header, first.length() - header)
-                .remove();
+                .remove(cursor.value());
         return true;
     }
 

@@ -52,12 +52,12 @@ final class IndexWriter implements KeyObserver {
                 index.source(), version.buffer(), version.valueOffset(), version.valueLength(), labels);
         after.encode(revision, isParsed, labels, length - index.prefixLength());
         Slice stored =
-                tree.at(index, IndexDescriptor.RECORDS, key, offset, length).get();
+                tree.at(index, IndexDescriptor.RECORDS, key, offset, length).seekForPut();
         if (stored != null && after.hasContentOf(stored)) {
             return 0;
         }
         before.load(stored);
-        tree.put(after.buffer(), after.length());
+        tree.putSought(after.buffer(), after.length());
         return 1 + replacePostings(index, key, offset, length, revision);
     }
 
@@ -69,7 +69,7 @@ final class IndexWriter implements KeyObserver {
         }
         before.load(stored);
         after.load(null);
-        tree.remove();
+        tree.remove(stored);
         replacePostings(index, key, offset, length, revision);
     }
 
@@ -79,7 +79,7 @@ final class IndexWriter implements KeyObserver {
         boolean hasLostPosting = false;
         for (int i = 0; i < beforeCount; i++) {
             if (!after.hasTerm(before.term(i), afterCount)) {
-                tree.at(index, before.term(i), key, offset, length).remove();
+                tree.at(index, before.term(i), key, offset, length).removePosting();
                 hasLostPosting = true;
             }
         }
@@ -104,7 +104,7 @@ final class IndexWriter implements KeyObserver {
         if (mayHaveMarker) {
             Slice stored = tree.atMarker(key, offset, length).get();
             if (stored != null && IndexDescriptor.markerRevision(stored) <= revision) {
-                tree.remove();
+                tree.remove(stored);
             }
         }
     }

@@ -24,6 +24,7 @@ final class JsonLabels {
     boolean read(LabelSource from, Labels into) {
         source = from;
         labels = into;
+        scanner.reset();
         return follow(scanner.whitespace(0), 0) == text.capacity() && !isWrongType;
     }
 

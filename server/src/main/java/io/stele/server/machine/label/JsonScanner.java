@@ -2,6 +2,8 @@ package io.stele.server.machine.label;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.HexFormat;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -15,6 +17,16 @@ final class JsonScanner {
     /** Nested objects and arrays. Kubernetes refuses more than 10,000. */
     static final int DEPTH_MAX = 16_384;
 
+    // Kinds of token, as bits.
+    private static final int NOTHING = 0;
+    private static final int VALUE = 1;
+    private static final int NAME = 2;
+    private static final int COLON = 4;
+    private static final int COMMA = 8;
+    private static final int CLOSER = 16;
+    /** The kinds of token that each byte can begin. */
+    private static final byte[] TOKENS = tokens();
+
     private static final long ONES = 0x0101_0101_0101_0101L;
     private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
     private static final String ESCAPES = "\"\\/bfnrt";
@@ -22,22 +34,51 @@ final class JsonScanner {
     private static final int UNICODE_ESCAPE_LENGTH = 6;
     private static final int REPLACEMENT_CHARACTER = 0xFFFD;
 
+    static final int WINDOW_LENGTH = 4096;
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, LITTLE_ENDIAN);
+
     private final UnsafeBuffer text;
+    /** A copy of a part of the text and then a zero byte, which stops every loop without a test for the end. */
+    private final byte[] window = new byte[WINDOW_LENGTH + Long.BYTES];
     /** The closing bracket of each container that {@link #value} is in. */
     private final byte[] closers = new byte[DEPTH_MAX];
+
+    private int windowOffset;
+    private int windowLength;
 
     JsonScanner(UnsafeBuffer text) {
         this.text = text;
     }
 
+    /** Must be called when the buffer holds another text. */
+    void reset() {
+        moveWindow(0);
+    }
+
     /** The byte at an offset, or -1 beyond the text. */
     int peek(int at) {
-        return at < text.capacity() ? text.getByte(at) & 0xFF : -1;
+        int index = at - windowOffset;
+        return index >= 0 && index < windowLength ? window[index] & 0xFF : peekOutsideWindow(at);
+    }
+
+    private int peekOutsideWindow(int at) {
+        if (at >= text.capacity()) {
+            return -1;
+        }
+        moveWindow(at);
+        return window[0] & 0xFF;
+    }
+
+    private void moveWindow(int offset) {
+        windowOffset = offset;
+        windowLength = Math.min(WINDOW_LENGTH, text.capacity() - offset);
+        text.getBytes(offset, window, 0, windowLength);
+        window[windowLength] = 0;
     }
 
     int whitespace(int from) {
         int at = from;
-        for (int c = peek(at); c <= ' ' && (c == ' ' || c == '\n' || c == '\t' || c == '\r'); c = peek(at)) {
+        while (isWhitespace(peek(at))) {
             at++;
         }
         return at;
@@ -45,45 +86,81 @@ final class JsonScanner {
 
     /** A punctuation mark with the whitespace around it. */
     int mark(int from, char mark) {
-        int at = whitespace(from);
+        int at = peek(from) == mark ? from : whitespace(from);
         return peek(at) == mark ? whitespace(at + 1) : BAD;
     }
 
-    /** Any value, which lies within {@code outerDepth} containers, and the whitespace behind it. */
+    /**
+     * Any value, which lies within {@code outerDepth} containers, and the whitespace behind it. One pass of the loop
+     * takes one token.
+     */
     int value(int from, int outerDepth) {
-        int at = from;
+        byte[] bytes = window;
+        int index = indexOf(from);
         int depth = outerDepth;
-        while (at != BAD) {
-            int first = peek(at);
-            if (first == '{' || first == '[') {
-                if (depth == DEPTH_MAX) {
-                    return BAD;
-                }
-                closers[depth++] = (byte) (first == '{' ? '}' : ']');
-                at = whitespace(at + 1);
-                if (peek(at) != closers[depth - 1]) {
-                    at = first == '{' ? mark(string(at), ':') : at;
-                    continue;
-                }
+        int expected = VALUE;
+        while (expected != NOTHING && index >= 0) {
+            int c = bytes[index] & 0xFF;
+            int allowed = expected & TOKENS[c];
+            if (c == '"' && allowed != NOTHING) {
+                int stop = plainEnd(bytes, index + 1);
+                index = bytes[stop] == '"' ? stop + 1 : indexOf(string(windowOffset + index));
+                expected = allowed == NAME ? COLON : after(depth, outerDepth);
+            } else if (allowed == COLON) {
+                index++;
+                expected = VALUE;
+            } else if (allowed == COMMA) {
+                index++;
+                expected = closers[depth - 1] == '}' ? NAME : VALUE;
+            } else if (allowed == VALUE && c != '{' && c != '[') {
+                index = indexOf(scalar(windowOffset + index, c));
+                expected = after(depth, outerDepth);
+            } else if (allowed == VALUE && depth < DEPTH_MAX) {
+                index++;
+                closers[depth++] = (byte) (c == '{' ? '}' : ']');
+                expected = CLOSER | (c == '{' ? NAME : VALUE);
+            } else if (allowed == CLOSER && c == closers[depth - 1]) {
+                index++;
+                expected = after(--depth, outerDepth);
+            } else if (isWhitespace(c)) {
+                index++;
             } else {
-                at = whitespace(scalar(at, first));
+                index = index == windowLength && peek(windowOffset + index) >= 0 ? 0 : -1; // peek moves the window
             }
-            while (depth > outerDepth && peek(at) == closers[depth - 1]) {
-                depth--;
-                at = whitespace(at + 1);
-            }
-            if (depth == outerDepth) {
-                return at;
-            }
-            at = mark(at, ',');
-            at = closers[depth - 1] == '}' ? mark(string(at), ':') : at;
         }
-        return BAD;
+        return index < 0 ? BAD : whitespace(windowOffset + index);
+    }
+
+    /** Where an offset is in the window, which is moved if necessary; -1 for {@link #BAD}. */
+    private int indexOf(int at) {
+        if (at != BAD && (at < windowOffset || at > windowOffset + windowLength)) {
+            moveWindow(at);
+        }
+        return at == BAD ? -1 : at - windowOffset;
+    }
+
+    /** What may follow a value. */
+    private static int after(int depth, int outerDepth) {
+        return depth == outerDepth ? NOTHING : COMMA | CLOSER;
+    }
+
+    private static byte[] tokens() {
+        byte[] tokens = new byte[256];
+        "{[tfn-0123456789".chars().forEach(c -> tokens[c] = VALUE);
+        tokens['"'] = VALUE | NAME;
+        tokens[':'] = COLON;
+        tokens[','] = COMMA;
+        tokens['}'] = CLOSER;
+        tokens[']'] = CLOSER;
+        return tokens;
+    }
+
+    private static boolean isWhitespace(int c) {
+        return c <= ' ' && (c == ' ' || c == '\n' || c == '\t' || c == '\r');
     }
 
     private int scalar(int at, int first) {
         return switch (first) {
-            case '"' -> string(at);
             case 't' -> literal(at, "true");
             case 'f' -> literal(at, "false");
             case 'n' -> literal(at, "null");
@@ -114,7 +191,7 @@ final class JsonScanner {
 
     private int digits(int from) {
         int at = from;
-        while (peek(at) >= '0' && peek(at) <= '9') {
+        for (int c = peek(at); c >= '0' && c <= '9'; c = peek(at)) {
             at++;
         }
         return at == from ? BAD : at;
@@ -137,22 +214,29 @@ final class JsonScanner {
         return peek(at) == '"' ? at + 1 : BAD;
     }
 
-    /** Up to the next quote, backslash or control character. Most bytes of a value pass here, eight at a time. */
+    /** Up to the next quote, backslash or control character, or the end of the text. */
     private int plainText(int from) {
-        int at = from;
-        for (int last = text.capacity() - Long.BYTES; at <= last; at += Long.BYTES) {
-            long word = text.getLong(at, LITTLE_ENDIAN);
+        int stop = plainEnd(window, indexOf(from));
+        while (stop == windowLength && windowOffset + stop < text.capacity()) {
+            moveWindow(windowOffset + stop);
+            stop = plainEnd(window, 0);
+        }
+        return windowOffset + stop;
+    }
+
+    /** The same within the window. Most bytes of a value pass here, eight at a time. */
+    private static int plainEnd(byte[] bytes, int from) {
+        int index = from;
+        while (true) {
+            long word = (long) LONGS.get(bytes, index);
             // A byte that is less than what is subtracted borrows into its high bit. The lowest such bit is exact.
             long borrows = ((word ^ (ONES * '"')) - ONES) | ((word ^ (ONES * '\\')) - ONES) | (word - ONES * ' ');
             long stops = borrows & ~word & HIGH_BITS;
             if (stops != 0) {
-                return at + Long.numberOfTrailingZeros(stops) / Byte.SIZE;
+                return index + (Long.numberOfTrailingZeros(stops) >>> 3);
             }
+            index += Long.BYTES;
         }
-        for (int c = peek(at); c >= ' ' && c != '"' && c != '\\'; c = peek(at)) {
-            at++;
-        }
-        return at;
     }
 
     /** The UTF-16 code unit of the escape at an offset; negative if there is none. */

@@ -21,7 +21,7 @@ public final class MachineLimits {
     private int scanRowsPerSlice = 4096;
     private int sortedRowsMax = 4 * 1024 * 1024;
     private int countedChangesMax = 8192;
-    private int indexSliceEntries = 1024;
+    private int indexSliceEntries = 512;
     private long keySeed;
     private int featureLevelMax = Stamp.FEATURE_LEVEL_MAX;
     private String clusterVersion = "3.7.0";

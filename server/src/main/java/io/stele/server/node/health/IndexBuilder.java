@@ -23,7 +23,7 @@ public final class IndexBuilder {
     private static final Logger LOG = LoggerFactory.getLogger(IndexBuilder.class);
 
     /** Values that one slice parses: with its entries, a few milliseconds. */
-    private static final int SLICE_BYTES = 1024 * 1024;
+    private static final int SLICE_BYTES = 512 * 1024;
     /** After a slice that other writes queued behind. */
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(4);
     /** After a refusal, such as for an alarm or a full disk. */

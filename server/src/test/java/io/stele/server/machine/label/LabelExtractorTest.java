@@ -76,6 +76,17 @@ class LabelExtractorTest {
     }
 
     @Test
+    void shouldEndAtAnyDistanceFromTheEndOfTheWindow() {
+        for (int length = JsonScanner.WINDOW_LENGTH - 40; length < JsonScanner.WINDOW_LENGTH + 10; length++) {
+            String head = "{'l':{'a':'1'},'x':['" + "v".repeat(length);
+            assertEquals("{a=1}", json("/l", head + "\\n',1]}"));
+            for (String tail : List.of("", "\\", "\\u00", "'", "',", "',tr", "']", "\0']}", "'\0]}", "']}\0")) {
+                assertEquals("null", json("/l", head + tail), length + tail);
+            }
+        }
+    }
+
+    @Test
     void shouldKeepItsLimits() {
         int arrays = JsonScanner.DEPTH_MAX - 1;
         assertEquals("{a=1}", json("", "{'a':'1','x':" + "[".repeat(arrays) + "]".repeat(arrays) + "}"));
@@ -102,6 +113,8 @@ class LabelExtractorTest {
                 String next = String.valueOf(alphabet.charAt(random.nextInt(alphabet.length())));
                 mutant.replace(at, at + random.nextInt(3), random.nextBoolean() ? next : "");
             }
+            // The scanner's window ends anywhere in the text.
+            mutant.insert(0, " ".repeat(i % 4 == 0 ? JsonScanner.WINDOW_LENGTH - random.nextInt(text.length()) : 0));
             Map<String, String> expected = withJackson(mutant.toString());
             assertEquals(expected, extract(KUBERNETES, mutant.toString().getBytes(UTF_8)), mutant::toString);
             parsed += expected == null ? 0 : 1;
