@@ -1,5 +1,6 @@
 package io.stele.server.node;
 
+import io.stele.transport.LongBuffer;
 import io.stele.server.machine.kv.ReplyEncoder;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.diagnostics.Diagnostics;
@@ -22,10 +23,13 @@ final class Applier {
     private final Completions completions;
     private final CycleTime time;
     private final Diagnostics diagnostics;
+    private final Runnable betweenLongSteps;
     private final EntryView entry = new EntryView();
     private long committedTo;
 
-    Applier(ReplicatedLog log, StateStore state, Completions completions, CycleTime time, Diagnostics diagnostics) {
+    /** {@code betweenLongSteps}: keeps heartbeats going while a long entry or reply is copied. */
+    Applier(ReplicatedLog log, StateStore state, Completions completions, CycleTime time, Diagnostics diagnostics, Runnable betweenLongSteps) {
+        this.betweenLongSteps = betweenLongSteps;
         this.log = log;
         this.state = state;
         this.completions = completions;
@@ -65,10 +69,23 @@ final class Applier {
     /** Returns whether a client of this member waited for the entry. */
     private boolean apply(long logIndex) {
         log.read(logIndex, entry);
+        boolean isLong = entry.length() > LongBuffer.HEAP_LENGTH_MAX;
+        if (isLong) {
+            do {
+                betweenLongSteps.run();
+            } while (state.growFor(entry.length()));
+        }
         ReplyEncoder reply = completions.beforeApply(logIndex, entry.term());
         state.apply(logIndex, entry, reply);
+        isLong |= reply != null && reply.length() > LongBuffer.HEAP_LENGTH_MAX;
         if (reply != null) {
+            if (isLong) {
+                betweenLongSteps.run();
+            }
             completions.afterApply(entry, time.nanoTime());
+        }
+        if (isLong) {
+            betweenLongSteps.run();
         }
         return reply != null;
     }

@@ -87,7 +87,7 @@ public final class NodeAgent implements Agent {
         SnapshotSenders snapshots = new SnapshotSenders(config, log, state, peers, nowNs);
         sender = new RaftSender(
                 log, state, peers, snapshots, diagnostics.counters().roundTrips());
-        applier = new Applier(log, state, pipeline.completions(), time, diagnostics);
+        applier = new Applier(log, state, pipeline.completions(), time, diagnostics, this::yieldBetweenLongSteps);
         provisionalPeers = new ProvisionalPeers(raft, state, peers);
         handshake = new IncarnationHandshake(config, superblock, log, state, peers, provisionalPeers, nowNs);
         corruptionCheck = new CorruptionCheck(
@@ -222,15 +222,30 @@ public final class NodeAgent implements Agent {
 
     /** Ticks Raft and handles heartbeats and votes during a long apply, so that a slow entry causes no election. */
     private void yieldDuringApply() {
-        if (time.source().nanoTime() - time.nanoTime() < tickNs) {
-            return;
+        if (time.source().nanoTime() - time.nanoTime() >= tickNs) {
+            pollAndTick();
         }
+    }
+
+    private void pollAndTick() {
         long nowNs = time.advance();
         traffic.pollControlMessages();
         advanceDurableIndex(nowNs);
         tick(nowNs);
         log.drain(logOutput);
         peers.flush();
+    }
+
+    /** Likewise between the copies of a long entry. Each may take many ticks, so a leader sends a heartbeat at once. */
+    private void yieldBetweenLongSteps() {
+        long nowNs = time.source().nanoTime();
+        health.onLongEntry(nowNs);
+        if (raft.isLeader() && nowNs - nextTickNs >= tickNs) {
+            for (int i = 1; i < NodeConfig.TICKS_PER_HEARTBEAT; i++) {
+                log.tick();
+            }
+        }
+        pollAndTick();
     }
 
     /** Whether the failure is a damaged page, of which another voter has a copy. */

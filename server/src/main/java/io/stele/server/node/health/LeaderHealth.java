@@ -31,6 +31,9 @@ public final class LeaderHealth {
     /** A process that has just begun stands still for its own reasons: code is loaded and compiled. */
     static final long WARM_UP_NS = TimeUnit.SECONDS.toNanos(15);
 
+    /** Long entries stall every member alike, and so do the replies and watch events that follow them. */
+    private static final long AFTER_LONG_ENTRY_NS = TimeUnit.SECONDS.toNanos(5);
+
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long NEVER = Long.MIN_VALUE;
 
@@ -41,7 +44,7 @@ public final class LeaderHealth {
     private final long stallNs;
     private final long leaderlessMaxNs;
     private final long[] stalls = new long[STALLS_MAX];
-    private final long beganNs;
+    private long stallsCountFromNs;
     private int stallCount;
     private long lastNs = NEVER;
     private long waitingSinceNs = NEVER;
@@ -58,7 +61,7 @@ public final class LeaderHealth {
         this.handshake = handshake;
         stallNs = electionTimeoutNs / 2;
         leaderlessMaxNs = 3 * electionTimeoutNs;
-        beganNs = nowNs;
+        stallsCountFromNs = nowNs + WARM_UP_NS;
         ledNs = nowNs;
         lastDurable = log.fsyncMark();
     }
@@ -72,6 +75,12 @@ public final class LeaderHealth {
         watchForces(nowNs);
         raft.fitness(fitness(nowNs));
         return 0;
+    }
+
+    public void onLongEntry(long nowNs) {
+        if (nowNs + AFTER_LONG_ENTRY_NS - stallsCountFromNs > 0) {
+            stallsCountFromNs = nowNs + AFTER_LONG_ENTRY_NS;
+        }
     }
 
     private Fitness fitness(long nowNs) {
@@ -93,7 +102,7 @@ public final class LeaderHealth {
             waitingSinceNs = later(waitingSinceNs, gapNs);
             slowSinceNs = later(slowSinceNs, gapNs);
         }
-        if (gapNs >= stallNs && nowNs - beganNs >= WARM_UP_NS) {
+        if (gapNs >= stallNs && nowNs - stallsCountFromNs >= 0) {
             stalls[stallCount++ % STALLS_MAX] = nowNs;
         }
     }
