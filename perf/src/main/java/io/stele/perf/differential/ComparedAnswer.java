@@ -11,7 +11,6 @@ import io.stele.gateway.etcdserverpb.Member;
 import io.stele.gateway.etcdserverpb.MemberAddResponse;
 import io.stele.gateway.etcdserverpb.MemberListResponse;
 import io.stele.gateway.etcdserverpb.MemberRemoveResponse;
-import io.stele.gateway.etcdserverpb.MemberUpdateResponse;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
@@ -82,8 +81,6 @@ final class ComparedAnswer {
             return roles(list.getMembersList());
         } else if (response instanceof MemberAddResponse added) {
             return List.of(roles(List.of(added.getMember())), roles(added.getMembersList()));
-        } else if (response instanceof MemberUpdateResponse updated) {
-            return roles(updated.getMembersList());
         } else if (response instanceof MemberRemoveResponse removed) {
             return roles(removed.getMembersList());
         }

@@ -49,21 +49,22 @@ final class OperatorRequests {
                         .build());
     }
 
-    /** Adds, moves and removes a learner at two unused ports. Each step takes the learner's ID. */
+    /**
+     * Adds and removes a learner, given two unused ports. Each step takes the learner's ID. There is no update: it
+     * turns a learner of etcd 3.5 into a voter.
+     */
     static List<LongFunction<Message>> learner(int[] ports) {
-        Message add = MemberAddRequest.newBuilder()
+        MemberAddRequest add = MemberAddRequest.newBuilder()
                 .addPeerURLs("http://127.0.0.1:" + ports[0])
                 .setIsLearner(true)
                 .build();
         List<LongFunction<Message>> changes = List.of(
                 id -> add,
-                id -> add,
-                id -> MemberPromoteRequest.newBuilder().setID(id).build(),
-                id -> MoveLeaderRequest.newBuilder().setTargetID(id).build(),
-                id -> MemberUpdateRequest.newBuilder()
-                        .setID(id)
+                id -> add.toBuilder()
                         .addPeerURLs("http://127.0.0.1:" + ports[1])
                         .build(),
+                id -> MemberPromoteRequest.newBuilder().setID(id).build(),
+                id -> MoveLeaderRequest.newBuilder().setTargetID(id).build(),
                 id -> MemberRemoveRequest.newBuilder().setID(id).build());
         return changes.stream()
                 .flatMap(change -> Stream.<LongFunction<Message>>of(change, id -> AlarmRequest.getDefaultInstance()))
