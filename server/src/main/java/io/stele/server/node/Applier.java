@@ -1,6 +1,5 @@
 package io.stele.server.node;
 
-import io.stele.transport.LongBuffer;
 import io.stele.server.machine.kv.ReplyEncoder;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.diagnostics.Diagnostics;
@@ -8,6 +7,7 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.request.Completions;
 import io.stele.server.node.state.StateStore;
 import io.stele.storage.wal.EntryView;
+import io.stele.transport.LongBuffer;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
@@ -28,7 +28,13 @@ final class Applier {
     private long committedTo;
 
     /** {@code betweenLongSteps}: keeps heartbeats going while a long entry or reply is copied. */
-    Applier(ReplicatedLog log, StateStore state, Completions completions, CycleTime time, Diagnostics diagnostics, Runnable betweenLongSteps) {
+    Applier(
+            ReplicatedLog log,
+            StateStore state,
+            Completions completions,
+            CycleTime time,
+            Diagnostics diagnostics,
+            Runnable betweenLongSteps) {
         this.betweenLongSteps = betweenLongSteps;
         this.log = log;
         this.state = state;
