@@ -225,7 +225,7 @@ final class ClusterOptions {
         if (workload.hasIndexes) {
             SplittableRandom random = dice.stream(Decision.OPTIONS, 24, member);
             limits.indexSliceEntries((int) Dice.logUniform(random, 1, 50))
-                    .scanRowsPerSlice((int) Dice.logUniform(random, 1, 100));
+                    .selectStepsPerSlice((int) Dice.logUniform(random, 1, 100));
         }
         return once == null ? limits : limits.sessionsMax(once.sessionsMax);
     }

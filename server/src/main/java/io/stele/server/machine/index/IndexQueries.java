@@ -71,7 +71,7 @@ public final class IndexQueries {
 
     void runSlice(SelectScan scan, ReplyEncoder reply, int bytes) {
         if (slice == null) {
-            slice = new SelectSlice(tree, space, limits.scanRowsPerSlice());
+            slice = new SelectSlice(tree, space, limits.selectStepsPerSlice());
         }
         slice.run(scan, reply, bytes);
     }

@@ -21,6 +21,7 @@ public final class MachineLimits {
     private int scanRowsPerSlice = 4096;
     private int sortedRowsMax = 4 * 1024 * 1024;
     private int countedChangesMax = 8192;
+    private int selectStepsPerSlice = 4096;
     private int indexSliceEntries = 512;
     private long keySeed;
     private int featureLevelMax = Stamp.FEATURE_LEVEL_MAX;
@@ -105,6 +106,16 @@ public final class MachineLimits {
     public MachineLimits indexSliceEntries(int entries) {
         indexSliceEntries = entries;
         return this;
+    }
+
+    /** Keys and postings that one slice of a label query looks at. */
+    public MachineLimits selectStepsPerSlice(int steps) {
+        selectStepsPerSlice = steps;
+        return this;
+    }
+
+    public int selectStepsPerSlice() {
+        return selectStepsPerSlice;
     }
 
     public int indexSliceEntries() {

@@ -55,7 +55,7 @@ class IndexPropertyTest {
         random = new Random(seed);
         workload = new LabelWorkload(random);
         log.clear();
-        MachineLimits limits = new MachineLimits().scanRowsPerSlice(1 << (seed % 8));
+        MachineLimits limits = new MachineLimits().selectStepsPerSlice(1 << (seed % 8));
         try (MachineFixture first = new MachineFixture(limits, HeapKeyIndex::new);
                 MachineFixture second = new MachineFixture()) {
             member = first;

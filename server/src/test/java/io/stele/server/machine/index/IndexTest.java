@@ -43,7 +43,7 @@ class IndexTest {
     private static final int ROWS_PER_SLICE = 50;
 
     private final MachineFixture fixture =
-            new MachineFixture(new MachineLimits().scanRowsPerSlice(ROWS_PER_SLICE), HeapKeyIndex::new);
+            new MachineFixture(new MachineLimits().selectStepsPerSlice(ROWS_PER_SLICE), HeapKeyIndex::new);
 
     IndexTest() {
         apply(AuthRequests.level(FeatureLevel.INDEXES));
