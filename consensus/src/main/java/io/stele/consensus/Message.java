@@ -226,6 +226,7 @@ public final class Message {
         return switch (type) {
             case PRE_VOTE, VOTE -> " transfer";
             case APPEND -> " answer";
+            case HEARTBEAT -> " stuck";
             case HEARTBEAT_REPLY -> " unfit";
             default -> " refused";
         };

@@ -1,6 +1,7 @@
 package io.stele.server.node;
 
 import io.stele.consensus.Message;
+import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
 import io.stele.consensus.membership.Membership;
 import io.stele.server.node.agent.CycleTime;
@@ -338,6 +339,9 @@ public final class NodeAgent implements Agent {
 
         @Override
         public void send(Message message) {
+            if (message.type() == MessageType.HEARTBEAT) {
+                message.flag(diagnostics.cannotCommit()); // for health checks: Raft ignores it in every release
+            }
             sender.send(message, time.nanoTime());
         }
 

@@ -3,6 +3,7 @@ package io.stele.server.node;
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
+import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.diagnostics.LeadershipLog;
 import io.stele.server.node.diagnostics.PeerMonitor;
 import io.stele.server.node.health.CorruptionCheck;
@@ -60,6 +61,7 @@ final class PeerTraffic implements PeerHandler {
     private final RequestPipeline pipeline;
     private final NanoClock time;
     private final RoundTrips roundTrips;
+    private final Diagnostics diagnostics;
     private final PeerMonitor monitor;
     private final LeadershipLog leadership;
     private final MessageReader reader = new MessageReader();
@@ -92,7 +94,8 @@ final class PeerTraffic implements PeerHandler {
         pipeline = owners.pipeline();
         time = owners.time();
         roundTrips = owners.diagnostics().counters().roundTrips();
-        monitor = owners.diagnostics().peerMonitor();
+        diagnostics = owners.diagnostics();
+        monitor = diagnostics.peerMonitor();
         leadership = owners.diagnostics().leadership();
         nextStrangerNs = time.nanoTime();
     }
@@ -165,6 +168,9 @@ final class PeerTraffic implements PeerHandler {
         if (!peers.isInRemovalGrace(message.from()) || message.from() == raft.leaderId()) {
             leadership.onMessage(message, nowNs);
             log.step(message);
+            if (message.type() == MessageType.HEARTBEAT && message.from() == raft.leaderId()) {
+                diagnostics.onHeartbeat(message.flag());
+            }
         } else if (message.type() == MessageType.PRE_VOTE || message.type() == MessageType.VOTE) {
             tellRemoved(message, nowNs);
         }

@@ -58,6 +58,15 @@ public final class Diagnostics {
         return leadership;
     }
 
+    public boolean cannotCommit() {
+        return quorum.problem() != null;
+    }
+
+    /** See {@link QuorumMonitor#onHeartbeat}. */
+    public void onHeartbeat(boolean leaderCannotCommit) {
+        quorum.onHeartbeat(leaderCannotCommit);
+    }
+
     public PeerMonitor peerMonitor() {
         return peerMonitor;
     }

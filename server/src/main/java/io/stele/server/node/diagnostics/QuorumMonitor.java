@@ -31,6 +31,7 @@ final class QuorumMonitor {
     private long reportedNs;
     private long timedOutNs;
     private boolean hasTimedOut;
+    private boolean isLeaderStuck;
     private String problem;
 
     QuorumMonitor(RaftStatus raft, Peers peers, PeerMonitor monitor, NodeConfig config, long nowNs) {
@@ -48,7 +49,12 @@ final class QuorumMonitor {
         return problem;
     }
 
-    /** A follower that receives no entries has no other sign of a leader that cannot replicate. */
+    /** A follower that receives no entries cannot see that its leader commits nothing, so the heartbeats say it. */
+    void onHeartbeat(boolean cannotCommit) {
+        isLeaderStuck = cannotCommit;
+    }
+
+    /** The only sign under a leader of the first release. */
     void onWriteTimedOut(long nowNs) {
         if (nowNs - committedNs >= patienceNs) {
             hasTimedOut = true;
@@ -67,7 +73,8 @@ final class QuorumMonitor {
             committedNs = nowNs;
         }
         hasTimedOut &= !hasCommitted && nowNs - timedOutNs < Envelope.TIMEOUT_NS;
-        if (hasCommitted || (raft.isLed() && commitIndex >= raft.lastIndex() && !hasTimedOut)) {
+        isLeaderStuck &= !raft.isLeader();
+        if (hasCommitted || (raft.isLed() && commitIndex >= raft.lastIndex() && !hasTimedOut && !isLeaderStuck)) {
             if (problem != null) {
                 LOG.info("no write is waiting for a quorum any more; the commit index is {}", commitIndex);
             }

@@ -146,9 +146,11 @@ final class DiagnosticsTest {
             assertMetric(member, "stele_commit_stalled 1");
             assertMetric(member, "etcd_server_proposals_failed_total 1");
         }
+        assertMetric(third, "stele_commit_stalled 1"); // it has seen no write: the heartbeats told it
         bulkDelayNs = 0;
         cluster.rounds(500);
         assertMetric(follower, "stele_commit_stalled 0");
+        assertMetric(third, "stele_commit_stalled 0");
     }
 
     @Test
