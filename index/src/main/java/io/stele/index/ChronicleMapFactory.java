@@ -1,26 +1,66 @@
 package io.stele.index;
 
+import java.lang.ref.Reference;
+import java.nio.ByteBuffer;
 import net.openhft.chronicle.map.ChronicleMap;
 import net.openhft.chronicle.map.ChronicleMapBuilder;
+import org.agrona.BufferUtil;
 
 /** The one place that initialises Chronicle's classes: kept apart so that nothing does so by accident. */
 final class ChronicleMapFactory {
+    private static final int SEGMENT_COUNT = 16;
+
+    /** An empty map of fixed size, and the number of entries that it is laid out for. */
+    record Layout(ChronicleMap<KeyRef, KeyRecord> map, long capacity) {}
+
     private ChronicleMapFactory() {}
 
-    static ChronicleMap<KeyRef, KeyRecord> create(IndexContext context, long entries, int segments, double bloat) {
+    /** A map for so many entries, or for as many as fit in {@code bytesMax}. */
+    static Layout create(long entries, int averageKeyLength, long bytesMax) {
+        // Before the first Chronicle class is initialised: no usage events, no banner. Its analytics library is not
+        // on the class path either.
+        System.setProperty("chronicle.analytics.disable", "true");
+        System.setProperty("chronicle.announcer.disable", "true");
+        long capacity = Math.min(entries, bytesMax / (averageKeyLength + ChronicleMarshalling.RECORD_LENGTH));
+        while (true) {
+            ChronicleMap<KeyRef, KeyRecord> map = newMap(capacity, averageKeyLength);
+            long bytes = map.offHeapMemoryUsed();
+            if (bytes <= bytesMax) {
+                warmUp(map);
+                return new Layout(map, capacity);
+            }
+            map.close(); // only Chronicle knows its overhead; the entry space has not been touched yet
+            capacity = (long) (0.99 * (double) capacity * (double) bytesMax / (double) bytes);
+        }
+    }
+
+    private static ChronicleMap<KeyRef, KeyRecord> newMap(long entries, int averageKeyLength) {
         return ChronicleMapBuilder.of(KeyRef.class, KeyRecord.class)
                 .name("keys")
-                .averageKeySize(context.averageKeyLength())
+                .averageKeySize(averageKeyLength)
                 .constantValueSizeBySample(new KeyRecord())
                 .keyReaderAndDataAccess(new ChronicleMarshalling.KeyReader(), new ChronicleMarshalling.KeyAccess())
                 .valueReaderAndDataAccess(
                         new ChronicleMarshalling.RecordReader(), new ChronicleMarshalling.RecordAccess())
                 .entries(entries)
-                .actualSegments(segments)
-                .maxBloatFactor(bloat)
+                .actualSegments(SEGMENT_COUNT)
+                .allowSegmentTiering(false) // a full segment refuses an entry instead of allocating more memory
                 .putReturnsNull(true)
                 .removeReturnsNull(true)
                 .skipCloseOnExitHook(true) // a node that is told to stop goes on serving for a while
                 .create();
+    }
+
+    /** One key in and out: else the first insertion would load a hundred classes on the node's thread. */
+    private static void warmUp(ChronicleMap<KeyRef, KeyRecord> map) {
+        ByteBuffer key = ByteBuffer.allocateDirect(1);
+        KeyRef ref = new KeyRef().set(BufferUtil.address(key), 1);
+        try {
+            map.put(ref, new KeyRecord());
+            map.getUsing(ref, new ChronicleMarshalling.RecordPlace());
+            map.remove(ref);
+        } finally {
+            Reference.reachabilityFence(key);
+        }
     }
 }

@@ -6,7 +6,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The key index on the heap, for the simulator and for tests: the same answers, and the same work for the same calls.
+ * The key index on the heap, for the simulator and for tests: it holds every key offered, deterministically.
  *
  * <p>Open addressing with linear probing; a removal shifts the run behind it back, so there are no tombstones. Key
  * bytes sit in one arena, appended; the arena is rewritten together with the table when either is full.
@@ -43,17 +43,7 @@ public final class HeapKeyIndex implements KeyIndex {
 
     public HeapKeyIndex(IndexContext context) {
         keyLengthMax = context.conclude().keyLengthMax();
-        clear();
-    }
-
-    @Override
-    public boolean accepts(int keyLength) {
-        return keyLength <= keyLengthMax;
-    }
-
-    @Override
-    public boolean isReady() {
-        return true;
+        allocate(SLOTS_FIRST, ARENA_FIRST);
     }
 
     @Override
@@ -76,9 +66,16 @@ public final class HeapKeyIndex implements KeyIndex {
     }
 
     @Override
-    public boolean put(DirectBuffer key, int offset, int length, KeyRecord record) {
-        if (!accepts(length)) {
-            return false;
+    public void update(DirectBuffer key, int offset, int length, KeyRecord record) {
+        if (keyLengths[find(hash(key, offset, length), key, offset, length)] >= 0) {
+            offer(key, offset, length, record);
+        }
+    }
+
+    @Override
+    public void offer(DirectBuffer key, int offset, int length, KeyRecord record) {
+        if (length > keyLengthMax) {
+            return;
         }
         if ((entryCount + 1) * 3L > keyLengths.length * 2L || arenaUsed + length > arena.capacity()) {
             rewrite(length);
@@ -103,7 +100,6 @@ public final class HeapKeyIndex implements KeyIndex {
         fields[at + ANCHOR] = record.anchorRevision;
         fields[at + ANCHOR_SUB] = record.anchorSubRevision;
         fields[at + HASH] = hash;
-        return true;
     }
 
     @Override
@@ -129,11 +125,6 @@ public final class HeapKeyIndex implements KeyIndex {
     }
 
     @Override
-    public int doWork(int budget) {
-        return 0;
-    }
-
-    @Override
     public long entryCount() {
         return entryCount;
     }
@@ -144,13 +135,8 @@ public final class HeapKeyIndex implements KeyIndex {
     }
 
     @Override
-    public void clear() {
-        allocate(SLOTS_FIRST, ARENA_FIRST);
-    }
-
-    @Override
     public void close() {
-        clear();
+        allocate(SLOTS_FIRST, ARENA_FIRST);
     }
 
     private void allocate(int slots, int arenaBytes) {

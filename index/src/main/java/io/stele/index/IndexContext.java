@@ -7,9 +7,16 @@ public final class IndexContext {
     /** The longest key that may be asked to be indexed; longer ones are looked up in the page store. */
     public static final int KEY_LENGTH_MAX = 4 * 1024;
 
+    /** The smallest memory budget. */
+    public static final long BYTES_MIN = 1 << 20;
+
+    public static final long BYTES_DEFAULT = 256L << 20;
+
     /** Few, so that what is looked up lies close together: spread over memory, each lookup takes twice as long. */
     private long firstCapacity = 1 << 17;
 
+    private long bytesMax = BYTES_DEFAULT;
+    private long readsBeforeBuild = 10_000;
     private int growthFactor = 4;
     private int keyLengthMax = 1024;
     private int averageKeyLength = 48;
@@ -19,6 +26,18 @@ public final class IndexContext {
     /** Entries that the first map is laid out for; it grows beyond by itself. */
     public IndexContext firstCapacity(long entries) {
         firstCapacity = entries;
+        return this;
+    }
+
+    /** The memory budget, at least {@link #BYTES_MIN}. */
+    public IndexContext bytesMax(long bytes) {
+        bytesMax = bytes;
+        return this;
+    }
+
+    /** Reads after which the first map is built in the background: a node with few reads never pays for it. */
+    public IndexContext readsBeforeBuild(long reads) {
+        readsBeforeBuild = reads;
         return this;
     }
 
@@ -38,7 +57,7 @@ public final class IndexContext {
         return this;
     }
 
-    /** Whether maps are laid out on a thread of their own (0.6 s for the first) while the owner does without. */
+    /** Whether maps are laid out on a thread of their own while the owner does without, or at once. */
     public IndexContext buildInBackground(boolean background) {
         buildInBackground = background;
         return this;
@@ -52,6 +71,14 @@ public final class IndexContext {
 
     public long firstCapacity() {
         return firstCapacity;
+    }
+
+    public long bytesMax() {
+        return bytesMax;
+    }
+
+    public long readsBeforeBuild() {
+        return readsBeforeBuild;
     }
 
     public int growthFactor() {
@@ -81,6 +108,9 @@ public final class IndexContext {
         }
         if (keyLengthMax < 1 || keyLengthMax > KEY_LENGTH_MAX) {
             throw new IllegalArgumentException("longest indexed key must be 1.." + KEY_LENGTH_MAX + " bytes");
+        }
+        if (bytesMax < BYTES_MIN) {
+            throw new IllegalArgumentException("the memory budget must be at least " + BYTES_MIN + " bytes");
         }
         return this;
     }

@@ -15,135 +15,151 @@ import java.util.Random;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
-/** One script against both implementations: they give the same answers, growth and long keys included. */
+/** The Chronicle index against the heap index, which drops nothing; and its memory budget. */
 class KeyIndexTest {
-    private static final int OPERATIONS = 1_000_000;
+    private static final int OPERATIONS = 500_000;
     private static final int KEY_SPACE = 60_000;
+    private static final long BUDGET = 2 * IndexContext.BYTES_MIN;
+
+    private final UnsafeBuffer numbered = new UnsafeBuffer(BufferUtil.allocateDirectAligned(64 * 1024, 64));
 
     @Test
-    void shouldAgreeOnAMillionRandomOperations() {
+    void shouldNeverReturnAStaleRecordWhileItGrowsAndStartsOver() {
         Random random = new Random(20261122);
-        IndexContext small =
-                new IndexContext().firstCapacity(1000).growthFactor(2).buildInBackground(false);
+        IndexContext small = small().growthFactor(2);
         try (KeyIndex chronicle = new ChronicleKeyIndex(small);
-                KeyIndex heap = new HeapKeyIndex(small)) {
-            UnsafeBuffer offHeap = new UnsafeBuffer(BufferUtil.allocateDirectAligned(64 * 1024, 64));
+                KeyIndex truth = new HeapKeyIndex(small)) {
             UnsafeBuffer onHeap = new UnsafeBuffer(new byte[64 * 1024]);
             KeyRecord record = new KeyRecord();
-            KeyRecord fromChronicle = new KeyRecord();
-            KeyRecord fromHeap = new KeyRecord();
+            KeyRecord found = new KeyRecord();
+            int hitCount = 0;
             for (int i = 0; i < OPERATIONS; i++) {
-                UnsafeBuffer buffer = random.nextBoolean() ? offHeap : onHeap;
+                UnsafeBuffer buffer = random.nextBoolean() ? numbered : onHeap;
                 int offset = random.nextInt(16);
                 int length = key(buffer, offset, random.nextInt(KEY_SPACE));
                 switch (random.nextInt(8)) {
-                    case 0, 1, 2, 3 -> {
+                    case 0, 1 -> {
                         fill(record, random);
-                        assertTrue(chronicle.put(buffer, offset, length, record));
-                        assertTrue(heap.put(buffer, offset, length, record));
+                        truth.offer(buffer, offset, length, record);
+                        chronicle.update(buffer, offset, length, record);
                     }
-                    case 4 -> {
+                    case 2 -> {
+                        truth.remove(buffer, offset, length);
                         chronicle.remove(buffer, offset, length);
-                        heap.remove(buffer, offset, length);
                     }
-                    case 5 -> chronicle.doWork(random.nextInt(50));
                     default -> {
-                        boolean found = heap.get(buffer, offset, length, fromHeap);
-                        assertEquals(found, chronicle.get(buffer, offset, length, fromChronicle));
-                        if (found) {
-                            assertSame(fromHeap, fromChronicle);
+                        boolean exists = truth.get(buffer, offset, length, record);
+                        if (chronicle.get(buffer, offset, length, found)) {
+                            assertTrue(exists);
+                            assertSame(record, found);
+                            hitCount++;
+                        } else if (exists) {
+                            chronicle.offer(buffer, offset, length, record);
                         }
                     }
                 }
             }
-            assertEquals(heap.entryCount(), chronicle.entryCount());
-            for (int id = 0; id < KEY_SPACE; id++) {
-                int length = key(onHeap, 0, id);
-                boolean found = heap.get(onHeap, 0, length, fromHeap);
-                assertEquals(found, chronicle.get(onHeap, 0, length, fromChronicle));
-                if (found) {
-                    assertSame(fromHeap, fromChronicle);
-                }
-            }
-            chronicle.clear();
-            heap.clear();
-            assertEquals(0, heap.entryCount());
-            assertEquals(0, chronicle.entryCount());
+            assertTrue(hitCount > OPERATIONS / 50, "hits: " + hitCount);
         }
     }
 
     @Test
-    void shouldRefuseKeysTooLongForItAndHoldEmptyAndLongestOnes() {
-        IndexContext context =
-                new IndexContext().keyLengthMax(4096).firstCapacity(1000).buildInBackground(false);
-        UnsafeBuffer key = new UnsafeBuffer(BufferUtil.allocateDirectAligned(64 * 1024, 64));
+    void shouldHoldOnlyOfferedKeysThatAreShortEnough() {
+        IndexContext context = small().keyLengthMax(4096).firstCapacity(10_000);
         for (KeyIndex index : List.of(new ChronicleKeyIndex(context), new HeapKeyIndex(context))) {
             KeyRecord record = new KeyRecord();
             record.version = 7;
-            assertTrue(index.put(key, 0, 0, record));
-            assertTrue(index.put(key, 0, 4096, record));
-            assertFalse(index.accepts(4097));
-            assertFalse(index.put(key, 0, 4097, record));
-            assertFalse(index.put(key, 0, 40_000, record));
+            for (int length : new int[] {0, 4096, 4097, 40_000}) {
+                index.offer(numbered, 0, length, record);
+            }
+            index.update(numbered, 0, 8, record);
             KeyRecord found = new KeyRecord();
-            assertTrue(index.get(key, 0, 0, found));
-            assertTrue(index.get(key, 0, 4096, found));
+            assertTrue(index.get(numbered, 0, 0, found));
+            assertTrue(index.get(numbered, 0, 4096, found));
             assertEquals(7, found.version);
-            assertFalse(index.get(key, 0, 40_000, found));
+            assertFalse(index.get(numbered, 0, 40_000, found));
             assertEquals(2, index.entryCount());
             index.close();
         }
     }
 
     @Test
-    void shouldGrowFarPastItsFirstEstimateWithoutLosingAnEntry() {
-        IndexContext context =
-                new IndexContext().firstCapacity(2000).growthFactor(4).buildInBackground(true);
-        try (KeyIndex index = new ChronicleKeyIndex(context)) {
-            UnsafeBuffer key = new UnsafeBuffer(BufferUtil.allocateDirectAligned(64, 64));
-            KeyRecord record = new KeyRecord();
-            while (!index.isReady()) {
-                Thread.onSpinWait();
-            }
-            int entries = 100_000;
-            for (int i = 0; i < entries; i++) {
-                key.putLong(0, i);
-                record.modRevision = i;
-                assertTrue(index.put(key, 0, 8, record));
-                index.doWork(4);
-            }
-            assertEquals(entries, index.entryCount());
-            for (int i = 0; i < entries; i++) {
-                key.putLong(0, i);
-                assertTrue(index.get(key, 0, 8, record));
-                assertEquals(i, record.modRevision);
+    void shouldGrowUntilItHoldsAllKeysThatAreRead() {
+        try (KeyIndex index = new ChronicleKeyIndex(small().bytesMax(IndexContext.BYTES_DEFAULT))) {
+            read(index, 0, 50_000, 32);
+            read(index, 0, 50_000, 32);
+            assertEquals(50_000, read(index, 0, 50_000, 32));
+        }
+    }
+
+    @Test
+    void shouldUseItsBudgetButNoMore() {
+        for (int keyLength : new int[] {8, 32, 1000}) {
+            try (KeyIndex index = new ChronicleKeyIndex(small())) {
+                long entryCountMax = 0;
+                for (int from = 0; from < 100_000; from += 100) {
+                    read(index, from, 100, keyLength);
+                    assertTrue(index.offHeapBytes() <= BUDGET, index.offHeapBytes() + " bytes");
+                    entryCountMax = Math.max(entryCountMax, index.entryCount());
+                }
+                long entryBytes = entryCountMax * (keyLength + ChronicleMarshalling.RECORD_LENGTH);
+                assertTrue(entryBytes > BUDGET / 3, entryCountMax + " keys of " + keyLength + " bytes");
             }
         }
     }
 
     @Test
-    void shouldMakeRoomAtOnceForWhatIsExpected() {
+    void shouldFollowTheKeysInDemandWhenItIsFull() {
+        try (KeyIndex index = new ChronicleKeyIndex(small())) {
+            read(index, 0, 60_000, 32);
+            assertEquals(0, read(index, 1_000_000, 1000, 32));
+            assertEquals(0, read(index, 1_000_000, 1000, 32));
+            for (int i = 0; i < 200; i++) {
+                read(index, 1_000_000, 1000, 32);
+            }
+            assertEquals(1000, read(index, 1_000_000, 1000, 32));
+        }
+    }
+
+    @Test
+    void shouldReturnMemoryAfterDeletes() {
+        try (KeyIndex index = new ChronicleKeyIndex(small().bytesMax(IndexContext.BYTES_DEFAULT))) {
+            long firstBytes = index.offHeapBytes();
+            read(index, 0, 50_000, 32);
+            assertTrue(index.offHeapBytes() > 10 * firstBytes);
+            for (int i = 0; i < 45_000; i++) {
+                numbered.putLong(0, i);
+                index.remove(numbered, 0, 32);
+            }
+            assertTrue(index.offHeapBytes() <= firstBytes, index.offHeapBytes() + " bytes");
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldBuildItsMapsInTheBackgroundAndOnlyForReads() {
+        KeyIndex index = new ChronicleKeyIndex(small().buildInBackground(true).readsBeforeBuild(100));
+        read(index, 0, 99, 32);
+        assertEquals(0, index.offHeapBytes());
+        while (read(index, 0, 3000, 32) < 3000) {
+            Thread.onSpinWait();
+        }
+        index.close();
+        assertEquals(0, read(index, 0, 3000, 32));
+        assertEquals(0, index.offHeapBytes());
+    }
+
+    @Test
+    void shouldStayEmptyWithANoticeWhenAMapCannotBeBuilt() {
+        List<String> notices = new ArrayList<>();
         IndexContext context =
-                new IndexContext().firstCapacity(1000).growthFactor(2).buildInBackground(false);
+                small().firstCapacity(1L << 50).bytesMax(Long.MAX_VALUE).notices(notices::add);
         try (KeyIndex index = new ChronicleKeyIndex(context)) {
-            UnsafeBuffer key = new UnsafeBuffer(BufferUtil.allocateDirectAligned(8, 8));
-            KeyRecord record = new KeyRecord();
-            record.modRevision = 7;
-            assertTrue(index.put(key, 0, 8, record));
-            index.expect(50_000);
-            while (index.doWork(1000) > 0) {
-                // the entry that was there moves
-            }
-            long bytes = index.offHeapBytes();
-            for (int i = 1; i < 50_000; i++) {
-                key.putLong(0, i);
-                assertTrue(index.put(key, 0, 8, record));
-            }
-            assertEquals(bytes, index.offHeapBytes());
-            key.putLong(0, 0);
-            assertTrue(index.get(key, 0, 8, new KeyRecord()));
-            assertEquals(50_000, index.entryCount());
+            read(index, 0, 20_000, 32);
+            assertEquals(0, index.entryCount());
+            assertEquals(1, notices.size());
         }
     }
 
@@ -158,39 +174,6 @@ class KeyIndexTest {
             operate(index, key, 100_000);
             long allocated = threads.getCurrentThreadAllocatedBytes() - before;
             assertTrue(allocated < 10_000, () -> "allocated " + allocated + " B in 100,000 operations");
-        }
-    }
-
-    @Test
-    void shouldBeEmptyAndNotReadyWhileItsFirstMapIsLaidOut() {
-        UnsafeBuffer key = new UnsafeBuffer(new byte[16]);
-        ChronicleKeyIndex index = new ChronicleKeyIndex(new IndexContext());
-        assertEquals(0, index.entryCount());
-        assertFalse(index.get(key, 0, 8, new KeyRecord()));
-        index.close();
-        assertFalse(index.isReady());
-        assertFalse(index.put(key, 0, 8, new KeyRecord()));
-    }
-
-    @Test
-    void shouldStopHoldingEntriesWithANoticeWhenItCannotStretch() {
-        List<String> notices = new ArrayList<>();
-        IndexContext context = new IndexContext()
-                .firstCapacity(100)
-                .growthFactor(1 << 30)
-                .buildInBackground(false)
-                .notices(notices::add);
-        try (KeyIndex index = new ChronicleKeyIndex(context)) {
-            UnsafeBuffer key = new UnsafeBuffer(new byte[1024]);
-            boolean held = true;
-            for (int i = 0; i < 2_000_000 && held; i++) {
-                key.putInt(0, i);
-                held = index.put(key, 0, 1000, new KeyRecord());
-            }
-            assertFalse(held);
-            assertFalse(index.isReady());
-            assertEquals(0, index.entryCount());
-            assertFalse(notices.isEmpty());
         }
     }
 
@@ -212,12 +195,36 @@ class KeyIndexTest {
                 () -> new IndexContext().keyLengthMax(1 << 20).conclude());
     }
 
+    private static IndexContext small() {
+        return new IndexContext().firstCapacity(1000).bytesMax(BUDGET).buildInBackground(false);
+    }
+
+    /** Reads numbered keys as the index's owner does; returns the hits. */
+    private int read(KeyIndex index, int from, int count, int keyLength) {
+        KeyRecord record = new KeyRecord();
+        int hitCount = 0;
+        for (int i = from; i < from + count; i++) {
+            numbered.putLong(0, i);
+            if (index.get(numbered, 0, keyLength, record)) {
+                assertEquals(i, record.modRevision);
+                hitCount++;
+            } else {
+                record.modRevision = i;
+                index.offer(numbered, 0, keyLength, record);
+            }
+        }
+        return hitCount;
+    }
+
     private static void operate(KeyIndex index, UnsafeBuffer key, int operations) {
         KeyRecord record = new KeyRecord();
         for (int i = 0; i < operations; i++) {
             key.putLong(0, (i * 7919L) % KEY_SPACE);
             record.modRevision = i;
-            index.put(key, 0, 40, record);
+            if (!index.get(key, 0, 40, record)) {
+                index.offer(key, 0, 40, record);
+            }
+            index.update(key, 0, 40, record);
             assertTrue(index.get(key, 0, 40, record));
             if (i % 5 == 0) {
                 index.remove(key, 0, 40);

@@ -1,5 +1,6 @@
 package io.stele.server;
 
+import io.stele.index.AbsentKeyIndex;
 import io.stele.index.ChronicleKeyIndex;
 import io.stele.index.IndexContext;
 import io.stele.index.KeyIndex;
@@ -182,7 +183,7 @@ public final class Server implements AutoCloseable {
             return new NodeContext()
                     .config(config)
                     .files(files)
-                    .index(Launch::keyIndex)
+                    .index(this::keyIndex)
                     .clients(this::listen)
                     .peers(peers::openLink)
                     .joining(new ClusterInquiry(config.cluster(), config.name(), peers.dialer())::ask)
@@ -241,8 +242,11 @@ public final class Server implements AutoCloseable {
             }
         }
 
-        private static KeyIndex keyIndex() {
-            return new ChronicleKeyIndex(new IndexContext());
+        private KeyIndex keyIndex() {
+            long bytes = config.optional().keyIndexBytes();
+            return bytes == 0
+                    ? new AbsentKeyIndex()
+                    : new ChronicleKeyIndex(new IndexContext().bytesMax(bytes).notices(LOG::warn));
         }
 
         private NettyClientLink listen(NodeIdentity identity) {

@@ -1,11 +1,21 @@
 package io.stele.perf.jmh;
 
+import io.stele.index.AbsentKeyIndex;
 import io.stele.index.ChronicleKeyIndex;
-import io.stele.index.HeapKeyIndex;
 import io.stele.index.IndexContext;
 import io.stele.index.KeyIndex;
-import io.stele.index.KeyRecord;
+import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.kv.ReplyEncoder;
+import io.stele.server.machine.record.MachineLimits;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.page.PageStoreContext;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.PutRequestEncoder;
+import io.stele.transport.codec.RangeRequestEncoder;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
+import org.agrona.ExpandableDirectByteBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.BenchmarkMode;
 import org.openjdk.jmh.annotations.Fork;
@@ -19,63 +29,81 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Point lookups and updates among many keys, off heap and in the simulator's twin. */
-@State(Scope.Thread)
+/** What the key index gains: a state machine's gets of random keys, from request to reply, with and without it. */
+@State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 3, time = 1)
 @Measurement(iterations = 5, time = 1)
 @Fork(1)
 public class KeyIndexBenchmark {
-    private static final int WORK_BUDGET = 10_000;
+    private static final int VALUE_LENGTH = 256;
+    /** A prime: multiplying by it puts the keys in a scattered order. */
+    private static final long STRIDE = 1_000_000_007;
 
-    @Param({"chronicle", "heap"})
-    private String kind;
-
-    @Param({"1000000"})
+    @Param({"100000", "2000000"})
     private long keyCount;
 
+    /** As {@code --key-index-bytes}. */
+    @Param({"0", "268435456"})
+    private long indexBytes;
+
     private final BenchKeys keys = new BenchKeys();
-    private final KeyRecord record = new KeyRecord();
+    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+    private final RangeRequestEncoder range = new RangeRequestEncoder();
+    private final ExpandableDirectByteBuffer request = new ExpandableDirectByteBuffer(1024);
+    private final ReplyEncoder reply = new ReplyEncoder();
+    private BenchDirectory directory;
+    private PageStore store;
     private KeyIndex index;
+    private StateMachine machine;
 
     @Setup
-    public void setUp() {
-        IndexContext context = new IndexContext()
-                .firstCapacity(keyCount)
-                .buildInBackground(false)
-                .conclude();
-        index = kind.equals("heap") ? new HeapKeyIndex(context) : new ChronicleKeyIndex(context);
-        while (!index.isReady()) {
-            index.doWork(WORK_BUDGET);
-        }
+    public void setUp() throws IOException {
+        directory = new BenchDirectory();
+        store = PageStore.open(directory.files(), new PageStoreContext());
+        index = indexBytes == 0
+                ? new AbsentKeyIndex()
+                : new ChronicleKeyIndex(new IndexContext()
+                        .firstCapacity(keyCount)
+                        .averageKeyLength(BenchKeys.KEY_LENGTH + 1)
+                        .bytesMax(indexBytes)
+                        .buildInBackground(false));
+        machine = new StateMachine(store, index, new MachineLimits());
+        PutRequestEncoder put = new PutRequestEncoder();
+        UnsafeBuffer value = new UnsafeBuffer(new byte[VALUE_LENGTH]);
         for (long i = 0; i < keyCount; i++) {
-            record.createRevision = i;
-            record.modRevision = i;
-            record.version = 1;
-            index.put(keys.key(i), 0, BenchKeys.KEY_LENGTH, record);
-            index.doWork(WORK_BUDGET);
+            put.wrapAndApplyHeader(request, 0, header)
+                    .putKey(keys.key(i * STRIDE % keyCount), 0, BenchKeys.KEY_LENGTH)
+                    .putValue(value, 0, VALUE_LENGTH);
+            machine.apply(machine.appliedIndex() + 1, 1, StateMachine.COMMAND, request, 0, put.limit(), null);
+        }
+        request.setMemory(0, request.capacity(), (byte) 0);
+        for (long i = 0; i < keyCount; i++) {
+            if (read(i) < VALUE_LENGTH) {
+                throw new IllegalStateException("key " + i + " was not found");
+            }
         }
     }
 
     @TearDown
     public void tearDown() {
         index.close();
+        store.close();
+        directory.close();
     }
 
     @Benchmark
-    public boolean get() {
-        return index.get(keys.key(keys.nextNumber(keyCount)), 0, BenchKeys.KEY_LENGTH, record);
+    public int get() {
+        return read(keys.nextNumber(keyCount));
     }
 
-    @Benchmark
-    public boolean getAbsent() {
-        return index.get(keys.key(keyCount + keys.nextNumber(keyCount)), 0, BenchKeys.KEY_LENGTH, record);
-    }
-
-    @Benchmark
-    public boolean replace() {
-        record.modRevision++;
-        return index.put(keys.key(keys.nextNumber(keyCount)), 0, BenchKeys.KEY_LENGTH, record);
+    private int read(long number) {
+        range.wrapAndApplyHeader(request, 0, header)
+                .putKey(keys.key(number), 0, BenchKeys.KEY_LENGTH)
+                .putRangeEnd(request, 0, 0);
+        reply.reset();
+        machine.read(request, 0, range.limit(), Integer.MAX_VALUE, reply);
+        return reply.length();
     }
 }

@@ -1,8 +1,6 @@
 package io.stele.server.check;
 
-import io.stele.index.ChronicleKeyIndex;
-import io.stele.index.IndexContext;
-import io.stele.index.KeyIndex;
+import io.stele.index.AbsentKeyIndex;
 import io.stele.server.machine.FeatureLevel;
 import io.stele.server.machine.StateCheck;
 import io.stele.server.machine.StateMachine;
@@ -27,7 +25,6 @@ import java.util.function.Consumer;
  * pages mean, and that the log goes on where the pages end. Changes nothing.
  */
 public final class DirectoryCheck {
-    private static final int INDEX_STEP = 100_000;
 
     private final FileStore files;
     private final Consumer<String> progress;
@@ -102,13 +99,8 @@ public final class DirectoryCheck {
     }
 
     private void checkState() {
-        try (PageStore store = PageStore.open(files, new PageStoreContext());
-                KeyIndex index = new ChronicleKeyIndex(new IndexContext().buildInBackground(false))) {
-            StateMachine machine = new StateMachine(store, index, new MachineLimits());
-            while (!machine.isIndexComplete() && index.isReady()) {
-                machine.warmUpIndex(INDEX_STEP);
-                index.doWork(INDEX_STEP);
-            }
+        try (PageStore store = PageStore.open(files, new PageStoreContext())) {
+            StateMachine machine = new StateMachine(store, new AbsentKeyIndex(), new MachineLimits());
             StateCheck.run(machine).forEach(problem -> problems.add("state: " + problem));
             IndexCatalog catalog = machine.indexes().catalog();
             for (Index each : problems.isEmpty() ? catalog.all() : List.<Index>of()) {

@@ -23,7 +23,8 @@ final class GroupedHelp {
             new Topic("Peer TLS", "peer-.*"),
             new Topic("TLS for clients and peers", "tls-.*|cipher-suites|self-signed-.*"),
             new Topic("Authentication", "auth-.*|bcrypt-cost|audit-.*"),
-            new Topic("Storage and compaction", "quota-.*|auto-compaction-.*|checkpoint-.*|wal-.*|scrub-.*"),
+            new Topic(
+                    "Storage and compaction", "quota-.*|auto-compaction-.*|checkpoint-.*|wal-.*|key-index-.*|scrub-.*"),
             new Topic("Limits and tuning", "max-.*|grpc-.*|watch-.*|io-threads|threading-mode"),
             new Topic("Logs and metrics", "log-.*|warning-.*|metrics|listen-metrics-urls"),
             new Topic("Upgrade and recovery", "feature-level-max|force-new-cluster"),

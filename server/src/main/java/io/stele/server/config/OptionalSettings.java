@@ -1,5 +1,6 @@
 package io.stele.server.config;
 
+import io.stele.index.IndexContext;
 import io.stele.transport.tls.TlsSettings;
 import java.util.concurrent.TimeUnit;
 
@@ -13,6 +14,7 @@ import java.util.concurrent.TimeUnit;
  * @param featureLevelMax the highest feature level that this member offers to its cluster
  * @param warningApplyDurationNs applying a request for longer than this logs a warning
  * @param warningUnaryRequestDurationNs a request that takes longer than this in total logs a warning
+ * @param keyIndexBytes the memory budget of the key index; 0 disables it
  */
 public record OptionalSettings(
         TlsSettings clientTls,
@@ -20,7 +22,8 @@ public record OptionalSettings(
         AuthConfig auth,
         int featureLevelMax,
         long warningApplyDurationNs,
-        long warningUnaryRequestDurationNs) {
+        long warningUnaryRequestDurationNs,
+        long keyIndexBytes) {
     public static final int FEATURE_LEVEL_UNCAPPED = Integer.MAX_VALUE;
     public static final OptionalSettings DEFAULT = new OptionalSettings(
             TlsSettings.NONE,
@@ -28,11 +31,15 @@ public record OptionalSettings(
             AuthConfig.DEFAULT,
             FEATURE_LEVEL_UNCAPPED,
             TimeUnit.MILLISECONDS.toNanos(100),
-            TimeUnit.MILLISECONDS.toNanos(300));
+            TimeUnit.MILLISECONDS.toNanos(300),
+            IndexContext.BYTES_DEFAULT);
 
     public OptionalSettings {
         if (featureLevelMax < 1) {
             throw new ConfigException("--feature-level-max must be at least 1, got " + featureLevelMax);
+        }
+        if (keyIndexBytes != 0 && keyIndexBytes < IndexContext.BYTES_MIN) {
+            throw new ConfigException("--key-index-bytes must be 0 or at least 1048576 (1 MiB), got " + keyIndexBytes);
         }
     }
 
@@ -48,6 +55,7 @@ public record OptionalSettings(
         private int featureLevelMax;
         private long warningApplyDurationNs;
         private long warningUnaryRequestDurationNs;
+        private long keyIndexBytes;
 
         private Builder(OptionalSettings from) {
             clientTls = from.clientTls();
@@ -56,6 +64,7 @@ public record OptionalSettings(
             featureLevelMax = from.featureLevelMax();
             warningApplyDurationNs = from.warningApplyDurationNs();
             warningUnaryRequestDurationNs = from.warningUnaryRequestDurationNs();
+            keyIndexBytes = from.keyIndexBytes();
         }
 
         public Builder clientTls(TlsSettings value) {
@@ -88,9 +97,20 @@ public record OptionalSettings(
             return this;
         }
 
+        public Builder keyIndexBytes(long value) {
+            keyIndexBytes = value;
+            return this;
+        }
+
         public OptionalSettings build() {
             return new OptionalSettings(
-                    clientTls, peerTls, auth, featureLevelMax, warningApplyDurationNs, warningUnaryRequestDurationNs);
+                    clientTls,
+                    peerTls,
+                    auth,
+                    featureLevelMax,
+                    warningApplyDurationNs,
+                    warningUnaryRequestDurationNs,
+                    keyIndexBytes);
         }
     }
 }

@@ -126,6 +126,14 @@ public final class ServerOptions {
     private int walSegmentBytes;
 
     @Option(
+            names = "--key-index-bytes",
+            defaultValue = "268435456",
+            paramLabel = "BYTES",
+            description = "Memory limit of the key index, which speeds up single-key reads. 0 disables it"
+                    + " (default: ${DEFAULT-VALUE}).")
+    private long keyIndexBytes;
+
+    @Option(
             names = "--quota-backend-bytes",
             defaultValue = "-1",
             paramLabel = "BYTES",
@@ -265,6 +273,7 @@ public final class ServerOptions {
                 .clientTls(tls.client())
                 .peerTls(tls.peer())
                 .auth(auth.toConfig())
+                .keyIndexBytes(keyIndexBytes)
                 .featureLevelMax(featureLevelMax == null ? defaults.featureLevelMax() : featureLevelMax)
                 .warningApplyDurationNs(
                         durationNs("--warning-apply-duration", warningApplyDuration, defaults.warningApplyDurationNs()))

@@ -36,7 +36,7 @@ public final class StateCheck {
     private final StateDigest digest = new StateDigest();
     private final LongArrayList chain = new LongArrayList();
     private long linked;
-    private long indexable;
+    private long indexedCount;
     private long attached;
     private long leaseCount;
 
@@ -80,10 +80,7 @@ public final class StateCheck {
                 expect(valueHash == record.valueHash, "value has another hash", key);
                 checkChain(key);
             }
-            if (index.accepts(key.length())) {
-                indexable++;
-                checkIndexed(index, key);
-            }
+            checkIndexed(index, key);
             if (record.lease != 0) {
                 attached++;
                 boolean known = machine.leases().isAttached(key.buffer(), key.offset(), key.length(), record.lease);
@@ -93,8 +90,8 @@ public final class StateCheck {
     }
 
     private void checkIndexed(KeyIndex index, Slice key) {
-        boolean found = index.isReady() && index.get(key.buffer(), key.offset(), key.length(), indexed);
-        expect(found || !space.isIndexComplete(), "key is not in the index", key);
+        boolean found = index.get(key.buffer(), key.offset(), key.length(), indexed);
+        indexedCount += found ? 1 : 0;
         expect(
                 !found
                         || (indexed.createRevision == record.createRevision
@@ -274,10 +271,7 @@ public final class StateCheck {
     }
 
     private void checkTotals() {
-        KeyIndex index = space.index();
-        if (space.isIndexComplete()) {
-            expect(index.entryCount() == indexable, index.entryCount() + " of " + indexable + " keys indexed", null);
-        }
+        expect(space.index().entryCount() == indexedCount, "the key index holds keys that are not live", null);
         boolean sameDigest = digest.low() + machine.systemDigestLow() == machine.digestLow()
                 && digest.high() + machine.systemDigestHigh() == machine.digestHigh();
         expect(sameDigest, "digest differs from that of the data", null);

@@ -16,7 +16,6 @@ import io.stele.server.machine.index.Indexes;
 import io.stele.server.machine.kv.ChangeListener;
 import io.stele.server.machine.kv.Compactor;
 import io.stele.server.machine.kv.HistoryReader;
-import io.stele.server.machine.kv.IndexWarmUp;
 import io.stele.server.machine.kv.KeyRange;
 import io.stele.server.machine.kv.KeySpace;
 import io.stele.server.machine.kv.LeaseTable;
@@ -78,7 +77,6 @@ public final class StateMachine {
     private static final int SPARE_SCANS_MAX = 16;
 
     private final PageStore store;
-    private final KeyIndex index;
     private final MachineLimits limits;
     private final Stamp stamp;
     private final StateDigest digest = new StateDigest();
@@ -101,7 +99,6 @@ public final class StateMachine {
     private final Operations operations;
     private final Txn txn;
     private final Compactor compactor;
-    private final IndexWarmUp warmUp;
     private final RequestCheck requestCheck;
     private final SortRoom sortRoom;
     private final List<RangeScan> openScans = new ArrayList<>();
@@ -127,7 +124,6 @@ public final class StateMachine {
     /** Takes up the state in the store, which is an empty one in an empty store. */
     public StateMachine(PageStore store, KeyIndex index, MachineLimits limits) {
         this.store = store;
-        this.index = index;
         this.limits = limits;
         stamp = new Stamp(store.stamp());
         stamp.requireLevelAtMost(limits.featureLevelMax());
@@ -152,7 +148,6 @@ public final class StateMachine {
         SortRoom txnSortRoom = new SortRoom(limits.sortedRowsMax());
         txn = new Txn(space, leases, operations, new RangeScan(space, limits, txnSortRoom));
         compactor = new Compactor(space, stamp);
-        warmUp = new IndexWarmUp(space);
         removals = new RemovalCount(space, leases);
         lookups = new LookupCount(space);
         requestCheck = new RequestCheck(limits, KeyDescriptor.keyLengthMax(store.keyLengthMax()), leases);
@@ -311,11 +306,6 @@ public final class StateMachine {
         return downgrade;
     }
 
-    /** Whether point reads need the page store only for their content. */
-    public boolean isIndexComplete() {
-        return space.isIndexComplete();
-    }
-
     /** What must be refused before it is proposed or read, in etcd's order; null if nothing. */
     public ApiError validate(DirectBuffer request, int offset, int length) {
         RequestType type = RequestType.of(request, offset);
@@ -408,24 +398,14 @@ public final class StateMachine {
         return leaseOperations.readTimeToLive(sequence, secondsLeft, reply);
     }
 
-    /**
-     * Does some of what need not be done at once: filling the index, removing compacted versions. Returns the work
-     * done, 0 when there is none.
-     */
+    /** Removes some compacted versions. Returns the work done, 0 when there is none. */
     public int doBackgroundWork(int budget) {
-        int done = warmUpIndex(budget);
-        done += compactor.sweep(budget, oldestScanRevision());
-        return done;
+        return compactor.sweep(budget, oldestScanRevision());
     }
 
     /** Whether versions that a compaction gave up wait to be removed, and may be. */
     public boolean isCompacting() {
         return compactor.hasWork(oldestScanRevision());
-    }
-
-    /** The part of the background work that fills the key index; for checks, which wait for it. */
-    public int warmUpIndex(int budget) {
-        return warmUp.doWork(budget) + index.doWork(budget);
     }
 
     KeySpace space() {

@@ -291,6 +291,7 @@ final class ServerOptionsTest {
                 "--election-timeout=60000 | is too long",
                 "--max-request-bytes=10 | --max-request-bytes must be between",
                 "--max-txn-ops=0 | --max-txn-ops must be between",
+                "--key-index-bytes=-1 | --key-index-bytes must be 0 or at least",
                 "--checkpoint-bytes=1 | --checkpoint-bytes must be at least",
                 "--io-threads=-1 | --io-threads must be between",
                 "--log-level=loud | --log-level must be one of",

@@ -29,15 +29,15 @@ class StateCheckTest {
     }
 
     @Test
-    void shouldFindAKeyMissingFromTheIndexOrLeftInIt() {
+    void shouldFindAStaleRecordOrADeletedKeyInTheIndex() {
         try (MachineFixture fixture = loaded()) {
             UnsafeBuffer key = new UnsafeBuffer("a".getBytes(StandardCharsets.US_ASCII));
-            fixture.machine().space().index().remove(key, 0, 1);
+            fixture.machine().space().index().offer(key, 0, 1, new KeyRecord());
             assertFalse(StateCheck.run(fixture.machine()).isEmpty());
         }
         try (MachineFixture fixture = loaded()) {
             UnsafeBuffer key = new UnsafeBuffer("zz".getBytes(StandardCharsets.US_ASCII));
-            fixture.machine().space().index().put(key, 0, 2, new KeyRecord());
+            fixture.machine().space().index().offer(key, 0, 2, new KeyRecord());
             assertFalse(StateCheck.run(fixture.machine()).isEmpty());
         }
     }

@@ -399,10 +399,8 @@ final class DamageTest {
                         && !healed.node.raft().isPledged()
                         && healed.node.machine().appliedIndex()
                                 == leader.node.machine().appliedIndex());
-        // damage that was not met yet is met when the index is filled
-        cluster.until("index complete", () -> healed.node.machine().isIndexComplete());
+        healed.getNow("k1", true); // meets damage that no request has met yet
         cluster.until("sound", () -> !healed.node.isFenced());
-        cluster.until("index complete", () -> healed.node.machine().isIndexComplete());
         assertEquals(leader.node.machine().digestLow(), healed.node.machine().digestLow());
         assertEquals(List.of(), StateCheck.run(healed.node.machine()));
     }

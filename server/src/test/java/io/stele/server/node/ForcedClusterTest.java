@@ -34,7 +34,6 @@ final class ForcedClusterTest {
         assertArrayEquals(
                 new long[] {member.id()}, member.node.raft().membership().memberIds());
         assertEquals(1, member.node.machine().members().members().size());
-        cluster.until("index complete", () -> member.node.machine().isIndexComplete());
         assertEquals(List.of(), StateCheck.run(member.node.machine()));
     }
 

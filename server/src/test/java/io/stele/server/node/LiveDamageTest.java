@@ -104,9 +104,7 @@ final class LiveDamageTest {
     }
 
     private static void assertRepaired(SimCluster cluster, SimCluster.Member victim) {
-        cluster.until(
-                "repaired",
-                () -> !victim.node.isFenced() && victim.node.machine().isIndexComplete());
+        cluster.until("repaired", () -> !victim.node.isFenced());
         for (SimCluster.Member member : cluster.members) {
             assertEquals(VALUE, member.getNow(KEY, false));
             assertFalse(member.node.isFenced());

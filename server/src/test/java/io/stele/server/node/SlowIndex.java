@@ -23,29 +23,19 @@ final class SlowIndex implements KeyIndex {
     }
 
     @Override
-    public boolean accepts(int keyLength) {
-        return index.accepts(keyLength);
-    }
-
-    @Override
-    public boolean isReady() {
-        return index.isReady();
-    }
-
-    @Override
     public boolean get(DirectBuffer key, int offset, int length, KeyRecord into) {
         onLookup.run();
         return index.get(key, offset, length, into);
     }
 
     @Override
-    public boolean put(DirectBuffer key, int offset, int length, KeyRecord record) {
-        return index.put(key, offset, length, record);
+    public void offer(DirectBuffer key, int offset, int length, KeyRecord record) {
+        index.offer(key, offset, length, record);
     }
 
     @Override
-    public int doWork(int budget) {
-        return index.doWork(budget);
+    public void update(DirectBuffer key, int offset, int length, KeyRecord record) {
+        index.update(key, offset, length, record);
     }
 
     @Override
@@ -56,11 +46,6 @@ final class SlowIndex implements KeyIndex {
     @Override
     public long offHeapBytes() {
         return index.offHeapBytes();
-    }
-
-    @Override
-    public void clear() {
-        index.clear();
     }
 
     @Override

@@ -159,34 +159,25 @@ final class PlantedNodeBugs {
         private int updates;
 
         @Override
-        public boolean accepts(int keyLength) {
-            return index.accepts(keyLength);
-        }
-
-        @Override
-        public boolean isReady() {
-            return index.isReady();
-        }
-
-        @Override
         public boolean get(DirectBuffer key, int offset, int length, KeyRecord into) {
             return index.get(key, offset, length, into);
         }
 
         @Override
-        public boolean put(DirectBuffer key, int offset, int length, KeyRecord record) {
-            boolean isKnown = index.get(key, offset, length, new KeyRecord());
-            return (isKnown && ++updates % 15 == 0) || index.put(key, offset, length, record);
+        public void offer(DirectBuffer key, int offset, int length, KeyRecord record) {
+            index.offer(key, offset, length, record);
+        }
+
+        @Override
+        public void update(DirectBuffer key, int offset, int length, KeyRecord record) {
+            if (index.get(key, offset, length, new KeyRecord()) && ++updates % 15 != 0) {
+                index.update(key, offset, length, record);
+            }
         }
 
         @Override
         public void remove(DirectBuffer key, int offset, int length) {
             index.remove(key, offset, length);
-        }
-
-        @Override
-        public int doWork(int budget) {
-            return index.doWork(budget);
         }
 
         @Override
@@ -197,11 +188,6 @@ final class PlantedNodeBugs {
         @Override
         public long offHeapBytes() {
             return 0;
-        }
-
-        @Override
-        public void clear() {
-            index.clear();
         }
 
         @Override

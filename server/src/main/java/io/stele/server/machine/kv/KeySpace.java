@@ -19,8 +19,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * The keys and their versions: three trees and an index that always change together.
  *
- * <p>A live key's newest version stands in the tree of keys and in the index, a deleted key's tombstone in the tree of
- * graves until it is compacted. Every version, tombstones too, has its whole content in the tree of revisions, and is
+ * <p>A live key's newest version stands in the tree of keys, cached by the index; a deleted key's tombstone in the
+ * tree of graves until it is compacted.
+ *
+ * <p>Every version, tombstones too, has its whole content in the tree of revisions, and is
  * linked to the ones before it ({@link VersionChain}). So a range at the newest revision reads nothing but live keys,
  * however long the history is.
  *
@@ -48,9 +50,6 @@ public final class KeySpace {
     private final UnsafeBuffer revisionKeyScratch = scratch(RevisionDescriptor.KEY_LENGTH);
     private final UnsafeBuffer graveScratch = scratch(GraveDescriptor.LENGTH);
     private UnsafeBuffer revisionScratch = scratch(SCRATCH_FIRST);
-
-    /** Whether a miss in the index means that there is no such key. */
-    private boolean indexComplete;
 
     private long revision;
     private int changes;
@@ -103,14 +102,6 @@ public final class KeySpace {
         return observer;
     }
 
-    public boolean isIndexComplete() {
-        return indexComplete;
-    }
-
-    void indexComplete(boolean complete) {
-        indexComplete = complete;
-    }
-
     public void begin() {
         assert changes == 0 : "an entry has not been ended";
     }
@@ -128,14 +119,22 @@ public final class KeySpace {
 
     /** The newest version of a live key. */
     boolean find(DirectBuffer key, int offset, int length, KeyRecord into) {
-        if (index.accepts(length) && index.isReady()) {
-            if (index.get(key, offset, length, into)) {
-                return true;
-            }
-            if (indexComplete) {
-                return false;
-            }
+        return index.get(key, offset, length, into) || findInTree(key, offset, length, into);
+    }
+
+    /** Like {@link #find}, for a read: only keys that are read enter the index, so writes pay for no insertion. */
+    private boolean findForRead(DirectBuffer key, int offset, int length, KeyRecord into) {
+        if (index.get(key, offset, length, into)) {
+            return true;
         }
+        boolean found = findInTree(key, offset, length, into);
+        if (found) {
+            index.offer(key, offset, length, into);
+        }
+        return found;
+    }
+
+    private boolean findInTree(DirectBuffer key, int offset, int length, KeyRecord into) {
         if (!keys.get(key, offset, length, slice)) {
             return false;
         }
@@ -155,7 +154,7 @@ public final class KeySpace {
     /** The version that a key had at a revision; only create, mod and sub-revision, version and lease are filled in. */
     public boolean findAt(
             DirectBuffer key, int offset, int length, long atRevision, KeyRecord into, RevisionView content) {
-        boolean live = find(key, offset, length, into);
+        boolean live = findForRead(key, offset, length, into);
         if (live && into.modRevision <= atRevision) {
             return true;
         }
@@ -235,9 +234,7 @@ public final class KeySpace {
         revisionScratch.putBytes(length, value, valueOffset, valueLength);
         append(length + valueLength);
         keys.putSought(keyRecordScratch, 0, KeyDescriptor.encode(keyRecordScratch, 0, next), true);
-        if (index.accepts(keyLength) && !index.put(key, keyOffset, keyLength, next)) {
-            indexComplete = false;
-        }
+        index.update(key, keyOffset, keyLength, next);
         digest.replaceKey(key, keyOffset, keyLength, existing, next);
         long oldLease = existing == null ? 0 : existing.lease;
         if (oldLease != lease) {

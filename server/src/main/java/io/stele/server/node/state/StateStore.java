@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class StateStore implements StateView, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateStore.class);
 
-    /** Background steps taken at once: compacted versions, index entries, pages. */
+    /** Background steps taken at once: compacted versions, pages. */
     private static final int BACKGROUND_STEPS = 8;
 
     /** Removals that one step may cause: two versions, in two trees. */
@@ -245,7 +245,7 @@ public final class StateStore implements StateView, AutoCloseable {
         return store.growFor(valueLength);
     }
 
-    /** Compaction, index warm-up, page reclamation and the scrub, in a bounded share of a busy node's time. */
+    /** Compaction, page reclamation and the scrub, in a bounded share of a busy node's time. */
     public int doBackgroundWork(boolean isNodeBusy, long nowNs) {
         if (spaceAgent.isWanted()) {
             spaceAgent.wake();

@@ -267,7 +267,6 @@ final class CorruptionCheckTest {
                         == other.node.machine().appliedIndex());
         assertEquals(other.node.machine().digestLow(), healed.node.machine().digestLow());
         assertEquals(other.node.machine().digestHigh(), healed.node.machine().digestHigh());
-        cluster.until("index complete", () -> healed.node.machine().isIndexComplete());
         assertEquals(List.of(), StateCheck.run(healed.node.machine()));
         assertNotEquals(0, healed.node.machine().appliedIndex());
     }
