@@ -43,6 +43,7 @@
     <netty.version>4.2.18.Final</netty.version>
     <chronicle-map.version>2026.1</chronicle-map.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <jna.version>5.17.0</jna.version>
     <jmh.version>1.37</jmh.version>
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>3.25.9</protobuf.version><!-- the version that grpc-java brings -->

@@ -98,6 +98,13 @@
       </exclusions>
     </dependency>
     <!-- Generates certificates. -->
+    <!-- For madvise and posix_fadvise. Without it the kernel's default read-ahead applies. -->
+    <dependency>
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
+      <version>${jna.version}</version>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>

@@ -30,7 +30,7 @@ final class DataDirectory {
         if (Files.isDirectory(directory)) {
             restrictAccess(directory);
         }
-        return DiskFileStore.open(directory);
+        return DiskFileStore.open(directory).pageCache(LinuxPageCache.INSTANCE);
     }
 
     /** An empty directory gets mode 0700, like a new one. One in use keeps the operator's choice, as in etcd. */

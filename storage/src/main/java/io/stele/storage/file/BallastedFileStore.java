@@ -123,6 +123,32 @@ public final class BallastedFileStore implements FileStore {
         }
 
         @Override
+        public void extendUnsynced(long newLength) {
+            int drops = dropCount;
+            try {
+                file.extendUnsynced(newLength);
+            } catch (StorageException e) {
+                makeRoom(drops, e);
+                file.extendUnsynced(newLength);
+            }
+        }
+
+        @Override
+        public void expectRandomReads() {
+            file.expectRandomReads();
+        }
+
+        @Override
+        public boolean isCold() {
+            return file.isCold();
+        }
+
+        @Override
+        public void prefetch(long position, int length) {
+            file.prefetch(position, length);
+        }
+
+        @Override
         public void truncate(long newLength) {
             file.truncate(newLength);
         }

@@ -62,6 +62,8 @@ public final class DiskFileStore implements FileStore {
     private final FileAttribute<Set<PosixFilePermission>> fileMode =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(FILE_MODE));
 
+    private volatile PageCacheControl cache = PageCacheControl.NONE;
+
     private DiskFileStore(Path directory, Path held, FileChannel lockChannel) {
         this.directory = directory;
         this.held = held;
@@ -89,6 +91,12 @@ public final class DiskFileStore implements FileStore {
                     e);
         }
         return openExisting(directory);
+    }
+
+    /** Files that are opened from now on steer the page cache with this. */
+    public DiskFileStore pageCache(PageCacheControl control) {
+        cache = control;
+        return this;
     }
 
     /** Whether a name in a directory is that of a file which the store keeps there for itself. */
@@ -224,7 +232,7 @@ public final class DiskFileStore implements FileStore {
     private DiskStoredFile open(String name, Path at) throws IOException {
         FileChannel channel = FileChannel.open(at, READ, WRITE);
         try {
-            return new DiskStoredFile(name, path(name), channel, FileChannel.open(at, READ, WRITE));
+            return new DiskStoredFile(name, path(name), channel, FileChannel.open(at, READ, WRITE), cache);
         } catch (IOException e) {
             closeQuietly(channel, e);
             throw e;

@@ -19,6 +19,12 @@ final class DiskStoredFile implements StoredFile {
     /** Length of a write of zeros, and so of the page cache's folios: a store through a mapping dirties all of one. */
     private static final int ZEROS_LENGTH = 16 * 1024;
 
+    /** The same where pages of 8 KiB are rewritten at any block: larger folios would take their neighbours along. */
+    private static final int UNSYNCED_ZEROS_LENGTH = 4 * 1024;
+
+    /** A shorter file keeps the kernel's read-ahead: it is soon read whole, and loading the system calls costs more. */
+    private static final long RANDOM_LENGTH_MIN = 32 << 20;
+
     private static final System.Logger LOG = System.getLogger(DiskStoredFile.class.getName());
     private static final int FORCED_LENGTH = 1 << 20;
     private static final int MAPPING_MAX = 1 << 30;
@@ -34,6 +40,10 @@ final class DiskStoredFile implements StoredFile {
      */
     private final FileChannel growth;
 
+    private final PageCacheControl cache;
+    private volatile boolean expectsRandomReads;
+    private volatile boolean isReadAheadOff;
+
     private final Object looking = new Object();
     /** What {@link #isReadable} reads into, for one thread at a time; few files are ever asked. */
     private ByteBuffer looked;
@@ -41,7 +51,9 @@ final class DiskStoredFile implements StoredFile {
     /** Changed under this object's monitor: one thread may extend the file while another writes to it. */
     private volatile long length;
 
-    DiskStoredFile(String name, Path path, FileChannel channel, FileChannel growth) throws IOException {
+    DiskStoredFile(String name, Path path, FileChannel channel, FileChannel growth, PageCacheControl cache)
+            throws IOException {
+        this.cache = cache;
         this.name = name;
         this.path = path;
         this.channel = channel;
@@ -61,18 +73,28 @@ final class DiskStoredFile implements StoredFile {
 
     @Override
     public void extend(long newLength) {
+        fillTo(newLength, ZEROS_LENGTH, true);
+    }
+
+    /** A file system reserves space when it accepts a write, so a full disk is still an error of this call. */
+    @Override
+    public void extendUnsynced(long newLength) {
+        fillTo(newLength, UNSYNCED_ZEROS_LENGTH, false);
+    }
+
+    private void fillTo(long newLength, int writeLength, boolean isSynced) {
         long oldLength = length;
         if (newLength < oldLength) {
             throw new IllegalArgumentException(path + ": cannot extend " + oldLength + " bytes to " + newLength);
         }
         try {
-            ByteBuffer zeros = ByteBuffer.allocateDirect(ZEROS_LENGTH);
+            ByteBuffer zeros = ByteBuffer.allocateDirect(writeLength);
             long position = oldLength;
             long forced = oldLength;
             while (position < newLength) {
-                zeros.clear().limit((int) Math.min(ZEROS_LENGTH, newLength - position));
+                zeros.clear().limit((int) Math.min(writeLength, newLength - position));
                 position += growth.write(zeros, position);
-                if (position - forced >= FORCED_LENGTH || position == newLength) {
+                if (isSynced && (position - forced >= FORCED_LENGTH || position == newLength)) {
                     forceRange(forced, (int) (position - forced));
                     forced = position;
                 }
@@ -136,7 +158,7 @@ final class DiskStoredFile implements StoredFile {
         }
         try {
             MappedByteBuffer mapped = channel.map(FileChannel.MapMode.READ_WRITE, position, mappedLength);
-            return new DiskMappedRegion(name, mapped, position, mappedLength);
+            return region(mapped, position, mappedLength);
         } catch (IOException e) {
             throw DiskFileStore.failure("cannot map " + path, e);
         }
@@ -153,9 +175,44 @@ final class DiskStoredFile implements StoredFile {
             // process that is killed in between leaves it there.
             MappedByteBuffer mapped = channel.map(FileChannel.MapMode.READ_WRITE, position, mappedLength);
             channel.truncate(end);
-            return new DiskMappedRegion(name, mapped, position, mappedLength);
+            return region(mapped, position, mappedLength);
         } catch (IOException e) {
             throw DiskFileStore.failure("cannot map " + path, e);
+        }
+    }
+
+    private MappedRegion region(MappedByteBuffer mapped, long position, int mappedLength) {
+        MappedRegion region = new DiskMappedRegion(name, mapped, position, mappedLength);
+        if (expectsRandomReads && disableReadAhead(false)) {
+            cache.disableReadAhead(region.buffer().addressOffset(), mappedLength);
+        }
+        return region;
+    }
+
+    @Override
+    public void expectRandomReads() {
+        expectsRandomReads = true;
+        disableReadAhead(true);
+    }
+
+    /** Returns whether it is off. A file that is growing must not wait for the system calls to load. */
+    private boolean disableReadAhead(boolean mayWait) {
+        if (!isReadAheadOff && length >= RANDOM_LENGTH_MIN && cache.load(mayWait)) {
+            cache.disableReadAhead(channel);
+            isReadAheadOff = true;
+        }
+        return isReadAheadOff;
+    }
+
+    @Override
+    public boolean isCold() {
+        return isReadAheadOff && cache.isCold();
+    }
+
+    @Override
+    public void prefetch(long position, int count) {
+        if (isReadAheadOff) {
+            cache.prefetch(channel, position, count);
         }
     }
 
@@ -192,6 +249,9 @@ final class DiskStoredFile implements StoredFile {
 
     @Override
     public boolean isReadable(long position, int count) {
+        if (count > CHUNK_LENGTH) {
+            prefetch(position, count);
+        }
         synchronized (looking) {
             if (looked == null) {
                 looked = ByteBuffer.allocateDirect(CHUNK_LENGTH);

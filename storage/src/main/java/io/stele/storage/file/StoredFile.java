@@ -22,6 +22,25 @@ public interface StoredFile extends AutoCloseable {
     void extend(long newLength);
 
     /**
+     * Like {@link #extend}, but the zeros and the new length may be durable only once the range has been synced. What
+     * is overwritten before that reaches the disk once instead of twice.
+     */
+    default void extendUnsynced(long newLength) {
+        extend(newLength);
+    }
+
+    /** From now on reads and new mappings should bring in only what they touch; see {@link #prefetch}. */
+    default void expectRandomReads() {}
+
+    /** Whether reads have lately had to wait for the disk, so that {@link #prefetch} is worth its system call. */
+    default boolean isCold() {
+        return false;
+    }
+
+    /** A hint that this range will be read soon. Does not wait, and may do nothing. */
+    default void prefetch(long position, int length) {}
+
+    /**
      * Cuts the file. What mappings show of the part that is cut must not be touched, before the file is extended again:
      * they show zeros then. Not forced, because that would force all else in the file: a crash may bring back what was
      * cut.

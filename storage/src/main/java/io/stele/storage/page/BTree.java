@@ -113,23 +113,62 @@ public final class BTree {
         if (length > PageStoreContext.KEY_LENGTH_MAX || !descend()) {
             return false;
         }
+        removeFound();
+        return true;
+    }
+
+    /** Removes the entry that {@link #get} has just found. Nothing else may be done with this tree in between. */
+    public void removeFound() {
         store.requireRemoveRoom();
         writer.makePathWritable();
         int leaf = path.leaf();
-        dropRun(leaf, path.indexes[leaf]);
-        int entry = Page.entry(path.buffers[leaf], path.offsets[leaf], LEAF_SLOT_BYTES, path.indexes[leaf]);
-        store.noteRemoved(root.treeId, Page.entryBytes(path.buffers[leaf], entry));
-        if (Page.isCounted(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf])) {
+        if (release(leaf, path.indexes[leaf]) != 0) {
             writer.addWeight(-1);
         }
         writer.removeFromLeaf();
-        root.entryCount--;
         try {
             shrinker.shrink(leaf);
         } finally {
             pages.finishRewrites();
         }
-        return true;
+    }
+
+    /**
+     * Removes a key and the entries after it in the same leaf, at most {@code countMax}, for little more than the price
+     * of one removal. Returns how many; 0 if the key is absent.
+     */
+    public int removeFrom(DirectBuffer key, int offset, int length, int countMax) {
+        if (!get(key, offset, length, null)) {
+            return 0;
+        }
+        store.requireRemoveRoom();
+        writer.makePathWritable();
+        int leaf = path.leaf();
+        int first = path.indexes[leaf];
+        int count = Math.min(countMax, path.count(leaf) - first);
+        try {
+            pages.beginRewrite(path.blocks[leaf]);
+            int weight = 0;
+            for (int i = first + count - 1; i >= first; i--) {
+                weight += release(leaf, i);
+                Page.remove(path.buffers[leaf], path.offsets[leaf], i);
+            }
+            writer.addWeight(-weight);
+            shrinker.shrink(leaf);
+        } finally {
+            pages.finishRewrites();
+        }
+        return count;
+    }
+
+    /** Accounts for an entry that is about to leave its leaf, and returns its weight. */
+    private int release(int leaf, int index) {
+        UnsafeBuffer b = path.buffers[leaf];
+        int p = path.offsets[leaf];
+        dropRun(leaf, index);
+        store.noteRemoved(root.treeId, Page.entryBytes(b, Page.entry(b, p, LEAF_SLOT_BYTES, index)));
+        root.entryCount--;
+        return Page.isCounted(b, p, index) ? 1 : 0;
     }
 
     /** True if the key is present; {@code into} may be null. */
@@ -141,6 +180,14 @@ public final class BTree {
             value(pages, path.buffers[leaf], path.offsets[leaf], path.indexes[leaf], into);
         }
         return found;
+    }
+
+    /** While the page cache is cold, starts reading the leaf that holds or would hold the key, without waiting. */
+    public void prefetch(DirectBuffer key, int offset, int length) {
+        searchKey.set(key, offset, Math.min(length, PageStoreContext.KEY_LENGTH_MAX));
+        sought = false;
+        path.begin();
+        path.prefetchLeaf(searchKey);
     }
 
     /** Counted entries with {@code from <= key < to}; a null {@code to} means to the end. Logarithmic. */

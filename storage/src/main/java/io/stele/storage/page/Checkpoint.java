@@ -21,6 +21,9 @@ public final class Checkpoint {
     private final Pages pages;
     private final long[] live;
     private final DirtySlices dirty;
+    private final int sliceCount;
+    private volatile double progress;
+    private int syncedCount;
     private int nextBlock;
     private boolean sealed;
     private boolean published;
@@ -32,6 +35,7 @@ public final class Checkpoint {
         this.pages = pages;
         this.live = live;
         this.dirty = dirty;
+        sliceCount = dirty.count();
     }
 
     /**
@@ -52,6 +56,7 @@ public final class Checkpoint {
             file.write(meta); // 2. the root, over the one before the last
             file.syncRoots();
             published = true;
+            progress = 1;
         }
         done = !file.cutRetired(); // 3. only now may the file lose its empty end
         return !done;
@@ -70,6 +75,11 @@ public final class Checkpoint {
         }
     }
 
+    /** The share of its syncs that are done; 1 once its root is durable. Any thread. */
+    public double progress() {
+        return progress;
+    }
+
     private boolean writeSlice() {
         int block = dirty.next(nextBlock);
         if (block < 0) {
@@ -77,6 +87,8 @@ public final class Checkpoint {
         }
         file.sync(block, dirty.sliceBlocks());
         nextBlock = block + dirty.sliceBlocks();
+        syncedCount++;
+        progress = syncedCount / (sliceCount + 1.0);
         return true;
     }
 

@@ -3,7 +3,7 @@ package io.stele.storage.page;
 import java.util.Arrays;
 
 /**
- * Which parts of the file hold pages born since the last checkpoint began: nothing else in it changes. A checkpoint
+ * Which parts of the file hold pages born or zeros added since the last checkpoint began. A checkpoint
  * writes them one by one, so that the log's forces, which share the disk, wait for one slice and not for all.
  */
 final class DirtySlices {
@@ -28,6 +28,14 @@ final class DirtySlices {
             }
             bits[word] |= 1L << slice;
         }
+    }
+
+    int count() {
+        int count = 0;
+        for (long word : bits) {
+            count += Long.bitCount(word);
+        }
+        return count;
     }
 
     /** First block of the first slice at or after a block, or -1. */

@@ -4,6 +4,7 @@ import io.stele.storage.file.FileStore;
 import io.stele.storage.file.MappedRegion;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StoredFile;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.SortedMap;
@@ -34,6 +35,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class PageFile implements AutoCloseable {
     private static final String DRAFT_SUFFIX = ".new";
     private static final int STEPS_PER_REGION_MAX = 8;
+    private static final int ZEROS_BYTES = 8 * 1024;
 
     private final StoredFile file;
     private final Object lengthLock = new Object();
@@ -52,6 +54,7 @@ final class PageFile implements AutoCloseable {
     private int presentSteps;
 
     private int retiredFrom;
+    private ByteBuffer zeros;
     private volatile int stepCount;
 
     private PageFile(StoredFile file, MetaPage meta, boolean toWrite) {
@@ -64,6 +67,7 @@ final class PageFile implements AutoCloseable {
         this.stepsPerRegion = regionBytes / stepBytes;
         try {
             if (toWrite) {
+                file.expectRandomReads();
                 fillLastRegion();
             }
             mapTo((int) (file.length() / stepBytes));
@@ -194,7 +198,7 @@ final class PageFile implements AutoCloseable {
         unused.clear();
     }
 
-    /** Makes at least so many steps available. Slow, except when retired ones can be had back. */
+    /** Makes at least so many steps available; a checkpoint must sync them before its root covers them. May be slow. */
     void growTo(int steps) {
         if (adoptRetired(steps)) {
             return;
@@ -205,7 +209,7 @@ final class PageFile implements AutoCloseable {
                 long newLength = (long) newSteps * stepBytes;
                 long length = file.length();
                 if (length < newLength) {
-                    file.extend(newLength);
+                    file.extendUnsynced(newLength);
                 }
                 try {
                     mapTo(newSteps);
@@ -274,10 +278,25 @@ final class PageFile implements AutoCloseable {
         return file.isReadable((long) block * meta.blockBytes, length);
     }
 
-    /** Puts zeros into blocks that cannot be read, so that they can be written to. */
+    /** See {@link StoredFile#isCold}. */
+    boolean isCold() {
+        return file.isCold();
+    }
+
+    /** See {@link StoredFile#prefetch}. */
+    void prefetch(int block, int length) {
+        file.prefetch((long) block * meta.blockBytes, length);
+    }
+
+    /** Overwrites free blocks with zeros, which brings them into the page cache without reading them. Node thread. */
     void refill(int block, int count) {
-        UnsafeBuffer zeros = new UnsafeBuffer(new byte[count * meta.blockBytes]);
-        file.write((long) block * meta.blockBytes, zeros, 0, zeros.capacity());
+        if (zeros == null) {
+            zeros = ByteBuffer.allocateDirect(ZEROS_BYTES);
+        }
+        long end = (long) (block + count) * meta.blockBytes;
+        for (long position = (long) block * meta.blockBytes; position < end; position += ZEROS_BYTES) {
+            file.write(position, zeros.clear().limit((int) Math.min(ZEROS_BYTES, end - position)));
+        }
     }
 
     void write(MetaPage root) {

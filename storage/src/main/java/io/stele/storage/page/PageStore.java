@@ -288,6 +288,11 @@ public final class PageStore implements AutoCloseable {
         }
     }
 
+    /** Whether pages have lately had to be read from the disk, so that prefetching pays. */
+    public boolean isCold() {
+        return file.isCold();
+    }
+
     /** Epoch of the current, unfrozen state. */
     public long epoch() {
         return epoch;
@@ -499,7 +504,9 @@ public final class PageStore implements AutoCloseable {
         if (file.stepCount() <= steps) {
             file.growTo(steps + 1);
         }
+        int firstNew = map.capacity();
         adopt();
+        dirty.add(firstNew, map.capacity() - firstNew); // no root may cover zeros that have not been synced
     }
 
     private void adopt() {

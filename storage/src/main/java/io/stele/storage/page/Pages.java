@@ -25,6 +25,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * view.
  */
 final class Pages {
+    /** Longer pages are rare, and say nothing about the next one. */
+    private static final int USUAL_BYTES_MAX = 32 * 1024;
+
     private final PageFile file;
     private final int blockBytes;
     private final int regionShift;
@@ -41,6 +44,9 @@ final class Pages {
     /** One for each region, because switching buffers allocates. */
     private PageChecksum[] checksums = new PageChecksum[0];
 
+    /** By tree: the length of the page last read from the file, as an estimate for the next. */
+    private final int[] usualBytes = new int[PageDescriptor.TREE_COUNT];
+
     private UnsafeBuffer[] buffers = new UnsafeBuffer[0];
     private int blockCount;
 
@@ -53,12 +59,14 @@ final class Pages {
         this.verified = verified;
         this.table = table;
         this.map = map;
+        Arrays.fill(usualBytes, blockBytes);
     }
 
     /** A reader of a frozen state of the same pages, for any one thread. */
     Pages forFrozenState() {
         Pages view = new Pages(file, blockBytes, regionBytes(), verified, table, null);
         view.buffers(buffers, blockCount);
+        System.arraycopy(usualBytes, 0, view.usualBytes, 0, usualBytes.length);
         return view;
     }
 
@@ -137,8 +145,35 @@ final class Pages {
         int crc = table.pageCrc(block);
         if (crc == 0 && hasSums) {
             guard.checkAll();
-        } else if (checksumOf(block) != crc || Page.crc(buffer(block), offset(block)) != crc) {
+            return;
+        }
+        prefetchIfLong(block, pageBytes(block));
+        if (checksumOf(block) != crc || Page.crc(buffer(block), offset(block)) != crc) {
             throw changed(block);
+        }
+    }
+
+    /** Bytes that have left the page cache would otherwise come back one fault at a time. */
+    private void prefetchIfLong(int block, int length) {
+        if (length > 2 * blockBytes && file.isCold()) {
+            file.prefetch(block, length);
+        }
+    }
+
+    /** While the cache is cold, starts reading up to {@code count} children of a branch, neighbours in one request. */
+    void prefetchChildren(UnsafeBuffer b, int p, int from, int count, int treeId) {
+        if (!file.isCold()) {
+            return;
+        }
+        int bytes = usualBytes[treeId];
+        int end = Math.min(from + count, Page.count(b, p));
+        for (int i = from; i < end; ) {
+            int first = Page.child(b, p, i);
+            int length = 0;
+            for (; i < end && Page.child(b, p, i) == first + length / blockBytes; i++) {
+                length += bytes;
+            }
+            file.prefetch(first, length);
         }
     }
 
@@ -220,6 +255,7 @@ final class Pages {
             throw corrupt(block, "lies outside of the file");
         }
         if (verified.contains(block) && !isFrozen()) {
+            prefetchIfLong(block, length);
             compareRun(block, length, crc);
         } else {
             verifyRun(block, length, crc);
@@ -266,11 +302,16 @@ final class Pages {
     void verify(int block, int crc, int treeId, int level) {
         UnsafeBuffer b = buffer(block);
         int p = offset(block);
-        checkReadable(block, blockBytes);
-        int bytes = pageBytes(block);
-        if (bytes > blockBytes) {
-            checkReadable(block + 1, bytes - blockBytes);
+        int readable = usualBytes[treeId]; // one read, although only the page knows its length
+        if (!file.isReadable(block, readable)) {
+            readable = blockBytes;
+            checkReadable(block, readable);
         }
+        int bytes = pageBytes(block);
+        if (bytes > readable) {
+            checkReadable(block + readable / blockBytes, bytes - readable);
+        }
+        usualBytes[treeId] = bytes <= USUAL_BYTES_MAX ? bytes : usualBytes[treeId];
         if (Page.crc(b, p) != crc || checksumOf(block) != crc) {
             throw corrupt(block, "does not match the checksum that its parent holds");
         }

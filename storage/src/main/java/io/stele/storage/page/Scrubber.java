@@ -64,6 +64,9 @@ public final class Scrubber {
         for (int i = Page.searchChild(b, p, resumeKey); i < Page.count(b, p); i++) {
             if (budgetLeft <= 0) {
                 resumeAt(b, Page.entry(b, p, BRANCH_SLOT_BYTES, i));
+                if (level == 1) { // the disk reads the next step's leaves during the pause
+                    pages.prefetchChildren(b, p, i, (int) (stepBytes / pages.pageBytes(block)) + 1, treeId);
+                }
                 return false;
             }
             if (!scrub(Page.child(b, p, i), Page.childCrc(b, p, i), level - 1)) {

@@ -10,6 +10,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * the branches. A path of a frozen state may rest on a page for long, so it reads verified private copies instead.
  */
 final class TreePath {
+    /** A scan of a cold tree stays at least so many leaves behind what it has asked the disk for. */
+    private static final int READ_AHEAD_LEAVES = 16;
+
     final int[] blocks = new int[PageDescriptor.HEIGHT_MAX];
     final int[] offsets = new int[PageDescriptor.HEIGHT_MAX];
     final int[] indexes = new int[PageDescriptor.HEIGHT_MAX];
@@ -141,6 +144,23 @@ final class TreePath {
         isAppending = false;
     }
 
+    /** Goes down the branches and starts reading the key's leaf. The way is not verified: it only yields a hint. */
+    void prefetchLeaf(SearchKey key) {
+        try {
+            for (int depth = 0; depth < leaf(); depth++) {
+                indexes[depth] = Page.searchChild(buffers[depth], offsets[depth], key);
+                if (depth + 1 < leaf()) {
+                    enterChild(depth);
+                } else {
+                    pages.prefetchChildren(buffers[depth], offsets[depth], indexes[depth], 1, root.treeId);
+                }
+            }
+        } catch (IndexOutOfBoundsException e) {
+            checkWhole();
+            throw e;
+        }
+    }
+
     private void checkMiss() {
         int leaf = leaf();
         int index = indexes[leaf];
@@ -229,6 +249,10 @@ final class TreePath {
             visit(depth);
             if (indexes[depth] + 1 < count(depth)) {
                 indexes[depth]++;
+                if (depth == height - 2 && indexes[depth] % READ_AHEAD_LEAVES == 1) {
+                    pages.prefetchChildren(
+                            buffers[depth], offsets[depth], indexes[depth], 2 * READ_AHEAD_LEAVES, root.treeId);
+                }
                 enterCheckedChild(depth);
                 descendFirst(depth + 1);
                 return true;

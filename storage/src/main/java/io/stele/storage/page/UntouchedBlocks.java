@@ -21,10 +21,12 @@ final class UntouchedBlocks {
     /** Must precede the first store to blocks that were free. */
     void prepare(int block, int count) {
         int first = blocks.nextSetBit(block);
-        if (first >= 0 && first < block + count) {
-            if (!file.isReadable(block, count * blockBytes)) {
-                file.refill(block, count);
-            }
+        boolean isUntouched = first >= 0 && first < block + count;
+        // While the cache is cold any free block may have left it, and a store would wait for its old content.
+        if (file.isCold() || (isUntouched && !file.isReadable(block, count * blockBytes))) {
+            file.refill(block, count);
+        }
+        if (isUntouched) {
             blocks.clear(block, block + count);
         }
     }

@@ -5,6 +5,7 @@ import io.stele.storage.file.MappedRegion;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StoredFile;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
@@ -17,6 +18,9 @@ final class HeapFileStore implements FileStore {
     private final int capacity;
     long lengthMax = Long.MAX_VALUE;
     long freeBytesReported;
+
+    /** The KiB that were added unsynced, and that no sync of a mapping has covered since. */
+    final BitSet unsynced = new BitSet();
 
     /** No file may grow beyond {@code capacity}. */
     HeapFileStore(int capacity) {
@@ -100,13 +104,20 @@ final class HeapFileStore implements FileStore {
         }
 
         @Override
+        public void extendUnsynced(long newLength) {
+            long oldLength = length;
+            extend(newLength);
+            unsynced.set((int) (oldLength >> 10), (int) (newLength >> 10));
+        }
+
+        @Override
         public void truncate(long newLength) {
             length = newLength;
         }
 
         @Override
         public MappedRegion map(long position, int regionLength) {
-            return new HeapRegion(new UnsafeBuffer(bytes, (int) position, regionLength), position);
+            return new HeapRegion(new UnsafeBuffer(bytes, (int) position, regionLength), position, unsynced);
         }
 
         @Override
@@ -143,14 +154,16 @@ final class HeapFileStore implements FileStore {
         public void close() {}
     }
 
-    private record HeapRegion(MutableDirectBuffer buffer, long position) implements MappedRegion {
+    private record HeapRegion(MutableDirectBuffer buffer, long position, BitSet unsynced) implements MappedRegion {
         @Override
         public int length() {
             return buffer.capacity();
         }
 
         @Override
-        public void sync(int offset, int length) {}
+        public void sync(int offset, int length) {
+            unsynced.clear((int) (position + offset) >> 10, (int) (position + offset + length) >> 10);
+        }
 
         @Override
         public void close() {}

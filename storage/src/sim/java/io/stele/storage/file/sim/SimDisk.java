@@ -26,6 +26,7 @@ public final class SimDisk {
 
     private final TreeMap<String, SimImage> files = new TreeMap<>();
     private FaultPlan plan = FaultPlan.NONE;
+    private boolean isCold;
     private long quota = Long.MAX_VALUE;
     private long callCount;
     private long totalCallCount;
@@ -262,5 +263,15 @@ public final class SimDisk {
         if (!FileNames.valid(name)) {
             throw new IllegalArgumentException("not a name for a stored file: " + name);
         }
+    }
+
+    /** Whether files say that the page cache is cold, which makes their users prefetch. */
+    public synchronized SimDisk cold(boolean value) {
+        isCold = value;
+        return this;
+    }
+
+    synchronized boolean isCold() {
+        return isCold;
     }
 }

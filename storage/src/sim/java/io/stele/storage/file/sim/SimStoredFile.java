@@ -53,6 +53,30 @@ final class SimStoredFile implements StoredFile {
     }
 
     @Override
+    public void extendUnsynced(long newLength) {
+        int oldLength = Math.toIntExact(length());
+        UnsafeBuffer zeros = new UnsafeBuffer(new byte[Math.toIntExact(newLength - oldLength)]);
+        checkOpen();
+        store.call(DiskOperation.EXTEND, name, new SimFileStore.Effect<>() {
+            @Override
+            public SimImage whole() {
+                store.disk().allocate(zeros.capacity());
+                return image.write(oldLength, zeros, 0, zeros.capacity());
+            }
+
+            @Override
+            public void part() {
+                image.write(oldLength, zeros, 0, store.disk().faultRandom().nextInt(zeros.capacity() + 1));
+            }
+        });
+    }
+
+    @Override
+    public boolean isCold() {
+        return store.disk().isCold();
+    }
+
+    @Override
     public void truncate(long newLength) {
         if (newLength > length()) {
             throw new IllegalArgumentException(name + ": cannot cut " + length() + " bytes to " + newLength);

@@ -1,0 +1,163 @@
+package io.stele.storage.page;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.storage.file.DiskFileStore;
+import io.stele.storage.file.PageCacheControl;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Random;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What keeps disk traffic low: read-ahead only where it pays, and zeros that are written once. */
+final class LargeStoreTest {
+    private static final int BLOCK = 4096;
+    private static final int KEYS = 36_000;
+    private static final byte[] VALUE = new byte[1000];
+
+    private final RecordedHints hints = new RecordedHints();
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void shouldReadAheadOnlyForScansAndTheScrubOfAColdStore() {
+        try (DiskFileStore files = DiskFileStore.open(directory).pageCache(hints)) {
+            try (PageStore store = PageStore.open(files, new PageStoreContext())) {
+                assertFalse(hints.isReadAheadOff, "a small store needs no system calls");
+                for (int i = 0; i < KEYS; i++) {
+                    store.tree(1).put(key(i), 0, Integer.BYTES, new UnsafeBuffer(VALUE), 0, VALUE.length, false);
+                }
+                store.checkpoint();
+            }
+            hints.randomBytes = 0;
+            try (PageStore store = PageStore.open(files, new PageStoreContext())) {
+                assertTrue(hints.isReadAheadOff && hints.randomBytes >= store.fileLength());
+                BTree tree = store.tree(1);
+                assertEquals(0, prefetchedBy(() -> scan(tree)), "while the cache is warm");
+                hints.isCold = true;
+                assertEquals(0, prefetchedBy(() -> tree.get(key(7000), 0, Integer.BYTES, null)));
+                assertEquals(32 * 1024, prefetchedBy(() -> tree.prefetch(key(9000), 0, Integer.BYTES)));
+                long valueBytes = (long) KEYS * VALUE.length;
+                assertTrue(prefetchedBy(() -> scan(tree)) > valueBytes);
+                assertTrue(prefetchedBy(() -> scrub(store)) > valueBytes * 0.9);
+            }
+        }
+    }
+
+    @Test
+    void shouldSyncAllOfTheFileThatARootCovers() {
+        HeapFileStore files = new HeapFileStore(32 << 20);
+        PageStore store = PageStore.open(files, new PageStoreContext());
+        for (int i = 0; files.unsynced.isEmpty(); i++) {
+            store.tree(1).put(key(i), 0, Integer.BYTES, new UnsafeBuffer(VALUE), 0, VALUE.length, false);
+        }
+        Checkpoint checkpoint = store.begin();
+        int coveredKib = (int) (checkpoint.meta.fileBlocks * BLOCK / 1024);
+        assertFalse(files.unsynced.get(0, coveredKib).isEmpty());
+        double progress = 0;
+        while (checkpoint.step() && checkpoint.progress() < 1) {
+            assertTrue(checkpoint.progress() >= progress);
+            progress = checkpoint.progress();
+        }
+        assertTrue(progress > 0.5);
+        assertTrue(files.unsynced.get(0, coveredKib).isEmpty());
+    }
+
+    @Test
+    void shouldRemoveRunsOfEntriesLikeSingleOnes() {
+        Random random = new Random(31);
+        PageStore store = PageStore.open(new HeapFileStore(64 << 20), new PageStoreContext());
+        BTree tree = store.tree(0);
+        ModelTree model = new ModelTree();
+        for (int i = 0; i < 10_000; i++) {
+            model.put(tree, key(i).byteArray(), new byte[i % 100 == 0 ? 9000 : 200], random.nextBoolean());
+        }
+        assertEquals(0, tree.removeFrom(key(-1), 0, Integer.BYTES, 5));
+        for (int round = 0; !model.entries().isEmpty(); round++) {
+            byte[] from = model.entries().ceilingKey(key(random.nextInt(10_000)).byteArray());
+            from = from == null ? model.entries().firstKey() : from;
+            int countMax = 1 + random.nextInt(60);
+            int count = tree.removeFrom(new UnsafeBuffer(from), 0, from.length, countMax);
+            assertTrue(count >= 1 && count <= countMax);
+            for (int i = 0; i < count; i++) {
+                model.entries().remove(model.entries().ceilingKey(from));
+            }
+            if (round % 100 == 0) {
+                store.checkpoint();
+                model.assertSame(tree.cursor());
+                model.count(tree, from, null);
+                assertEquals(List.of(), PageCheck.check(store).problems());
+            }
+        }
+        assertEquals(0, tree.entryCount());
+        assertEquals(List.of(), PageCheck.check(store).problems());
+    }
+
+    private long prefetchedBy(Runnable action) {
+        hints.prefetched.clear();
+        action.run();
+        return (long) hints.prefetched.cardinality() * BLOCK;
+    }
+
+    private static void scan(BTree tree) {
+        Cursor cursor = tree.cursor();
+        int count = 0;
+        for (boolean on = cursor.first(); on; on = cursor.next()) {
+            count++;
+        }
+        assertEquals(KEYS, count);
+    }
+
+    private static void scrub(PageStore store) {
+        Scrubber scrubber = new Scrubber(store);
+        boolean isComplete = false;
+        while (!isComplete) {
+            isComplete = scrubber.step(128 * 1024);
+        }
+    }
+
+    private static UnsafeBuffer key(int number) {
+        return new UnsafeBuffer(
+                ByteBuffer.allocate(Integer.BYTES).putInt(number).array());
+    }
+
+    private static final class RecordedHints implements PageCacheControl {
+        final BitSet prefetched = new BitSet();
+        boolean isCold;
+        boolean isReadAheadOff;
+        long randomBytes;
+
+        @Override
+        public boolean load(boolean mayWait) {
+            return true;
+        }
+
+        @Override
+        public void disableReadAhead(FileChannel channel) {
+            isReadAheadOff = true;
+        }
+
+        @Override
+        public void disableReadAhead(long address, int length) {
+            randomBytes += length;
+        }
+
+        @Override
+        public void prefetch(FileChannel channel, long position, int length) {
+            prefetched.set((int) (position / BLOCK), (int) ((position + length) / BLOCK));
+        }
+
+        @Override
+        public boolean isCold() {
+            return isCold;
+        }
+    }
+}
