@@ -327,6 +327,19 @@ public final class StateMachine {
         return lookups.of(request, offset, length);
     }
 
+    /** Whether pages have lately had to be read from the disk, so that {@link #prefetch} pays. */
+    public boolean isCold() {
+        return space.prefetcher.isCold();
+    }
+
+    /** Starts reading pages that a committed entry will need when it is applied. */
+    public void prefetch(byte entryType, DirectBuffer buffer, int offset, int length) {
+        EntryLevel.require(entryType, buffer, offset, length, limits.featureLevelMax());
+        if (entryType == COMMAND || entryType == PrincipalEntry.TYPE) {
+            space.prefetcher.forPuts(buffer, offset, PrincipalEntry.requestLength(entryType, buffer, offset, length));
+        }
+    }
+
     /**
      * Executes the log entry that follows the last one applied. {@code reply} is null if no client waits here. An entry
      * of an unsupported feature level throws UnsupportedVersionException and changes nothing.

@@ -18,6 +18,11 @@ final class Applier {
     /** Heartbeats wait while a slice is applied. */
     private static final long CYCLE_NS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
+    /** Entries whose pages are being read while the page cache is cold, and how many join them per applied entry. */
+    private static final int PREFETCH_ENTRIES_MAX = 128;
+
+    private static final int PREFETCH_STEP = 8;
+
     private final ReplicatedLog log;
     private final StateStore state;
     private final Completions completions;
@@ -26,6 +31,7 @@ final class Applier {
     private final Runnable betweenLongSteps;
     private final EntryView entry = new EntryView();
     private long committedTo;
+    private long prefetchedTo;
 
     /** {@code betweenLongSteps}: keeps heartbeats going while a long entry or reply is copied. */
     Applier(
@@ -62,14 +68,27 @@ final class Applier {
         long beganNs = clock.nanoTime();
         long next = from;
         long nowNs = beganNs;
+        boolean isCold = state.machine().isCold();
         for (; next <= to && nowNs - beganNs < CYCLE_NS_MAX; next++) {
             long entryBeganNs = nowNs;
+            if (isCold) {
+                prefetchAfter(next);
+            }
             boolean isAwaited = apply(next);
             nowNs = clock.nanoTime();
             diagnostics.onApplied(next, entry, isAwaited, nowNs - entryBeganNs, nowNs);
         }
         log.onApplied(next - 1);
         return (int) (next - from);
+    }
+
+    private void prefetchAfter(long logIndex) {
+        prefetchedTo = Math.max(prefetchedTo, logIndex);
+        long to = Math.min(committedTo, Math.min(prefetchedTo + PREFETCH_STEP, logIndex + PREFETCH_ENTRIES_MAX));
+        while (prefetchedTo < to) {
+            log.read(++prefetchedTo, entry);
+            state.machine().prefetch(entry.type(), entry.buffer(), entry.offset(), entry.length());
+        }
     }
 
     /** Returns whether a client of this member waited for the entry. */

@@ -34,6 +34,7 @@ public final class KeySpace {
     public final BTree keys;
     public final BTree graves;
     public final BTree revisions;
+    public final Prefetcher prefetcher;
 
     private final KeyIndex index;
     private final Stamp stamp;
@@ -61,6 +62,7 @@ public final class KeySpace {
         keys = store.tree(TreeIds.KEYS);
         graves = store.tree(TreeIds.GRAVES);
         revisions = store.tree(TreeIds.REVISIONS);
+        prefetcher = new Prefetcher(store, this);
         chain = new VersionChain(revisions, stamp);
         this.index = index;
         this.stamp = stamp;
@@ -243,11 +245,12 @@ public final class KeySpace {
         changes++;
     }
 
-    /** Deletes a key if it exists. The key may not lie in the page store. */
-    boolean delete(DirectBuffer key, int offset, int length) {
-        if (!find(key, offset, length, previous)) {
+    /** Deletes a key if it exists, and unless the caller has, detaches it. The key may not lie in the page store. */
+    boolean delete(DirectBuffer key, int offset, int length, boolean detaches) {
+        if (!findInTree(key, offset, length, previous)) {
             return false;
         }
+        keys.removeFound();
         next.createRevision = 0;
         next.modRevision = revision + 1;
         next.modSubRevision = changes;
@@ -258,9 +261,8 @@ public final class KeySpace {
         append(contentLength);
         GraveDescriptor.encode(graveScratch, 0, next);
         graves.put(key, offset, length, graveScratch, 0, GraveDescriptor.LENGTH, false);
-        keys.remove(key, offset, length);
         index.remove(key, offset, length);
-        if (previous.lease != 0) {
+        if (detaches && previous.lease != 0) {
             leases.move(key, offset, length, previous.lease, 0);
         }
         changes++;

@@ -106,6 +106,20 @@ public final class LeaseTable {
         }
     }
 
+    /** Detaches keys that {@link #collectKeys} has returned, a leaf at a time. */
+    public void detach(long leaseId, KeyBatch keys) {
+        LeaseDescriptor.encodePrefix(keyScratch, LeaseDescriptor.ATTACHMENT, leaseId);
+        for (int i = 0; i < keys.count(); ) {
+            keyScratch.putBytes(LeaseDescriptor.PREFIX_LENGTH, keys.buffer(), keys.offset(i), keys.length(i));
+            int count =
+                    tree.removeFrom(keyScratch, 0, LeaseDescriptor.PREFIX_LENGTH + keys.length(i), keys.count() - i);
+            if (count == 0) {
+                throw new IllegalStateException("a key is no longer attached to lease " + leaseId);
+            }
+            i += count;
+        }
+    }
+
     public boolean isAttached(DirectBuffer key, int offset, int length, long leaseId) {
         LeaseDescriptor.encodePrefix(keyScratch, LeaseDescriptor.ATTACHMENT, leaseId);
         keyScratch.putBytes(LeaseDescriptor.PREFIX_LENGTH, key, offset, length);

@@ -110,7 +110,7 @@ public final class Operations {
         if (previousTo != null) {
             encodePrevious(range.buffer(), range.keyOffset(), range.keyLength(), previousTo);
         }
-        boolean deleted = space.delete(range.buffer(), range.keyOffset(), range.keyLength());
+        boolean deleted = space.delete(range.buffer(), range.keyOffset(), range.keyLength(), true);
         counts.deletes += deleted ? 1 : 0;
         return deleted ? 1 : 0;
     }
@@ -119,19 +119,23 @@ public final class Operations {
         long deleted = 0;
         while (collectKeys()) {
             deleted += batch.count();
-            deleteBatch(batch, previousTo);
+            deleteBatch(batch, previousTo, true);
         }
         return deleted;
     }
 
-    /** Deletes keys that exist. */
-    public void deleteBatch(KeyBatch keys, ReplyEncoder previousTo) {
+    /** Deletes keys that exist and have been detached from their lease. */
+    public void deleteDetached(KeyBatch keys) {
+        deleteBatch(keys, null, false);
+    }
+
+    private void deleteBatch(KeyBatch keys, ReplyEncoder previousTo, boolean detaches) {
         counts.deletes += keys.count();
         for (int i = 0; i < keys.count(); i++) {
             if (previousTo != null) {
                 encodePrevious(keys.buffer(), keys.offset(i), keys.length(i), previousTo);
             }
-            boolean deleted = space.delete(keys.buffer(), keys.offset(i), keys.length(i));
+            boolean deleted = space.delete(keys.buffer(), keys.offset(i), keys.length(i), detaches);
             assert deleted : "a key was found and is gone";
             pulse.beat();
         }

@@ -125,7 +125,8 @@ public final class LeaseOperations {
     /** All keys in the one revision of the entry. */
     private void end(long leaseId) {
         while (leases.collectKeys(leaseId, batch)) {
-            operations.deleteBatch(batch, null);
+            leases.detach(leaseId, batch);
+            operations.deleteDetached(batch);
         }
         leases.remove(leaseId);
         observer.onEnded(leaseId);
