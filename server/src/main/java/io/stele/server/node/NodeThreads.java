@@ -82,8 +82,8 @@ public final class NodeThreads implements AutoCloseable {
             Node node, T nodeIdle, boolean dedicated, FailStop failStop) {
         this.failStop = failStop;
         ParkingIdleStrategy syncIdle = new ParkingIdleStrategy(YIELD_NS, SLEEP_NS_MAX);
-        PacedIdleStrategy checkpointIdle =
-                new PacedIdleStrategy(new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX));
+        PacedIdleStrategy checkpointIdle = new PacedIdleStrategy(
+                new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX), node.checkpointAgent()::isUrgent);
         ParkingIdleStrategy spaceIdle = new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX);
         Wakeable syncWaker = dedicated ? Wakeable.NEVER_ASLEEP : syncIdle;
         node.wakers(nodeIdle, syncWaker, checkpointIdle, spaceIdle);

@@ -83,6 +83,11 @@ public final class SimCluster implements AutoCloseable {
         /** Time that goes by whenever it looks for a key. */
         public long lookupNs;
 
+        /** How long each step of a checkpoint takes until its root is durable. */
+        public long checkpointStepNs;
+
+        private long nextCheckpointStepNs;
+
         /** The process is paused. */
         public long standsStillUntilNs;
 
@@ -127,7 +132,10 @@ public final class SimCluster implements AutoCloseable {
                     nextForceNs = nowNs + forceNs;
                 }
                 node.spaceAgent().doWork();
-                node.checkpointAgent().doWork();
+                if (nowNs >= nextCheckpointStepNs && node.checkpointAgent().doWork() > 0) {
+                    boolean isWriting = node.checkpointAgent().progress() < 1;
+                    nextCheckpointStepNs = nowNs + (isWriting ? checkpointStepNs : 0);
+                }
             }
         }
 

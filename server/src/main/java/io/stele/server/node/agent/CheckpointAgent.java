@@ -24,6 +24,7 @@ public final class CheckpointAgent implements Agent {
     private Wakeable self = Wakeable.NEVER_ASLEEP;
     private volatile Checkpoint submitted;
     private volatile Checkpoint done;
+    private volatile boolean isUrgent;
     private volatile StorageException damage;
     private volatile PageStore incoming;
     private volatile Checkpoint incomingSubmitted;
@@ -92,6 +93,23 @@ public final class CheckpointAgent implements Agent {
         submitted = checkpoint;
     }
 
+    /** Node thread: the progress of the checkpoint that is being written; 1 if there is none. */
+    public double progress() {
+        Checkpoint checkpoint = submitted;
+        return checkpoint == null ? 1 : checkpoint.progress();
+    }
+
+    /** Node thread: whether writes may be waiting for the checkpoint, which then takes no rests. */
+    public void urgent(boolean value) {
+        if (isUrgent != value) { // called in every duty cycle, and a volatile store is not free
+            isUrgent = value;
+        }
+    }
+
+    public boolean isUrgent() {
+        return isUrgent;
+    }
+
     /** Does what is left to be given back, when no thread runs this agent any more. */
     public void finishRetired() {
         retired.drain(Runnable::run);
@@ -128,6 +146,9 @@ public final class CheckpointAgent implements Agent {
             boolean hasMore = checkpoint.step();
             steps.record(clock.nanoTime() - beganNs);
             if (hasMore) {
+                if (isUrgent) {
+                    node.wake();
+                }
                 return workCount + 1;
             }
             wal.syncHeaders();

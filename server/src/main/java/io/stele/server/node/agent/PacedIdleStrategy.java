@@ -2,6 +2,7 @@ package io.stele.server.node.agent;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
@@ -13,16 +14,19 @@ public final class PacedIdleStrategy implements IdleStrategy, Wakeable {
     private static final long REST_NS_MAX = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final ParkingIdleStrategy waiting;
+    private final BooleanSupplier isUrgent;
     private long resumedNs = System.nanoTime();
 
-    public PacedIdleStrategy(ParkingIdleStrategy waiting) {
+    /** It does not rest while {@code isUrgent} says so. */
+    public PacedIdleStrategy(ParkingIdleStrategy waiting, BooleanSupplier isUrgent) {
+        this.isUrgent = isUrgent;
         this.waiting = waiting;
     }
 
     @Override
     public void idle(int workCount) {
         waiting.idle(workCount);
-        if (workCount > 0) {
+        if (workCount > 0 && !isUrgent.getAsBoolean()) {
             long tookNs = System.nanoTime() - resumedNs;
             if (tookNs > REST_NS_MIN) {
                 LockSupport.parkNanos(Math.min(tookNs, REST_NS_MAX));

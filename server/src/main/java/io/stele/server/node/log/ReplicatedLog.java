@@ -50,6 +50,7 @@ public final class ReplicatedLog {
     private long logEpoch;
     private long fsyncMark;
     private long appendedBytes;
+    private long appendedBytesLimit = Long.MAX_VALUE;
 
     public ReplicatedLog(
             Raft raft,
@@ -190,6 +191,16 @@ public final class ReplicatedLog {
     /** Bytes appended since the process started. */
     public long appendedBytes() {
         return appendedBytes;
+    }
+
+    /** Sets the {@link #appendedBytes} beyond which a leader delays new writes. */
+    public void limitAppendedBytes(long limit) {
+        appendedBytesLimit = limit;
+    }
+
+    /** Whether the WAL is so far ahead of the running checkpoint that new writes should wait. */
+    public boolean isAheadOfCheckpoint() {
+        return appendedBytes > appendedBytesLimit;
     }
 
     public boolean canAppend(int length) {

@@ -16,6 +16,7 @@ import java.util.function.Consumer;
  *   no leader is known       they wait for the election, as in etcd; requests that do not fit are refused
  *   the leader link is full  they wait; when this queue is full too, the node applies back pressure to clients
  *   a long request is ahead  likewise
+ *   the checkpoint is behind likewise
  *   the leader is not ready  during a leadership transfer, or behind another membership change
  * </pre>
  */

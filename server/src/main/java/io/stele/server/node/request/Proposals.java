@@ -82,7 +82,11 @@ final class Proposals {
             responder.fail(request, refusal);
             return;
         }
-        if (mustWait(request)) {
+        if (log.isAheadOfCheckpoint() && request.origin() == Origin.FORWARDED && held.isFull()) {
+            responder.fail(request, ApiError.TOO_MANY_REQUESTS); // a full queue stops clients, but not followers
+            return;
+        }
+        if (log.isAheadOfCheckpoint() || mustWait(request)) {
             held.holdBackPressured(request, nowNs);
             return;
         }

@@ -12,6 +12,9 @@ import java.util.concurrent.TimeUnit;
  * When the page store is made durable: after so many bytes of log, or when changes or freed space have waited for a
  * while, so that a restart replays little and the file shrinks soon. The log that a checkpoint covers is released.
  *
+ * <p>A checkpoint of a large store can take longer than the log takes to grow by that much. It then runs without rests,
+ * and a leader admits writes in step with its progress, so that the log to replay stays within about three intervals.
+ *
  * <p>A change of the members is made durable at once. After a start only others can tell whether the last entries of
  * the log are committed, and who was removed may have been the only other one.
  */
@@ -28,6 +31,7 @@ public final class Checkpoints {
     private final NodeCounters counters;
     private final RaftStatus raft;
     private final SnapshotSenders snapshots;
+    private final long lastIndexAtStart;
     private long appendedBytesCovered;
     private long appliedIndexCovered;
     private long appliedIndexUnderWay;
@@ -43,9 +47,27 @@ public final class Checkpoints {
         raft = log.status();
         this.snapshots = snapshots;
         appliedIndexCovered = state.machine().appliedIndex();
+        lastIndexAtStart = log.appendedIndex();
     }
 
     public int doWork(long nowNs) {
+        int workCount = pollOrBegin(nowNs);
+        boolean wasAhead = log.isAheadOfCheckpoint();
+        paceWrites();
+        return workCount + (wasAhead && !log.isAheadOfCheckpoint() ? 1 : 0);
+    }
+
+    /** During a checkpoint the log may grow by half an interval at once, and by one more as the checkpoint proceeds. */
+    private void paceWrites() {
+        double progress = state.checkpointProgress();
+        long unpacedBytes = appendedBytesUnderWay + config.checkpointBytes() / 2;
+        boolean isPaced = progress < 1 && log.appendedBytes() > unpacedBytes;
+        state.hurryCheckpoint(isPaced);
+        log.limitAppendedBytes(
+                isPaced ? unpacedBytes + (long) (progress * (double) config.checkpointBytes()) : Long.MAX_VALUE);
+    }
+
+    private int pollOrBegin(long nowNs) {
         if (state.pollCheckpoint()) {
             counters.onCheckpoint(nowNs - lastBeginNs);
             appliedIndexCovered = appliedIndexUnderWay;
@@ -89,9 +111,15 @@ public final class Checkpoints {
         if (nowNs - lastBeginNs < SCARCE_INTERVAL_NS && state.isDiskFull()) {
             return false;
         }
+        boolean isTime = nowNs - lastBeginNs >= INTERVAL_NS && !isReplaying();
         return log.appendedBytes() - appendedBytesCovered >= config.checkpointBytes()
                 || state.machine().members().changeCount() != state.durableMemberChanges()
-                || ((nowNs - lastBeginNs >= INTERVAL_NS || state.isDiskFull()) && state.isCheckpointUseful());
+                || ((isTime || state.isDiskFull()) && state.isCheckpointUseful());
+    }
+
+    /** A checkpoint during the replay would make it copy the same pages again. */
+    private boolean isReplaying() {
+        return state.machine().appliedIndex() < Math.min(lastIndexAtStart, raft.commitIndex());
     }
 
     private void begin(long nowNs) {

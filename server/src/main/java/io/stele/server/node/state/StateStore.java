@@ -193,6 +193,16 @@ public final class StateStore implements StateView, AutoCloseable {
         return checkpointAgent.isBusy();
     }
 
+    /** The progress of the running checkpoint; 1 once its root is durable, or if there is none. */
+    public double checkpointProgress() {
+        return checkpointAgent.progress();
+    }
+
+    /** Whether the running checkpoint should take no rests. */
+    public void hurryCheckpoint(boolean isUrgent) {
+        checkpointAgent.urgent(isUrgent);
+    }
+
     /** False during another checkpoint, and while a snapshot is about to be installed. */
     public boolean mayCheckpoint() {
         return !isCheckpointing() && !spaceAgent.isHoldWanted();

@@ -1,0 +1,43 @@
+package io.stele.server.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.transport.peer.sim.SimPeerWeather;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** The log that a restart replays stays short although checkpoints are much slower than writes. */
+final class CheckpointPaceTest {
+    private static final int CLIENTS = 8;
+    private static final String VALUE = "v".repeat(2000);
+
+    /** Three checkpoint intervals of the simulated cluster, and what two duty cycles admit. */
+    private static final long REPLAYED_ENTRIES_MAX = 3L * 256 * 1024 / VALUE.length() + 2 * CLIENTS;
+
+    @Test
+    void shouldDelayWritesRatherThanLetTheLogRunAway() {
+        for (int batchCount : new int[] {70, 100, 130}) {
+            try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+                SimCluster.Member member = cluster.leader();
+                member.checkpointStepNs = TimeUnit.MILLISECONDS.toNanos(200);
+                int putCount = 0;
+                for (int batch = 0; batch < batchCount; batch++) {
+                    for (int i = 0; i < CLIENTS; i++, putCount++) {
+                        member.put(putCount + 1, "k" + putCount, VALUE);
+                    }
+                    for (int i = 0; i < CLIENTS; i++) {
+                        assertEquals("ok", member.answer());
+                    }
+                }
+                member.kill();
+                member.start();
+                long replayed =
+                        member.node.log().lastIndex() - member.node.machine().appliedIndex();
+                assertTrue(replayed <= REPLAYED_ENTRIES_MAX, replayed + " entries to replay");
+                cluster.until("ready", () -> member.node.status().ready());
+                assertEquals(putCount, member.node.machine().keyCount());
+            }
+        }
+    }
+}
