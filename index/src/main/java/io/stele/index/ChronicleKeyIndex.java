@@ -159,7 +159,11 @@ public final class ChronicleKeyIndex implements KeyIndex {
             next = CompletableFuture.supplyAsync(() -> replace(old, entries, averageKeyLength), task -> {
                 Thread thread = new Thread(task, "stele-index-layout");
                 thread.setDaemon(true);
-                thread.start();
+                try {
+                    thread.start();
+                } catch (OutOfMemoryError e) { // the host's thread limit: slow is better than stopping
+                    task.run();
+                }
             });
         } else {
             adopt(replace(old, entries, averageKeyLength));
