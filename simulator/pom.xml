@@ -12,8 +12,6 @@
   <description>Whole nodes in one thread from one seed, with faults and checkers</description>
 
   <properties>
-    <!-- Short runs are over before the second compiler has paid for itself. -->
-    <test.compiler>1</test.compiler>
     <test.forks>2</test.forks>
   </properties>
 
