@@ -23,18 +23,26 @@ final class JwtTest {
             String forged = writer.substring(0, writer.lastIndexOf('.')) + reader.substring(reader.lastIndexOf('.'));
 
             assertEquals(Status.Code.OK, secured.calls.grpc(writer, "Put", KEY).getCode());
-            assertEquals(Status.Code.PERMISSION_DENIED, secured.calls.grpc(reader, "Put", KEY).getCode());
-            assertEquals(Status.Code.UNAUTHENTICATED, secured.calls.grpc(forged, "Put", KEY).getCode());
+            assertEquals(
+                    Status.Code.PERMISSION_DENIED,
+                    secured.calls.grpc(reader, "Put", KEY).getCode());
+            assertEquals(
+                    Status.Code.UNAUTHENTICATED,
+                    secured.calls.grpc(forged, "Put", KEY).getCode());
 
             int port = secured.node.port();
-            assertEquals(200, secured.http(port, "POST", "/v3/lease/leases", writer).statusCode());
-            assertEquals(401, secured.http(port, "POST", "/v3/lease/leases", forged).statusCode());
+            assertEquals(
+                    200, secured.http(port, "POST", "/v3/lease/leases", writer).statusCode());
+            assertEquals(
+                    401, secured.http(port, "POST", "/v3/lease/leases", forged).statusCode());
 
             secured.asRoot("RoleAdd", "name:'another'");
             assertEquals(
                     "etcdserver: revision of auth store is old",
                     secured.calls.grpc(writer, "Put", KEY).getDescription());
-            assertEquals(Status.Code.OK, secured.calls.grpc(secured.login("writer"), "Put", KEY).getCode());
+            assertEquals(
+                    Status.Code.OK,
+                    secured.calls.grpc(secured.login("writer"), "Put", KEY).getCode());
         }
     }
 }

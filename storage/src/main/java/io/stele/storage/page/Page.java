@@ -198,7 +198,8 @@ final class Page {
      *
      * @param ahead prefetches for each entry that may be the key's; may be null
      */
-    static int searchSlots(UnsafeBuffer b, int p, int stride, int firstKeyed, SearchKey key, int prefix, PageGuard ahead) {
+    static int searchSlots(
+            UnsafeBuffer b, int p, int stride, int firstKeyed, SearchKey key, int prefix, PageGuard ahead) {
         int head = key.head(prefix);
         int low = firstKeyed;
         int high = count(b, p) - 1;
