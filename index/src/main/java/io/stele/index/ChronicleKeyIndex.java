@@ -28,7 +28,7 @@ public final class ChronicleKeyIndex implements KeyIndex {
     private final UnsafeBuffer keyScratch =
             new UnsafeBuffer(BufferUtil.allocateDirectAligned(IndexContext.KEY_LENGTH_MAX, 64));
 
-    /** Null before the first map, while the next one is built, and for good once the index has ended. */
+    /** Null before the first map, while the next one is built, and after the index has closed or failed. */
     private ChronicleMap<KeyRef, KeyRecord> map;
 
     /** The next map, or null. Completes with null if it cannot be built. */
