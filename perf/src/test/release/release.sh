@@ -10,7 +10,8 @@ if [[ -n ${JAVA_HOME:-} ]]; then PATH=$JAVA_HOME/bin:$PATH; fi
 
 # class_path CHECKOUT MODULE: the module's jar and its dependencies.
 class_path() {
-    printf '%s:' "$1/$2/target/stele-$2"-*.jar
+    local jars=("$1/$2/target/stele-$2"-*.jar)
+    printf '%s:' "${jars[-1]}" # the jar of an earlier version may still be there
     cat "$1/$2/target/classpath.txt"
 }
 
