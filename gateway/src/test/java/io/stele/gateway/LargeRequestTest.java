@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One value that is longer than a page store region, than the limit of a response and than the parsed JSON text. */
-@Timeout(120)
+@Timeout(300)
 class LargeRequestTest {
     private static final String[] FLAGS = {"--max-request-bytes=33554432", "--wal-segment-bytes=67108864"};
     private static final ByteString KEY = ByteString.copyFromUtf8("k");

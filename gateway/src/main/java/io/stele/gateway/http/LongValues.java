@@ -36,6 +36,11 @@ final class LongValues {
     private final List<ByteString> values = new ArrayList<>();
     private final byte[] marker = new byte[MARKER_LENGTH];
 
+    /** A copy of the request's bytes from {@link #windowFrom} on. */
+    private byte[] window = new byte[0];
+
+    private int windowFrom;
+
     LongValues() {
         RANDOM.nextBytes(marker);
     }
@@ -57,7 +62,7 @@ final class LongValues {
         int copied = json.readerIndex();
         boolean followsName = false;
         for (int at = copied; at < limit && at - copied <= restLengthMax; at++) {
-            byte first = json.getByte(at);
+            byte first = byteAt(json, at);
             if (first != '"') {
                 followsName &= first == ':' || first <= ' ';
                 continue;
@@ -124,6 +129,15 @@ final class LongValues {
         return values.get(ByteBuffer.wrap(placeholder).getInt(MARKER_LENGTH));
     }
 
+    /** A long body is a composite buffer, in which reading single bytes is slow. */
+    private byte byteAt(ByteBuf json, int at) {
+        if (at < windowFrom || at - windowFrom >= window.length) {
+            window = ByteBufUtil.getBytes(json, at, Math.min(CHUNK_LENGTH, json.writerIndex() - at));
+            windowFrom = at;
+        }
+        return window[at - windowFrom];
+    }
+
     private static int encodedLength(int length) {
         return (length + 2) / 3 * 4;
     }
@@ -152,13 +166,13 @@ final class LongValues {
     }
 
     /** Null if it is not base64. Both alphabets count, and the escapes that JSON writers use for their characters. */
-    private static ByteString decode(ByteBuf json, int from, int to) {
+    private ByteString decode(ByteBuf json, int from, int to) {
         List<ByteString> chunks = new ArrayList<>();
         ByteBuffer text = ByteBuffer.allocate(encodedLength(CHUNK_LENGTH));
         try {
             for (int at = from; at < to; at++) {
-                int c = json.getByte(at);
-                if (c == '\\' && at + 1 < to && json.getByte(at + 1) == '/') {
+                int c = byteAt(json, at);
+                if (c == '\\' && at + 1 < to && byteAt(json, at + 1) == '/') {
                     continue;
                 }
                 if (c == '\\'
