@@ -1,7 +1,6 @@
 package io.stele.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -41,8 +40,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,13 +66,6 @@ class AbuseTest {
     @AfterAll
     void stop() {
         node.close();
-    }
-
-    @AfterEach
-    void shouldNotHaveTheirSayInTheLog() {
-        Logger grpc = Logger.getLogger("io.grpc.netty.NettyServerTransport.connections");
-        assertFalse(grpc.isLoggable(Level.INFO));
-        assertFalse(Logger.getLogger("io.grpc").getUseParentHandlers());
     }
 
     @AfterEach

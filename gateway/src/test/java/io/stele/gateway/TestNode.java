@@ -81,7 +81,7 @@ final class TestNode implements AutoCloseable {
     ManagedChannel channel(int window) {
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port())
                 .usePlaintext()
-                .initialFlowControlWindow(window)
+                .flowControlWindow(window)
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .build();
         channels.add(channel);

@@ -31,11 +31,11 @@ public final class CallCounts {
         return durations == null ? 0 : System.nanoTime();
     }
 
-    void onReceived() {
+    public void onReceived() {
         received.increment();
     }
 
-    void onSent() {
+    public void onSent() {
         sent.increment();
     }
 

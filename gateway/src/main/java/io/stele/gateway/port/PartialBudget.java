@@ -37,9 +37,6 @@ public final class PartialBudget {
     private final LinkedHashSet<PartialRequests> holders = new LinkedHashSet<>();
 
     private long bytes;
-    /** Whose bytes are being decoded right now. */
-    private PartialRequests current;
-
     private Future<?> sweeping;
 
     /** {@code requestBytesMax}: the longest request; {@code clockNs}: a monotonic clock. */
@@ -54,14 +51,6 @@ public final class PartialBudget {
         PartialRequests requests = new PartialRequests(this, channel);
         var unused = channel.closeFuture().addListener(closed -> requests.end());
         return requests;
-    }
-
-    void current(PartialRequests requests) {
-        current = requests;
-    }
-
-    PartialRequests current() {
-        return current;
     }
 
     long nowNs() {

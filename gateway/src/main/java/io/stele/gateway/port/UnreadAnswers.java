@@ -2,19 +2,19 @@ package io.stele.gateway.port;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What one connection was answered and has not taken: see {@link UnreadBudget}. As one of its first handlers it says
- * whose calls begin, and sees what goes to the client.
+ * What one connection was answered and has not taken: see {@link UnreadBudget}. As one of the first
+ * handlers, it counts the bytes that go to the client.
  */
-public final class UnreadAnswers extends ChannelDuplexHandler {
+public final class UnreadAnswers extends ChannelOutboundHandlerAdapter {
     /** Shorter answers never wait. */
     private static final int SHORT_ANSWER_BYTES = 16 * 1024;
     /** Less than this is no part of an answer, but what says that the connection lives. */
@@ -109,25 +109,11 @@ public final class UnreadAnswers extends ChannelDuplexHandler {
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext context, Object bytes) {
-        budget.current(this);
-        try {
-            context.fireChannelRead(bytes);
-        } finally {
-            budget.current(null);
-        }
-    }
-
-    @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
         if (message instanceof ByteBuf bytes) {
             writtenBytes += bytes.readableBytes();
         }
         var unused = context.write(message, promise);
-    }
-
-    public Channel channel() {
-        return channel;
     }
 
     /** For one answer after the other. */

@@ -34,9 +34,6 @@ public final class UnreadBudget {
     private final LinkedHashSet<UnreadAnswers> waiting = new LinkedHashSet<>();
 
     private long bytes;
-    /** Whose bytes are being decoded right now. */
-    private UnreadAnswers current;
-
     private Future<?> sweeping;
 
     public UnreadBudget(long bytesMax) {
@@ -49,15 +46,6 @@ public final class UnreadBudget {
         connections.add(answers);
         var unused = channel.closeFuture().addListener(closed -> answers.end());
         return answers;
-    }
-
-    /** The connection that is being read, or null. */
-    public UnreadAnswers current() {
-        return current;
-    }
-
-    void current(UnreadAnswers answers) {
-        current = answers;
     }
 
     long bytes() {

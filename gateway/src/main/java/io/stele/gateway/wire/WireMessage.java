@@ -1,22 +1,22 @@
 package io.stele.gateway.wire;
 
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
-import io.grpc.Drainable;
-import io.grpc.KnownLength;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 
 /**
  * A message already in its form on the wire, in pieces of memory that are given back one by one as they are sent. Has
  * one owner, who sends it or releases it.
  */
-public final class WireMessage extends InputStream implements Drainable, KnownLength {
+public final class WireMessage extends InputStream {
     private final ArrayDeque<ByteBuf> pieces = new ArrayDeque<>();
     private int remaining;
 
@@ -79,6 +79,35 @@ public final class WireMessage extends InputStream implements Drainable, KnownLe
         }
     }
 
+    /** Appends a response of either kind to {@code target}, which has room for it, and releases the response. */
+    public static void copy(Object message, ByteBuf target) {
+        if (message instanceof WireMessage wire) {
+            wire.takePieces(piece -> {
+                target.writeBytes(piece);
+                piece.release();
+            });
+            return;
+        }
+        MessageLite protobuf = (MessageLite) message;
+        int length = protobuf.getSerializedSize();
+        CodedOutputStream output = CodedOutputStream.newInstance(target.nioBuffer(target.writerIndex(), length));
+        try {
+            protobuf.writeTo(output);
+            output.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        target.writerIndex(target.writerIndex() + length);
+    }
+
+    /** Hands the pieces over in order, which leaves this message empty. */
+    public void takePieces(Consumer<ByteBuf> owner) {
+        for (ByteBuf piece = pieces.poll(); piece != null; piece = pieces.poll()) {
+            remaining -= piece.readableBytes();
+            owner.accept(piece);
+        }
+    }
+
     public int length() {
         return remaining;
     }
@@ -91,18 +120,6 @@ public final class WireMessage extends InputStream implements Drainable, KnownLe
     @Override
     public int available() {
         return remaining;
-    }
-
-    @Override
-    public int drainTo(OutputStream target) throws IOException {
-        int total = remaining;
-        while (!pieces.isEmpty()) {
-            ByteBuf piece = pieces.peek();
-            piece.readBytes(target, piece.readableBytes());
-            pieces.poll().release();
-        }
-        remaining = 0;
-        return total;
     }
 
     @Override

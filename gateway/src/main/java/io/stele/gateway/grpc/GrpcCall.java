@@ -1,0 +1,339 @@
+package io.stele.gateway.grpc;
+
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.stele.gateway.call.Answer;
+import io.stele.gateway.call.Requests;
+import io.stele.gateway.port.UnreadAnswers;
+import io.stele.gateway.wire.WireMessage;
+import io.stele.transport.client.Caller;
+
+/** One gRPC call: passes the messages of an HTTP/2 stream to a method, and its responses back. */
+@SuppressWarnings("FutureReturnValueIgnored") // Netty resets the stream if a write fails
+final class GrpcCall<Q, R> implements Answer<R> {
+    /** With this much unsent, the call sends and receives no further message. */
+    private static final int UNSENT_BYTES_MAX = 32 * 1024;
+
+    /** Shorter messages are copied, so that they do not keep a long shared buffer alive while they wait. */
+    private static final int COPIED_LENGTH_MAX = 16 * 1024;
+
+    private static final Status INCOMPLETE = Status.INTERNAL.withDescription("grpc: the stream ended within a message");
+    private static final Status FAILED =
+            Status.INTERNAL.withDescription("stele: internal error while handling the request; see the server log");
+    private static final Status LATE = Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
+
+    private final GrpcConnection connection;
+    private final Http2Stream stream;
+    private final Routes.Route<Q, R> route;
+    private final Http2Headers headers;
+    private final Caller caller;
+    private final UnreadAnswers.Room room;
+    private final boolean isGzip;
+    private final long startedNs;
+
+    private Requests<Q> requests;
+    private RequestBuffer unparsed;
+    private int unreturnedWindow;
+    private boolean hasRequest;
+    private boolean hasLastFrame;
+    private boolean isInputDone;
+    private boolean isPaused;
+
+    private long unsentBytes;
+    private boolean hasSentHeaders;
+    private boolean isOver;
+    private Runnable onReady;
+    private Runnable onCancel;
+
+    GrpcCall(GrpcConnection connection, Http2Stream stream, Routes.Route<Q, R> route, Http2Headers headers) {
+        this.connection = connection;
+        this.stream = stream;
+        this.route = route;
+        this.headers = headers;
+        caller = GrpcHeaders.caller(connection.channel(), headers);
+        room = connection.budgets().unread().open();
+        isGzip = GrpcHeaders.GZIP.contentEquals(headers.get(GrpcHeaders.ENCODING));
+        startedNs = route.counts().onStarted();
+    }
+
+    // ---- from the client
+
+    void start() {
+        requests = route.method().opener().apply(this);
+    }
+
+    /** Returns how much of the stream's flow control window the client gets back now. */
+    int onData(ByteBuf data, int padding, boolean isLast) {
+        unreturnedWindow += data.readableBytes() + padding;
+        hasLastFrame |= isLast;
+        // Taken out first: a handler can end the call, which releases this field.
+        RequestBuffer before = unparsed;
+        unparsed = null;
+        ByteBuf bytes = data;
+        boolean keepsBuffer = false;
+        try {
+            bytes = before == null ? data : before.append(data);
+            int available = bytes.readableBytes();
+            deliver(bytes);
+            if (before != null && !isOver) {
+                keepsBuffer = isPaused || (bytes.readableBytes() == available && !before.isBacklog());
+            }
+            if (!isOver && bytes.isReadable()) {
+                keep(keepsBuffer ? before : newBuffer(bytes));
+            }
+        } finally {
+            if (before != null && !keepsBuffer) {
+                before.release();
+            }
+        }
+        return isPaused && !isOver ? 0 : takeWindow();
+    }
+
+    private void deliver(ByteBuf bytes) {
+        try {
+            while (!isOver && bytes.isReadable()) {
+                isPaused = hasRequest && !route.takesOneRequest() && !takesMore();
+                Object message = isPaused ? null : connection.messages().next(bytes, route.parser(), isGzip);
+                if (message == null) {
+                    break;
+                }
+                hasRequest = true;
+                route.counts().onReceived();
+                requests.onRequest(route.requestType().cast(message));
+            }
+            if (hasLastFrame && !isOver && !isPaused && !isInputDone) {
+                isInputDone = true;
+                if (bytes.isReadable()) {
+                    abort(INCOMPLETE);
+                } else {
+                    requests.onEnd();
+                }
+            }
+        } catch (StatusException e) {
+            abort(e.getStatus());
+        } catch (RuntimeException e) {
+            onFault(e);
+        }
+    }
+
+    private boolean takesMore() {
+        return isReady() && requests.takesMore();
+    }
+
+    private RequestBuffer newBuffer(ByteBuf bytes) {
+        return new RequestBuffer(
+                bytes, connection.budgets().partial(), connection.budgets().headers());
+    }
+
+    private void keep(RequestBuffer buffer) {
+        unparsed = buffer;
+        if (isPaused) {
+            buffer.chargeAsBacklog();
+        } else {
+            buffer.chargeAsPartial();
+        }
+    }
+
+    private int takeWindow() {
+        int window = unreturnedWindow;
+        unreturnedWindow = 0;
+        return window;
+    }
+
+    /** As a task of its own, because the method is sending and does not expect a request now. */
+    private void resumeLater() {
+        if (isPaused && takesMore()) {
+            connection.channel().eventLoop().execute(() -> {
+                if (isPaused && !isOver) {
+                    connection.returnWindow(stream, onData(Unpooled.EMPTY_BUFFER, 0, false));
+                }
+            });
+        }
+    }
+
+    void onDeadline() {
+        abort(LATE);
+    }
+
+    /** The client has reset the stream or disconnected, unless the call is over already. */
+    void cancel() {
+        if (finish(Status.Code.CANCELLED) && onCancel != null) {
+            onCancel.run();
+        }
+    }
+
+    /** The stream is gone, and with it all that was unsent. */
+    void onClosed() {
+        room.end();
+        cancel();
+    }
+
+    private void onFault(RuntimeException e) {
+        connection.logFault(route.method().descriptor().getFullMethodName(), e);
+        abort(FAILED);
+    }
+
+    // ---- to the client
+
+    @Override
+    public void send(R message) {
+        if (isOver) {
+            WireMessage.release(message);
+            return;
+        }
+        int length = WireMessage.lengthOf(message);
+        countSent(length);
+        if (!hasSentHeaders) {
+            hasSentHeaders = true;
+            connection.writeHeaders(stream, GrpcHeaders.RESPONSE, false);
+        }
+        boolean isCopied = length <= COPIED_LENGTH_MAX || !(message instanceof WireMessage);
+        try {
+            ByteBuf first =
+                    connection.channel().alloc().directBuffer(MessageDecoder.PREFIX_LENGTH + (isCopied ? length : 0));
+            first.writeByte(0).writeInt(length);
+            if (isCopied) {
+                WireMessage.copy(message, first);
+            }
+            write(first);
+            if (!isCopied) {
+                ((WireMessage) message).takePieces(this::write);
+            }
+        } finally {
+            WireMessage.release(message);
+        }
+        resumeLater();
+    }
+
+    private void write(ByteBuf bytes) {
+        if (isOver) { // an earlier write has failed
+            bytes.release();
+            return;
+        }
+        int length = bytes.readableBytes();
+        unsentBytes += length;
+        connection.writeData(stream, bytes).addListener(written -> {
+            boolean wasReady = isReady();
+            unsentBytes -= length;
+            if (written.isSuccess() && !wasReady && isReady()) {
+                becameReady();
+            }
+        });
+    }
+
+    private void becameReady() {
+        try {
+            if (onReady != null) {
+                onReady.run();
+            }
+            resumeLater();
+        } catch (RuntimeException e) {
+            onFault(e);
+        }
+    }
+
+    @Override
+    public void reply(R message) {
+        int length = WireMessage.lengthOf(message);
+        if (!isOver) {
+            room.hold(length);
+        }
+        if (isOver || hasSentHeaders || !connection.canBatch(stream, length)) {
+            Answer.super.reply(message);
+            return;
+        }
+        countSent(length);
+        finish(Status.Code.OK);
+        connection.batch(stream, message, length);
+    }
+
+    private void countSent(int length) {
+        route.counts().onSent();
+        connection.traffic().onSent(length);
+    }
+
+    @Override
+    public void end() {
+        fail(Status.OK);
+    }
+
+    @Override
+    public void fail(Status status) {
+        if (finish(status.getCode())) {
+            Http2Headers last = hasSentHeaders
+                    ? GrpcHeaders.trailers(status)
+                    : GrpcHeaders.trailersOnly(HttpResponseStatus.OK, status);
+            connection.writeHeaders(stream, last, true).addListener(written -> room.end());
+            if (isPaused) { // the client may still be sending
+                connection.channel().eventLoop().execute(() -> connection.returnWindow(stream, takeWindow()));
+            }
+        }
+    }
+
+    @Override
+    public void abort(Status status) {
+        if (!isOver) {
+            fail(status);
+            if (onCancel != null) {
+                onCancel.run();
+            }
+        }
+    }
+
+    /** Returns false if the call was over before. */
+    private boolean finish(Status.Code code) {
+        if (isOver) {
+            return false;
+        }
+        isOver = true;
+        route.counts().onHandled(code, startedNs);
+        if (unparsed != null) {
+            RequestBuffer dropped = unparsed;
+            unparsed = null;
+            dropped.release();
+        }
+        return true;
+    }
+
+    @Override
+    public boolean isOver() {
+        return isOver;
+    }
+
+    @Override
+    public boolean isReady() {
+        return !isOver && unsentBytes < UNSENT_BYTES_MAX;
+    }
+
+    @Override
+    public void onReady(Runnable task) {
+        onReady = task;
+    }
+
+    @Override
+    public void onCancel(Runnable task) {
+        onCancel = task;
+    }
+
+    @Override
+    public Caller caller() {
+        return caller;
+    }
+
+    @Override
+    public String metadata(Metadata.Key<String> key) {
+        CharSequence value = headers.get(key.name());
+        return value == null ? null : value.toString();
+    }
+
+    @Override
+    public UnreadAnswers.Room room() {
+        return room;
+    }
+}

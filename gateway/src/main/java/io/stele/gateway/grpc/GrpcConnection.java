@@ -1,0 +1,299 @@
+package io.stele.gateway.grpc;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2ConnectionDecoder;
+import io.netty.handler.codec.http2.Http2ConnectionEncoder;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.stele.gateway.call.Traffic;
+import java.io.IOException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/** One client's HTTP/2 connection: writes and flushes for its calls, keepalive, and graceful shutdown. */
+@SuppressWarnings("FutureReturnValueIgnored") // Netty closes the connection if a write fails
+final class GrpcConnection extends Http2ConnectionHandler {
+    private static final System.Logger LOG = System.getLogger(GrpcConnection.class.getName());
+
+    private static final long KEEPALIVE_PING = 1;
+    private static final long SHUTDOWN_PING = 2;
+    private static final long SHUTDOWN_PING_TIMEOUT_SECONDS = 10;
+
+    private final GrpcServer server;
+    private final GrpcServer.Budgets budgets;
+    private final ResponseBatch batch;
+    private final OpenStreams streams;
+    private final Keepalive keepalive;
+    private final Runnable flushTask = this::flushNow;
+
+    private ChannelHandlerContext context;
+    private Future<?> keepaliveTimer;
+    private boolean isFlushDue;
+    private int unsentFrameCount;
+
+    /** While the first GOAWAY of a graceful shutdown is unconfirmed; else null. */
+    private Future<?> shutdownTimer;
+
+    GrpcConnection(
+            GrpcServer server,
+            GrpcServer.Budgets budgets,
+            Http2ConnectionDecoder decoder,
+            Http2ConnectionEncoder encoder,
+            Http2Settings settings) {
+        super(decoder, encoder, settings);
+        this.server = server;
+        this.budgets = budgets;
+        batch = new ResponseBatch(encoder);
+        keepalive = new Keepalive(server.settings(), System.nanoTime());
+        streams = new OpenStreams(this, server.routes());
+        decoder.frameListener(streams);
+        connection().addListener(streams);
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext added) throws Exception {
+        context = added;
+        added.pipeline().addBefore(added.name(), null, batch);
+        super.handlerAdded(added);
+        decoder()
+                .flowController()
+                .incrementWindowSize(
+                        connection().connectionStream(),
+                        GrpcServer.FLOW_CONTROL_WINDOW - Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+        scheduleKeepalive(System.nanoTime());
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ignored) throws Exception {
+        keepalive.onRead(System.nanoTime());
+        super.channelReadComplete(context);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ignored) throws Exception {
+        keepaliveTimer.cancel(false);
+        if (shutdownTimer != null) {
+            shutdownTimer.cancel(false);
+        }
+        super.channelInactive(context);
+    }
+
+    // ---- for the calls
+
+    Channel channel() {
+        return context.channel();
+    }
+
+    GrpcServer.Budgets budgets() {
+        return budgets;
+    }
+
+    MessageDecoder messages() {
+        return server.messages();
+    }
+
+    Traffic traffic() {
+        return server.traffic();
+    }
+
+    ChannelFuture writeHeaders(Http2Stream stream, Http2Headers headers, boolean isLast) {
+        flushLater();
+        keepalive.onResponse();
+        return encoder().writeHeaders(context, stream.id(), headers, 0, isLast, context.newPromise());
+    }
+
+    ChannelFuture writeData(Http2Stream stream, ByteBuf bytes) {
+        flushLater();
+        unsentFrameCount++;
+        return encoder()
+                .writeData(context, stream.id(), bytes, 0, false, context.newPromise())
+                .addListener(written -> {
+                    unsentFrameCount--;
+                    keepalive.onResponse();
+                });
+    }
+
+    boolean canBatch(Http2Stream stream, int messageLength) {
+        return batch.accepts(stream, messageLength);
+    }
+
+    /** Sends a whole unary response, for which {@link #canBatch} holds, and closes its stream. */
+    void batch(Http2Stream stream, Object message, int messageLength) {
+        try {
+            batch.add(stream, message, messageLength);
+        } catch (Http2Exception | RuntimeException | Error e) {
+            // Earlier responses were lost with the batch, and the client's HPACK table is now behind.
+            logFault("a response", e);
+            cutOff();
+            return;
+        }
+        flushLater();
+        keepalive.onResponse();
+        closeStream(stream, context.newSucceededFuture());
+    }
+
+    void returnWindow(Http2Stream stream, int length) {
+        try {
+            if (decoder().flowController().consumeBytes(stream, length)) {
+                flushLater();
+            }
+        } catch (Http2Exception e) {
+            fail(e);
+        }
+    }
+
+    /** One flush serves all responses that the node has handed over together. */
+    private void flushLater() {
+        if (!isFlushDue) {
+            isFlushDue = true;
+            context.executor().execute(flushTask);
+        }
+    }
+
+    private void flushNow() {
+        isFlushDue = false;
+        flush(context);
+    }
+
+    // ---- keepalive
+
+    void onPing() {
+        if (unsentFrameCount > 0) {
+            keepalive.onResponse();
+        }
+        if (!keepalive.onPing(System.nanoTime(), connection().numActiveStreams() > 0)) {
+            goAway(
+                    context,
+                    connection().remote().lastStreamCreated(),
+                    Http2Error.ENHANCE_YOUR_CALM.code(),
+                    ByteBufUtil.writeAscii(context.alloc(), "too_many_pings"),
+                    context.newPromise());
+            context.flush();
+            cutOff();
+        }
+    }
+
+    private void scheduleKeepalive(long nowNs) {
+        keepaliveTimer =
+                context.executor().schedule(this::onKeepaliveTimer, keepalive.delayNs(nowNs), TimeUnit.NANOSECONDS);
+    }
+
+    private void onKeepaliveTimer() {
+        long nowNs = System.nanoTime();
+        Keepalive.Action action = keepalive.onTimer(nowNs);
+        if (action == Keepalive.Action.CLOSE) {
+            cutOff();
+            return;
+        }
+        if (action == Keepalive.Action.PING) {
+            ping(KEEPALIVE_PING);
+        }
+        scheduleKeepalive(nowNs);
+    }
+
+    private void ping(long payload) {
+        encoder().writePing(context, false, payload, context.newPromise());
+        context.flush();
+    }
+
+    // ---- shutdown and errors
+
+    /**
+     * Shuts down gracefully. The first GOAWAY tells the client to start no more calls. Those already on their way are
+     * still served: the second GOAWAY, which names the last stream, follows a round trip later.
+     */
+    @Override
+    public void close(ChannelHandlerContext ignored, ChannelPromise promise) {
+        channel().closeFuture().addListener(closed -> promise.trySuccess());
+        if (channel().isActive() && !connection().goAwaySent()) {
+            shutdownTimer =
+                    context.executor().schedule(this::closeAfterCalls, SHUTDOWN_PING_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            goAwayGracefully(Integer.MAX_VALUE);
+            ping(SHUTDOWN_PING);
+        }
+    }
+
+    void onPingAck(long payload) {
+        if (payload == SHUTDOWN_PING && shutdownTimer != null) {
+            shutdownTimer.cancel(false);
+            closeAfterCalls();
+        }
+    }
+
+    private void closeAfterCalls() {
+        shutdownTimer = null;
+        gracefulShutdownTimeoutMillis(-1); // a watch may go on; after an error Netty's timeout applies
+        goAwayGracefully(connection().remote().lastStreamCreated());
+        try {
+            super.close(context, context.newPromise());
+        } catch (Exception e) {
+            fail(e);
+        }
+    }
+
+    private void goAwayGracefully(int lastStreamId) {
+        goAway(context, lastStreamId, Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, context.newPromise());
+    }
+
+    /** Closes the socket without waiting for calls. Clients see UNAVAILABLE, on which they try another member. */
+    void cutOff() {
+        channel().unsafe().close(channel().voidPromise());
+    }
+
+    void fail(Throwable cause) {
+        onError(context, true, cause);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ignored, Throwable cause) {
+        if (Http2CodecUtil.getEmbeddedHttp2Exception(cause) != null) {
+            onError(context, false, cause);
+            return;
+        }
+        if (!isCausedByClient(cause)) {
+            logFault("a connection", cause);
+        }
+        cutOff();
+    }
+
+    @Override
+    protected void onStreamError(
+            ChannelHandlerContext ignored, boolean isOutbound, Throwable cause, Http2Exception.StreamException error) {
+        GrpcCall<?, ?> call = streams.call(error.streamId());
+        if (call != null) {
+            call.cancel();
+        }
+        super.onStreamError(context, isOutbound, cause, error);
+    }
+
+    @Override
+    protected void onConnectionError(
+            ChannelHandlerContext ignored, boolean isOutbound, Throwable cause, Http2Exception error) {
+        if (error == null && channel().isActive() && !isCausedByClient(cause)) {
+            logFault("a connection", cause);
+        }
+        super.onConnectionError(context, isOutbound, cause, error);
+    }
+
+    /** Broken sockets and bad TLS records are not logged, so that a client cannot fill the log. */
+    private static boolean isCausedByClient(Throwable cause) {
+        return cause instanceof IOException
+                || (cause instanceof DecoderException && cause.getCause() instanceof IOException);
+    }
+
+    void logFault(String subject, Throwable cause) {
+        LOG.log(System.Logger.Level.ERROR, "gRPC: failed to handle " + subject, cause);
+    }
+}

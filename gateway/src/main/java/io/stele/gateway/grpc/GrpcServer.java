@@ -1,0 +1,128 @@
+package io.stele.gateway.grpc;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.ChannelGroupFuture;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.handler.codec.http2.AbstractHttp2ConnectionHandlerBuilder;
+import io.netty.handler.codec.http2.DefaultHttp2Connection;
+import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
+import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionDecoder;
+import io.netty.handler.codec.http2.Http2ConnectionEncoder;
+import io.netty.handler.codec.http2.Http2Settings;
+import io.netty.handler.codec.http2.UniformStreamByteDistributor;
+import io.netty.util.concurrent.EventExecutor;
+import io.stele.gateway.call.MethodTable;
+import io.stele.gateway.call.Traffic;
+import io.stele.gateway.port.HeaderBudget;
+import io.stele.gateway.port.PartialRequests;
+import io.stele.gateway.port.UnreadAnswers;
+import io.stele.transport.client.FaceSettings;
+
+/**
+ * Serves the method table over gRPC. Netty's HTTP/2 codec does framing, HPACK, stream states, flow control and flood
+ * limits; this package adds gRPC's messages, status, deadlines and keepalive.
+ */
+public final class GrpcServer implements AutoCloseable {
+    /** Of each stream and of the connection. It is fixed, because growing it costs a ping per batch of data. */
+    static final int FLOW_CONTROL_WINDOW = 1024 * 1024;
+
+    private static final int METADATA_BYTES_MAX = 16 * 1024;
+    private static final int STREAM_TURN_BYTES = 16 * 1024;
+
+    /** Ordinary clients reset streams too: after a timeout, and in Go after each single lease renewal. */
+    private static final int RESETS_MAX = 10_000;
+
+    private static final int RESETS_WINDOW_SECONDS = 10;
+    private static final long CLOSE_TIMEOUT_MS = 500;
+
+    /** One connection's accounts in the memory budgets of its thread. */
+    public record Budgets(PartialRequests partial, UnreadAnswers unread, HeaderBudget.Account headers) {}
+
+    private final FaceSettings settings;
+    private final Routes routes;
+    private final Traffic traffic;
+    private final MessageDecoder messages;
+    private final ChannelGroup connections;
+
+    /** {@code notifier} completes the futures of {@link #close}. */
+    public GrpcServer(MethodTable methods, FaceSettings settings, int messageLengthMax, EventExecutor notifier) {
+        this.settings = settings;
+        routes = new Routes(methods);
+        traffic = methods.traffic();
+        messages = new MessageDecoder(messageLengthMax, traffic);
+        connections = new DefaultChannelGroup(notifier, true);
+    }
+
+    /** Takes over a connection that is not being read, on its thread. {@code received} was read from it before. */
+    public void serve(Channel channel, Budgets budgets, ByteBuf received) {
+        channel.pipeline().addLast(budgets.unread(), new Builder(budgets).newConnection());
+        connections.add(channel);
+        channel.config().setAutoRead(true);
+        channel.pipeline().fireChannelRead(received).fireChannelReadComplete();
+    }
+
+    FaceSettings settings() {
+        return settings;
+    }
+
+    Routes routes() {
+        return routes;
+    }
+
+    Traffic traffic() {
+        return traffic;
+    }
+
+    MessageDecoder messages() {
+        return messages;
+    }
+
+    /** Lets open calls finish for a moment, then cuts their connections off. Not for a gateway thread: it waits. */
+    @Override
+    public void close() {
+        ChannelGroupFuture closed = connections.close();
+        if (!closed.awaitUninterruptibly(CLOSE_TIMEOUT_MS)) {
+            for (Channel channel : connections) {
+                channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
+            }
+            closed.awaitUninterruptibly(CLOSE_TIMEOUT_MS);
+        }
+    }
+
+    private final class Builder extends AbstractHttp2ConnectionHandlerBuilder<GrpcConnection, Builder> {
+        private final Budgets budgets;
+
+        Builder(Budgets budgets) {
+            this.budgets = budgets;
+        }
+
+        GrpcConnection newConnection() {
+            Http2Connection http2 = new DefaultHttp2Connection(true);
+            UniformStreamByteDistributor turns = new UniformStreamByteDistributor(http2);
+            turns.minAllocationChunk(STREAM_TURN_BYTES);
+            http2.remote().flowController(new DefaultHttp2RemoteFlowController(http2, turns));
+            // The connection's window is refilled at once, so that a paused stream does not block the others.
+            http2.local()
+                    .flowController(new DefaultHttp2LocalFlowController(
+                            http2, DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO, true));
+            return connection(http2)
+                    .initialSettings(new Http2Settings()
+                            .initialWindowSize(FLOW_CONTROL_WINDOW)
+                            .maxConcurrentStreams(settings.streamsMax())
+                            .maxHeaderListSize(METADATA_BYTES_MAX))
+                    .decoderEnforceMaxRstFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS)
+                    .encoderEnforceMaxRstFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS)
+                    .build();
+        }
+
+        @Override
+        protected GrpcConnection build(
+                Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings initialSettings) {
+            return new GrpcConnection(GrpcServer.this, budgets, decoder, encoder, initialSettings);
+        }
+    }
+}

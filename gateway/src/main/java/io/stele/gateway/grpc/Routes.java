@@ -1,0 +1,59 @@
+package io.stele.gateway.grpc;
+
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.netty.util.AsciiString;
+import io.stele.gateway.call.CallCounts;
+import io.stele.gateway.call.Method;
+import io.stele.gateway.call.MethodTable;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Finds the method of a request by its exact path, {@code /package.Service/Method}. */
+final class Routes {
+    /** A method with what each of its calls needs. */
+    record Route<Q, R>(Method<Q, R> method, CallCounts counts, Parser<?> parser, Class<Q> requestType) {
+        boolean takesOneRequest() {
+            return method.descriptor().getType().clientSendsOneMessage();
+        }
+    }
+
+    private final MethodTable methods;
+    private final Map<AsciiString, Route<?, ?>> routes = new HashMap<>();
+
+    Routes(MethodTable methods) {
+        this.methods = methods;
+        methods.all().forEach(this::add);
+    }
+
+    private <Q, R> void add(Method<Q, R> method) {
+        var requests =
+                (MethodDescriptor.PrototypeMarshaller<Q>) method.descriptor().getRequestMarshaller();
+        Parser<?> parser = ((MessageLite) requests.getMessagePrototype()).getParserForType();
+        routes.put(
+                new AsciiString("/" + method.descriptor().getFullMethodName()),
+                new Route<>(method, methods.counts(method), parser, requests.getMessageClass()));
+    }
+
+    /** The route of this path, or null. */
+    Route<?, ?> find(CharSequence path) {
+        return routes.get(AsciiString.of(path));
+    }
+
+    /** etcd's error for a path without a route. */
+    Status unknown(String path) {
+        int slash = path.lastIndexOf('/');
+        if (!path.startsWith("/") || slash == 0) {
+            return Status.UNIMPLEMENTED.withDescription("malformed method name: \"" + path + '"');
+        }
+        String service = path.substring(1, slash);
+        boolean isKnown =
+                methods.counts().stream().anyMatch(one -> one.service().equals(service));
+        return Status.UNIMPLEMENTED.withDescription(
+                isKnown
+                        ? "unknown method " + path.substring(slash + 1) + " for service " + service
+                        : "unknown service " + service);
+    }
+}
