@@ -72,9 +72,9 @@ public final class LocalConnection implements Recipient {
         return SendResult.QUEUED;
     }
 
-    /** Tells the node of what was sent since the last call. */
+    /** Wakes the node for what was sent, once this thread has read all sockets that are ready. */
     public void flush() {
-        loop.announce();
+        loop.announceLater();
     }
 
     /** From here on replies stay with the node, but for those that are on their way. */

@@ -30,6 +30,7 @@ final class NetworkLoop implements Runnable {
     private final boolean isForeign;
     private final long partialBytesMax;
     private final long sweepIntervalNs;
+    private final Runnable announceTask = this::announceNow;
     private final RunFlag scheduled = new RunFlag();
     /** Set by whoever could not hand something over; the other side then wakes it when there is room. */
     private final AtomicBoolean isIngressBlocked = new AtomicBoolean();
@@ -46,6 +47,7 @@ final class NetworkLoop implements Runnable {
     private final ArrayDeque<Recipient> blocked = new ArrayDeque<>();
     private final LongArrayList disconnected = new LongArrayList();
     private boolean hasEnqueued;
+    private boolean isAnnounceDue;
     private boolean isSweeping;
     private long partialBytes;
     private long requestCount;
@@ -209,6 +211,19 @@ final class NetworkLoop implements Runnable {
             hasEnqueued = false;
             nodeWakeup.run();
         }
+    }
+
+    /** Likewise, but once for all requests of this turn of the event loop, so that the node gets them as a batch. */
+    void announceLater() {
+        if (hasEnqueued && !isAnnounceDue && !eventLoop.isShutdown()) {
+            isAnnounceDue = true;
+            eventLoop.execute(announceTask);
+        }
+    }
+
+    private void announceNow() {
+        isAnnounceDue = false;
+        announce();
     }
 
     void block(Recipient connection) {
