@@ -12,6 +12,7 @@ import io.stele.transport.client.PortProtocol;
 import io.stele.transport.client.PortUse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.agrona.CloseHelper;
 
@@ -19,9 +20,8 @@ import org.agrona.CloseHelper;
  * etcd's v3 API on a node's client ports: gRPC, and JSON over HTTP. Stateless: each request becomes one or more of the
  * node's own, and what is made of the answers is etcd's to the letter.
  *
- * <p>Nothing of it is loaded, and it has no thread, before the first connection that speaks one of its protocols. Then
- * a thread of its own loads it, for that takes up to a second: a leader that did it itself would be silent for so long
- * that the others elect another one. Connections wait for it on the gateway's threads.
+ * <p>It loads on a thread of its own while the node opens, and the member reports readiness only afterwards.
+ * Connections that come earlier wait on the gateway's threads.
  */
 public final class EtcdFace implements ClientFace {
     /** What becomes of a connection once the gateway is there. */
@@ -36,7 +36,7 @@ public final class EtcdFace implements ClientFace {
     private final Http1Protocol metrics = new Http1Protocol((channel, received) ->
             move(channel, received, (gateway, moved, bytes) -> gateway.adoptMetrics(moved, bytes)));
     private final Executor opener;
-    private FaceContext context;
+    private CompletableFuture<Void> warmingUp = CompletableFuture.completedFuture(null);
     private GatewayThreads threads;
     private CompletableFuture<Gateway> opening;
     private boolean isClosed;
@@ -53,6 +53,11 @@ public final class EtcdFace implements ClientFace {
     }
 
     @Override
+    public synchronized void preload() {
+        warmingUp = CompletableFuture.runAsync(WarmUp::run, opener);
+    }
+
+    @Override
     public List<PortProtocol> protocols(PortUse use) {
         return switch (use) {
             case CLIENTS -> List.of(grpc, http);
@@ -64,21 +69,30 @@ public final class EtcdFace implements ClientFace {
     }
 
     @Override
-    public synchronized void start(FaceContext value) {
-        context = value;
+    public synchronized void start(FaceContext context) {
+        GatewayThreads started = new GatewayThreads(context.link().ioHandlers());
+        threads = started;
+        started.start();
+        opening = warmingUp.thenApplyAsync(warm -> new Gateway(context, started), opener);
+    }
+
+    @Override
+    public void awaitReady() {
+        try {
+            opening().join();
+        } catch (CompletionException e) {
+            throw new IllegalStateException("failed to start the gRPC and HTTP gateway: " + e.getCause(), e.getCause());
+        }
+    }
+
+    private synchronized CompletableFuture<Gateway> opening() {
+        return opening;
     }
 
     private synchronized void move(Channel channel, ByteBuf received, Adoption adoption) {
-        if (context == null || isClosed) {
+        if (opening == null || isClosed) {
             refuse(channel, received);
             return;
-        }
-        if (threads == null) {
-            threads = new GatewayThreads(channel);
-        }
-        if (opening == null) { // if a thread cannot start, this connection is refused and the next one tries again
-            threads.start();
-            opening = CompletableFuture.supplyAsync(this::open, opener);
         }
         CompletableFuture<Gateway> opened = opening;
         threads.move(channel, received, (moved, bytes) -> {
@@ -99,15 +113,6 @@ public final class EtcdFace implements ClientFace {
         var unused = channel.close();
     }
 
-    private Gateway open() {
-        try {
-            return new Gateway(context, threads);
-        } catch (RuntimeException | Error e) {
-            context.log().accept("failed to start the gRPC and HTTP gateway; only native clients are served: " + e);
-            throw e;
-        }
-    }
-
     @Override
     public void close() {
         CompletableFuture<Gateway> opened;
@@ -117,7 +122,7 @@ public final class EtcdFace implements ClientFace {
         }
         if (threads != null) {
             Gateway gateway =
-                    opened == null ? null : opened.exceptionally(failed -> null).join(); // it has said why
+                    opened == null ? null : opened.exceptionally(failed -> null).join(); // see awaitReady
             CloseHelper.closeAll(gateway, threads::end);
         }
     }

@@ -47,6 +47,8 @@ final class ClientListeners implements AutoCloseable {
     ClientListeners(ServerConfig config, ServerTls tls) {
         this.config = config;
         this.tls = tls;
+        ServiceLoader.load(ClientFace.class).forEach(faces::add);
+        faces.forEach(ClientFace::preload);
     }
 
     /** The settings of the link, with the client, HTTP and metrics listeners. Call it once. */
@@ -57,7 +59,6 @@ final class ClientListeners implements AutoCloseable {
                 .queueBytesMax(QUEUED_BYTES_MAX)
                 .socketsMax(DescriptorBudget.clientSockets(ClientLinkContext.CONNECTIONS_MAX_DEFAULT))
                 .goodbyes(new GoodbyeLog(SystemNanoClock.INSTANCE, LOG::warn));
-        ServiceLoader.load(ClientFace.class).forEach(faces::add);
         addClients(config.listenClientUrls(), clientUse());
         addClients(config.faces().listenHttpUrls(), PortUse.HTTP);
         addClients(config.faces().listenMetricsUrls(), PortUse.METRICS);
@@ -85,6 +86,10 @@ final class ClientListeners implements AutoCloseable {
                     LOG::info,
                     tls::expiries));
         }
+    }
+
+    void awaitReady() {
+        faces.forEach(ClientFace::awaitReady);
     }
 
     /** With the ports that were really taken, like the two below. */

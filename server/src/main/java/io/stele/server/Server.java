@@ -215,6 +215,12 @@ public final class Server implements AutoCloseable {
                         ? new IllegalStateException(FAILED)
                         : new NoPlaceException(status.duplicate() ? CLONE : REMOVED);
             }
+            try {
+                listeners.awaitReady();
+            } catch (RuntimeException | Error e) {
+                CloseHelper.quietCloseAll(listeners, server.removal, threads, node, peers, tls);
+                throw e;
+            }
             LOG.info(
                     "member {} ({}) of cluster {} is ready: revision {}, applied index {}, started in {} ms",
                     config.name(),

@@ -2,13 +2,9 @@ package io.stele.gateway.port;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.unix.UnixChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.TimeUnit;
@@ -17,18 +13,13 @@ import java.util.function.BiConsumer;
 /** The threads of the gateway: connections move here from the client port's, so that no node waits for protobuf. */
 @SuppressWarnings("FutureReturnValueIgnored") // what became of a move comes as an event
 public final class GatewayThreads extends MultiThreadIoEventLoopGroup {
-    /** {@code like}: a connection of the kind that is to move here. */
-    public GatewayThreads(Channel like) {
-        super(count(), new DefaultThreadFactory("stele-etcd", true), handlers(like));
+    public GatewayThreads(IoHandlerFactory handlers) {
+        super(count(), new DefaultThreadFactory("stele-etcd", true), handlers);
     }
 
     private static int count() {
         int cores = Runtime.getRuntime().availableProcessors();
         return cores <= 4 ? 1 : Math.min(8, cores / 4);
-    }
-
-    private static IoHandlerFactory handlers(Channel like) {
-        return like instanceof UnixChannel ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     }
 
     /** Starts the threads that are not running yet. Throws {@link OutOfMemoryError} at the host's thread limit. */
@@ -50,7 +41,7 @@ public final class GatewayThreads extends MultiThreadIoEventLoopGroup {
     public void move(Channel channel, ByteBuf received, BiConsumer<Channel, ByteBuf> then) {
         channel.config().setAutoRead(false);
         channel.deregister()
-                .addListener(left -> super.register(channel).addListener(arrived -> {
+                .addListener(left -> register(channel).addListener(arrived -> {
                     if (arrived.isSuccess() && channel.isActive()) {
                         then.accept(channel, received);
                     } else {
@@ -64,11 +55,5 @@ public final class GatewayThreads extends MultiThreadIoEventLoopGroup {
     public void end() {
         shutdownGracefully(0, 1, TimeUnit.SECONDS);
         forEach(thread -> thread.terminationFuture().awaitUninterruptibly());
-    }
-
-    /** Servers register what they accept, and those that were moved here are. */
-    @Override
-    public ChannelFuture register(Channel channel) {
-        return channel.isRegistered() ? channel.newSucceededFuture() : super.register(channel);
     }
 }

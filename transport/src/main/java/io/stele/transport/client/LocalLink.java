@@ -1,6 +1,7 @@
 package io.stele.transport.client;
 
 import io.netty.channel.EventLoop;
+import io.netty.channel.IoHandlerFactory;
 
 /** The way to a node from within its own process: the frames of the native protocol, without a socket between. */
 public interface LocalLink {
@@ -15,6 +16,9 @@ public interface LocalLink {
      * places are kept for the others. Any thread.
      */
     boolean hasRoomToStay();
+
+    /** Makes I/O handlers for threads that take over this link's sockets: epoll or NIO, as its own use. */
+    IoHandlerFactory ioHandlers();
 
     /** Longest request frame that {@link LocalConnection#send} takes. */
     int frameLengthMax();

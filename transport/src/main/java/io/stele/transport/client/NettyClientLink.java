@@ -1,9 +1,11 @@
 package io.stele.transport.client;
 
 import io.netty.channel.Channel;
+import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
+import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.ManualIoEventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import io.stele.transport.SendResult;
@@ -169,6 +171,11 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         }
         connection.loop().addLocal(connection);
         return connection;
+    }
+
+    @Override
+    public IoHandlerFactory ioHandlers() {
+        return threads.handlers(DefaultSelectStrategyFactory.INSTANCE);
     }
 
     @Override

@@ -51,7 +51,7 @@ final class NetworkThreads implements AutoCloseable {
         group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name, true), handlers(factory));
     }
 
-    private IoHandlerFactory handlers(SelectStrategyFactory factory) {
+    IoHandlerFactory handlers(SelectStrategyFactory factory) {
         return isEpoll
                 ? EpollIoHandler.newFactory(0, factory)
                 : NioIoHandler.newFactory(SelectorProvider.provider(), factory);
