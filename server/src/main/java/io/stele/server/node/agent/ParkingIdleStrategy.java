@@ -4,21 +4,34 @@ import java.lang.invoke.VarHandle;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemNanoClock;
 
 /**
  * Yields while work may come any moment, sleeps when none has come for a while, and can be woken.
+ *
+ * <p>Yielding saves a wake-up only if work comes within the yield time, and otherwise burns that time. So the agent
+ * yields only while its recent waits were that short on average. A lightly loaded or idle agent sleeps at once.
  *
  * <p>No wake-up is lost: before sleeping, one more duty cycle runs with {@link #asleep} raised, so whoever enqueues
  * either is seen by that cycle or sees the flag and wakes. Waking an agent that is awake costs a fence and a read.
  */
 @SuppressWarnings("ThreadPriorityCheck") // yielding is what a waiting agent is meant to do
 public final class ParkingIdleStrategy implements IdleStrategy, Wakeable {
+    /** Each wait moves the average by one part in so many. */
+    private static final int AVERAGE_WEIGHT = 8;
+
+    /** A wait counts as at most so many yield times, so that the average recovers quickly after an idle period. */
+    private static final int WAIT_CAP = 4;
+
     private final long yieldNs;
+    private final NanoClock clock;
     private final long sleepNsMax;
     private final LongConsumer sleep;
     private final Runnable wakeUp;
     private long idleSinceNs;
     private boolean idle;
+    private long averageWaitNs;
     private long nextSleepNs;
     private volatile Thread thread;
     private volatile boolean asleep;
@@ -31,6 +44,7 @@ public final class ParkingIdleStrategy implements IdleStrategy, Wakeable {
      */
     public ParkingIdleStrategy(long yieldNs, long sleepNsMax) {
         this.yieldNs = yieldNs;
+        clock = SystemNanoClock.INSTANCE;
         this.sleepNsMax = sleepNsMax;
         nextSleepNs = sleepNsMax;
         sleep = LockSupport::parkNanos;
@@ -44,7 +58,12 @@ public final class ParkingIdleStrategy implements IdleStrategy, Wakeable {
      * @param wakeUp ends the sleep; called from any thread
      */
     public ParkingIdleStrategy(long yieldNs, long sleepNsMax, LongConsumer sleep, Runnable wakeUp) {
+        this(yieldNs, sleepNsMax, sleep, wakeUp, SystemNanoClock.INSTANCE);
+    }
+
+    ParkingIdleStrategy(long yieldNs, long sleepNsMax, LongConsumer sleep, Runnable wakeUp, NanoClock clock) {
         this.yieldNs = yieldNs;
+        this.clock = clock;
         this.sleepNsMax = sleepNsMax;
         nextSleepNs = sleepNsMax;
         this.sleep = sleep;
@@ -65,15 +84,15 @@ public final class ParkingIdleStrategy implements IdleStrategy, Wakeable {
         if (asleep) {
             sleep.accept(nextSleepNs);
             nextSleepNs = sleepNsMax;
-            reset();
+            asleep = false; // the wait goes on until a cycle finds work
             return;
         }
-        long nowNs = System.nanoTime();
+        long nowNs = clock.nanoTime();
         if (!idle) {
             idle = true;
             idleSinceNs = nowNs;
         }
-        if (nowNs - idleSinceNs < yieldNs) {
+        if (nowNs - idleSinceNs < yieldNs && averageWaitNs < yieldNs) {
             Thread.yield();
         } else {
             thread = Thread.currentThread();
@@ -83,7 +102,12 @@ public final class ParkingIdleStrategy implements IdleStrategy, Wakeable {
 
     @Override
     public void reset() {
-        idle = false;
+        if (idle) {
+            idle = false;
+            long waitNs = clock.nanoTime() - idleSinceNs;
+            long countedNs = waitNs / WAIT_CAP < yieldNs ? waitNs : WAIT_CAP * yieldNs;
+            averageWaitNs += (countedNs - averageWaitNs) / AVERAGE_WEIGHT;
+        }
         if (asleep) {
             asleep = false;
         }

@@ -2,10 +2,13 @@ package io.stele.server.node.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+import org.agrona.concurrent.CachedNanoClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -46,6 +49,31 @@ final class ParkingIdleStrategyTest {
         idle.idle(0);
         idle.idle(0);
         assertEquals(1000, slept.get(), "it was told for one sleep only");
+    }
+
+    @Test
+    void shouldYieldOnlyWhileWaitsAreShort() {
+        CachedNanoClock clock = new CachedNanoClock();
+        AtomicInteger sleeps = new AtomicInteger();
+        ParkingIdleStrategy idle = new ParkingIdleStrategy(100, 1000, ns -> sleeps.incrementAndGet(), () -> {}, clock);
+        LongPredicate sleepsAtOnce = waitNs -> {
+            int before = sleeps.get();
+            idle.idle(0);
+            idle.idle(0);
+            clock.advance(waitNs);
+            idle.idle(1);
+            return sleeps.get() > before;
+        };
+        assertFalse(sleepsAtOnce.test(1_000_000));
+        assertFalse(sleepsAtOnce.test(10), "one long wait changes nothing");
+        for (int i = 0; i < 50; i++) {
+            boolean slept = sleepsAtOnce.test(1_000_000);
+            assertTrue(slept || i < 3, "an idle agent");
+        }
+        for (int i = 0; i < 50; i++) {
+            boolean slept = sleepsAtOnce.test(10);
+            assertTrue(!slept || i < 12, "a busy agent");
+        }
     }
 
     /** Work comes by a release store, as from a queue, in the moment in which the agent raises its flag. */
