@@ -57,6 +57,7 @@ public final class AeronPeerLink implements PeerLink {
     private final FrameAuthenticator authenticator;
     private final KeyExchange keyExchange;
     private final PeerListeners listeners;
+    private final SocketReads reads = new SocketReads();
     private final BufferBacking backing = new BufferBacking(this::onError);
     private final Long2ObjectHashMap<Peer> peers = new Long2ObjectHashMap<>();
     private final List<Peer> inOrder = new ArrayList<>();
@@ -179,8 +180,9 @@ public final class AeronPeerLink implements PeerLink {
             driver = PeerDriver.launch(
                     context,
                     (channel, dispatcher, status, own) -> new PeerReceiveEndpoint(
-                            channel, dispatcher, status, own, wildcards, this::admit, this::watch),
-                    (channel, status, own) -> new PeerSendEndpoint(channel, status, own, absences::offer, this::watch),
+                            channel, dispatcher, status, own, wildcards, this::admit, this::watch, reads),
+                    (channel, status, own) ->
+                            new PeerSendEndpoint(channel, status, own, absences::offer, this::watch, reads),
                     this::onError,
                     this::onPublicationError);
             listeners.open(driver.aeron(), nowNs);
@@ -267,7 +269,7 @@ public final class AeronPeerLink implements PeerLink {
     private int drive() {
         hasUnflushed = false;
         nextLookNs = nowNs + LOOK_INTERVAL_NS;
-        int workCount = driver.drive();
+        int workCount = driver.drive(reads, false);
         hasArrivals = workCount >= PeerDriver.ROUNDS_MAX; // there may be more
         return workCount;
     }
@@ -444,7 +446,12 @@ public final class AeronPeerLink implements PeerLink {
             for (int i = 0; i < inOrder.size(); i++) {
                 inOrder.get(i).route.goOn();
             }
-            drive();
+            if (isWatched) {
+                hasUnflushed = false;
+                hasArrivals |= driver.drive(reads, true) >= PeerDriver.ROUNDS_MAX; // there may be more to send
+            } else {
+                drive();
+            }
         }
     }
 

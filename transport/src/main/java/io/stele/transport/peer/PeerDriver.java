@@ -202,14 +202,20 @@ final class PeerDriver implements AutoCloseable {
     }
 
     /** Moves packets; returns how much was done, {@link #ROUNDS_MAX} or more if there may be others. */
-    int drive() {
-        int workCount = clientInvoker.invoke();
-        if (driverInvoker != null) {
+    int drive(SocketReads reads, boolean isSendOnly) {
+        if (driverInvoker == null) {
+            return clientInvoker.invoke();
+        }
+        reads.beginRun(isSendOnly);
+        try {
+            int workCount = clientInvoker.invoke();
             for (int round = 0; round < ROUNDS_MAX && driverInvoker.invoke() > 0; round++) {
                 workCount++;
             }
+            return workCount;
+        } finally {
+            reads.endRun();
         }
-        return workCount;
     }
 
     /**

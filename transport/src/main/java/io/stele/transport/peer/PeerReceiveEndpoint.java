@@ -10,6 +10,7 @@ import io.aeron.status.ChannelEndpointStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.Map;
 import java.util.function.BiPredicate;
@@ -28,6 +29,7 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
     private final Map<Integer, DatagramChannel> wildcards;
     private final BiPredicate<SetupFlyweight, InetSocketAddress> admission;
     private final Function<DatagramChannel, Runnable> sockets;
+    private final SocketReads.Socket reads;
     private Runnable closing = () -> {};
 
     /**
@@ -42,11 +44,13 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
             MediaDriver.Context context,
             Map<Integer, DatagramChannel> wildcards,
             BiPredicate<SetupFlyweight, InetSocketAddress> admission,
-            Function<DatagramChannel, Runnable> sockets) {
+            Function<DatagramChannel, Runnable> sockets,
+            SocketReads reads) {
         super(channel, dispatcher, statusIndicator, context);
         this.wildcards = wildcards;
         this.admission = admission;
         this.sockets = sockets;
+        this.reads = reads.newSocket();
     }
 
     @Override
@@ -88,6 +92,15 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         } finally {
             wildcard.setOption(StandardSocketOptions.SO_REUSEADDR, false);
         }
+    }
+
+    @Override
+    public InetSocketAddress receive(ByteBuffer buffer) {
+        InetSocketAddress source = reads.mayRead() ? super.receive(buffer) : null;
+        if (source == null) {
+            reads.onEmpty();
+        }
+        return source;
     }
 
     @Override

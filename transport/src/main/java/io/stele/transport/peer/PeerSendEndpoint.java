@@ -24,6 +24,7 @@ import org.agrona.concurrent.status.AtomicCounter;
 final class PeerSendEndpoint extends SendChannelEndpoint {
     private final Consumer<InetSocketAddress> absences;
     private final Function<DatagramChannel, Runnable> sockets;
+    private final SocketReads.Socket reads;
     private Runnable closing = () -> {};
 
     /**
@@ -37,10 +38,12 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
             AtomicCounter statusIndicator,
             MediaDriver.Context context,
             Consumer<InetSocketAddress> absences,
-            Function<DatagramChannel, Runnable> sockets) {
+            Function<DatagramChannel, Runnable> sockets,
+            SocketReads reads) {
         super(channel, statusIndicator, context);
         this.absences = absences;
         this.sockets = sockets;
+        this.reads = reads.newSocket();
     }
 
     @Override
@@ -69,6 +72,14 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
 
     @Override
     public InetSocketAddress receive(ByteBuffer buffer) {
+        InetSocketAddress source = reads.mayRead() ? read(buffer) : null;
+        if (source == null) {
+            reads.onEmpty();
+        }
+        return source;
+    }
+
+    private InetSocketAddress read(ByteBuffer buffer) {
         buffer.clear();
         try {
             return receiveDatagramChannel.isOpen() ? (InetSocketAddress) receiveDatagramChannel.receive(buffer) : null;
