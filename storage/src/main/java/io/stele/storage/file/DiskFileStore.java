@@ -59,6 +59,7 @@ public final class DiskFileStore implements FileStore {
     private final Path directory;
     private final Path held;
     private final FileChannel lockChannel;
+    private volatile java.nio.file.FileStore volume;
     private final FileAttribute<Set<PosixFilePermission>> fileMode =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(FILE_MODE));
 
@@ -296,7 +297,10 @@ public final class DiskFileStore implements FileStore {
     @Override
     public long freeBytes() {
         try {
-            return Files.getFileStore(directory).getUsableSpace();
+            if (volume == null) {
+                volume = Files.getFileStore(directory); // parses the mount table
+            }
+            return volume.getUsableSpace();
         } catch (IOException e) {
             throw failure("cannot read the free space of " + directory, e);
         }
