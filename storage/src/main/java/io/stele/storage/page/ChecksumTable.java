@@ -1,5 +1,6 @@
 package io.stele.storage.page;
 
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -10,6 +11,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * <p>Sector checksums take 1/64 of a region. Beyond the limit only regions with unsealed pages have them. The node
  * thread writes the table, except that a checkpoint records the pages it seals; any thread reads it.
+ *
+ * <p>Readers may still hold dropped checksums, so only the garbage collector frees them, and it rarely runs. A region
+ * therefore takes its dropped checksums back while they exist. They are still valid: its pages were sealed, and a new
+ * page needs them back first.
  */
 final class ChecksumTable {
     static final int SECTOR_SHIFT = 8;
@@ -76,6 +81,7 @@ final class ChecksumTable {
                 return;
             }
             if (region.sectors != null && region.writtenEpoch <= sealedEpoch) {
+                region.dropped = new WeakReference<>(region.sectors);
                 region.sectors = null;
                 sectorTableCount--;
             }
@@ -84,7 +90,8 @@ final class ChecksumTable {
 
     private void addSectors(Region region) {
         if (region.sectors == null) {
-            region.sectors = allocate(sectorTableBytes);
+            UnsafeBuffer dropped = region.dropped == null ? null : region.dropped.get();
+            region.sectors = dropped == null ? allocate(sectorTableBytes) : dropped;
             sectorTableCount++;
         }
     }
@@ -100,6 +107,7 @@ final class ChecksumTable {
     private static final class Region {
         final UnsafeBuffer pageCrcs;
         volatile UnsafeBuffer sectors;
+        WeakReference<UnsafeBuffer> dropped;
         long writtenEpoch;
 
         Region(UnsafeBuffer pageCrcs) {
