@@ -17,6 +17,10 @@ public final class PageStoreContext {
     public static final int STAMP_BYTES = PageDescriptor.STAMP_BYTES;
 
     private static final int DEFAULT_PAGE_BYTES = 8 * 1024;
+
+    /** Tree 0 holds the keys. A write to a random key copies its leaf once per checkpoint, so the leaf is one block. */
+    private static final int DEFAULT_KEY_PAGE_BYTES = 4 * 1024;
+
     private static final int DEFAULT_VALUE_PAGE_BYTES = 32 * 1024;
 
     private final int[] pageBytes = new int[TREE_COUNT];
@@ -27,6 +31,7 @@ public final class PageStoreContext {
 
     public PageStoreContext() {
         Arrays.fill(pageBytes, DEFAULT_PAGE_BYTES);
+        pageBytes[0] = DEFAULT_KEY_PAGE_BYTES;
         pageBytes[1] = DEFAULT_VALUE_PAGE_BYTES;
     }
 
