@@ -16,6 +16,23 @@ final class CheckpointPaceTest {
     private static final long REPLAYED_ENTRIES_MAX = 3L * 256 * 1024 / VALUE.length() + 2 * CLIENTS;
 
     @Test
+    void shouldKeepAdmittingWritesWhileACheckpointMakesNoProgress() {
+        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+            SimCluster.Member member = cluster.leader();
+            member.checkpointStepNs = TimeUnit.MINUTES.toNanos(1);
+            long slowestNs = 0;
+            for (int i = 0; i < 230; i++) {
+                long beginNs = cluster.nowNs;
+                member.put(i + 1, "k" + i, VALUE);
+                assertEquals("ok", member.answer());
+                slowestNs = Math.max(slowestNs, cluster.nowNs - beginNs);
+            }
+            long slowestMs = TimeUnit.NANOSECONDS.toMillis(slowestNs);
+            assertTrue(slowestMs > 100 && slowestMs < 500, "the slowest put took " + slowestMs + " simulated ms");
+        }
+    }
+
+    @Test
     void shouldDelayWritesRatherThanLetTheLogRunAway() {
         for (int batchCount : new int[] {70, 100, 130}) {
             try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {

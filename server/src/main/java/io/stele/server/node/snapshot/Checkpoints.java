@@ -25,6 +25,9 @@ public final class Checkpoints {
     /** Likewise while the disk is full: what a checkpoint frees is all that there is. */
     private static final long SCARCE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    /** However slow a checkpoint is, the log may grow by one interval in this time, so that writes never stop. */
+    private static final long SLOWEST_PACE_NS = TimeUnit.SECONDS.toNanos(30);
+
     private final NodeConfig config;
     private final ReplicatedLog log;
     private final StateStore state;
@@ -53,18 +56,19 @@ public final class Checkpoints {
     public int doWork(long nowNs) {
         int workCount = pollOrBegin(nowNs);
         boolean wasAhead = log.isAheadOfCheckpoint();
-        paceWrites();
+        paceWrites(nowNs);
         return workCount + (wasAhead && !log.isAheadOfCheckpoint() ? 1 : 0);
     }
 
     /** During a checkpoint the log may grow by half an interval at once, and by one more as the checkpoint proceeds. */
-    private void paceWrites() {
+    private void paceWrites(long nowNs) {
         double progress = state.checkpointProgress();
         long unpacedBytes = appendedBytesUnderWay + config.checkpointBytes() / 2;
         boolean isPaced = progress < 1 && log.appendedBytes() > unpacedBytes;
         state.hurryCheckpoint(isPaced);
+        double intervals = progress + (double) (nowNs - lastBeginNs) / SLOWEST_PACE_NS;
         log.limitAppendedBytes(
-                isPaced ? unpacedBytes + (long) (progress * (double) config.checkpointBytes()) : Long.MAX_VALUE);
+                isPaced ? unpacedBytes + (long) (intervals * (double) config.checkpointBytes()) : Long.MAX_VALUE);
     }
 
     private int pollOrBegin(long nowNs) {
