@@ -70,7 +70,7 @@
     <compiler.analysis>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FieldCanBeFinal:ERROR</compiler.analysis>
 
     <!-- What the libraries need of the JVM: one list, for tests and for bin/. -->
-    <jvm.flags>"@${maven.multiModuleProjectDirectory}/config/jvm.flags" -Dio.netty.leakDetection.level=paranoid</jvm.flags>
+    <jvm.flags>"@${maven.multiModuleProjectDirectory}/config/jvm.flags" -Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.targetRecords=0</jvm.flags>
   </properties>
 
   <dependencyManagement>
