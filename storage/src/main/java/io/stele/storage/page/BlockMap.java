@@ -174,7 +174,8 @@ final class BlockMap {
         return next < capacity ? next : -1;
     }
 
-    private int nextFree(int from) {
+    /** The first free block at or after this one, or the capacity. */
+    int nextFree(int from) {
         int word = from >>> 6;
         int words = wordCount();
         if (word >= words) {

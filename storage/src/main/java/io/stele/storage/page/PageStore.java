@@ -45,6 +45,8 @@ public final class PageStore implements AutoCloseable {
     private final UnsafeBuffer scratch;
     private final SpaceKeeper space;
     private final Reclaimer reclaimer;
+    private final LeafRotation rotation;
+    private boolean isReclaiming;
     private DirtySlices dirty;
     private final int[] reserved = new int[RESERVE_MAX];
     private MetaPage durable;
@@ -67,6 +69,7 @@ public final class PageStore implements AutoCloseable {
         this.durable = meta;
         this.epoch = meta.epoch + 1;
         this.map = new BlockMap(regionBlocks);
+        rotation = new LeafRotation(map);
         ChecksumTable table = new ChecksumTable(blockBytes, regionBytes, context.sectorChecksumBytesMax());
         this.pages = new Pages(file, blockBytes, regionBytes, verified, table, map);
         this.scratch = new UnsafeBuffer(new byte[Math.min(512 * 1024, regionBytes)]);
@@ -178,6 +181,7 @@ public final class PageStore implements AutoCloseable {
         meta.removedBytes = reclaimer.removedBytes();
         meta.epoch = freeze();
         mutatedSinceBegin = false;
+        rotation.onBegin();
         running = new Checkpoint(meta, file, pages.forFrozenState(), map.copyLive(), dirty);
         dirty = new DirtySlices(blockBytes, stepBlocks * blockBytes);
         return running;
@@ -227,7 +231,12 @@ public final class PageStore implements AutoCloseable {
      * {@code busy} being written to it begins only where much can be gained.
      */
     public int reclaim(int pageBudget, boolean busy) {
-        return reclaimer.step(pageBudget, busy);
+        isReclaiming = true; // a page that is moved must go to the lowest free block
+        try {
+            return reclaimer.step(pageBudget, busy);
+        } finally {
+            isReclaiming = false;
+        }
     }
 
     /** Whether {@link #reclaim} has so much to gain that it pays while the store is written to at full speed. */
@@ -397,7 +406,7 @@ public final class PageStore implements AutoCloseable {
 
     int allocate(int count) {
         mutatedInEpoch = true;
-        int block = map.allocate(count);
+        int block = count == 1 && !isReclaiming ? rotation.allocate() : map.allocate(count);
         while (block < 0) {
             grow();
             block = map.allocate(count);

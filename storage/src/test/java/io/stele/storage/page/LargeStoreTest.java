@@ -71,6 +71,45 @@ final class LargeStoreTest {
         assertTrue(files.unsynced.get(0, coveredKib).isEmpty());
     }
 
+    /** Small blocks let each epoch copy enough leaves for {@link LeafRotation}. */
+    @Test
+    void shouldKeepTheCheckpointedStateIntactWhileLeavesRotate() {
+        int[] versions = new int[60_000];
+        int[] checkpointed = null;
+        Random random = new Random(1);
+        UnsafeBuffer value = new UnsafeBuffer(new byte[200]);
+        PageStoreContext context = new PageStoreContext().blockBytes(512).pageBytes(0, 512);
+        try (DiskFileStore files = DiskFileStore.open(directory)) {
+            try (PageStore store = PageStore.open(files, context)) {
+                Checkpoint running = null;
+                for (int epoch = 0; epoch <= 10; epoch++) {
+                    for (int i = 0; i < (epoch == 0 ? versions.length : LeafRotation.HEAVY_COUNT); i++) {
+                        int number = epoch == 0 ? i : random.nextInt(versions.length);
+                        value.putInt(0, ++versions[number]);
+                        store.tree(0).put(key(number), 0, Integer.BYTES, value, 0, value.capacity(), true);
+                        store.doBackgroundWork();
+                    }
+                    if (running != null) {
+                        running.run();
+                        store.complete(running);
+                    }
+                    if (epoch < 10) {
+                        running = store.begin();
+                        checkpointed = versions.clone();
+                    }
+                }
+            }
+            try (PageStore store = PageStore.open(files, context)) {
+                assertEquals(List.of(), PageCheck.check(store).problems());
+                Slice found = new Slice();
+                for (int i = 0; i < versions.length; i++) {
+                    assertTrue(store.tree(0).get(key(i), 0, Integer.BYTES, found));
+                    assertEquals(checkpointed[i], found.buffer().getInt(found.offset()));
+                }
+            }
+        }
+    }
+
     @Test
     void shouldRemoveRunsOfEntriesLikeSingleOnes() {
         Random random = new Random(31);
