@@ -29,7 +29,6 @@ final class LinuxPageCache implements PageCacheControl {
 
     private static final int RUSAGE_SELF = 0;
     private static final int RUSAGE_LONGS = 18;
-    private static final int RUSAGE_MAJOR_FAULTS = 9;
     private static final int RUSAGE_BLOCKS_READ = 11;
     private static final long SAMPLE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long COLD_NS = TimeUnit.SECONDS.toNanos(1);
@@ -38,7 +37,6 @@ final class LinuxPageCache implements PageCacheControl {
     private CompletableFuture<Boolean> loaded;
     private Field descriptorField;
     private Method descriptorNumber;
-    private long majorFaults;
     private long blocksRead;
     private long lastReadNs = System.nanoTime() - COLD_NS;
     private volatile long sampledNs = System.nanoTime();
@@ -82,13 +80,10 @@ final class LinuxPageCache implements PageCacheControl {
     private synchronized void sample(long nowNs) {
         sampledNs = nowNs;
         Libc.getrusage(RUSAGE_SELF, usage);
-        // A growing file reads the file system's metadata, so reads alone start nothing. Prefetching then avoids
-        // faults.
-        if (usage[RUSAGE_MAJOR_FAULTS] != majorFaults || (isCold && usage[RUSAGE_BLOCKS_READ] != blocksRead)) {
+        if (usage[RUSAGE_BLOCKS_READ] != blocksRead) {
+            blocksRead = usage[RUSAGE_BLOCKS_READ];
             lastReadNs = nowNs;
         }
-        majorFaults = usage[RUSAGE_MAJOR_FAULTS];
-        blocksRead = usage[RUSAGE_BLOCKS_READ];
         isCold = nowNs - lastReadNs < COLD_NS;
     }
 
