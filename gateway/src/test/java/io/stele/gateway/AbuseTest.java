@@ -25,6 +25,7 @@ import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.etcdserverpb.WatchResponse;
+import io.stele.gateway.grpc.LoggedFaults;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -54,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AbuseTest {
     private static final int SILENT_COUNT = 500;
 
+    private final LoggedFaults faults = new LoggedFaults();
     private TestNode node;
     private ManagedChannel channel;
 
@@ -66,6 +68,12 @@ class AbuseTest {
     @AfterAll
     void stop() {
         node.close();
+        faults.close();
+    }
+
+    @AfterEach
+    void shouldLogNoFault() {
+        assertEquals(List.of(), faults.lines());
     }
 
     @AfterEach

@@ -239,9 +239,14 @@ class GrpcServerTest {
 
     @Test
     void shouldFailOnlyTheCallWhoseHandlerThrows() {
-        assertEquals(
-                "13 stele: internal error while handling the request; see the server log",
-                client.call(headers(UNARY), framed(FAULTY)).status());
+        try (LoggedFaults faults = new LoggedFaults()) {
+            assertEquals(
+                    "13 stele: internal error while handling the request; see the server log",
+                    client.call(headers(UNARY), framed(FAULTY)).status());
+            assertEquals(
+                    List.of("gRPC: failed to handle test.Echo/Unary: java.lang.IllegalStateException: a planted fault"),
+                    faults.lines());
+        }
         assertTrue(client.server.isOpen());
     }
 
