@@ -25,7 +25,7 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http2</artifactId>
     </dependency>
-    <!-- For the client of `stele import`. -->
+    <!-- For the client of `stele import-etcd`. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>

@@ -1,7 +1,7 @@
 package io.stele.storage.page;
 
 /**
- * Places single-block pages under heavy random writes: each epoch goes on where the one before it stopped.
+ * Places single-block pages under heavy random writes: each epoch allocates after the previous one.
  *
  * <p>With the lowest free block, the new epoch's pages would lie in the slices that the running checkpoint is about to
  * sync. They would reach the disk then, and again when their own checkpoint has filled in their checksums.
@@ -9,7 +9,7 @@ package io.stele.storage.page;
  * <p>The lowest free block is still used under light load, on a tight disk, and when the file should shrink.
  */
 final class LeafRotation {
-    /** Single-block pages between two checkpoints from which on the load counts as heavy. */
+    /** The load is heavy if at least this many single-block pages were allocated between two checkpoints. */
     static final int HEAVY_COUNT = 4096;
 
     /** With fewer groups of 64 free blocks, a page must not split a run that an operation has reserved. */

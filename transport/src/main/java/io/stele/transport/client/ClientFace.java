@@ -7,7 +7,7 @@ import java.util.List;
  * on the class path, so that the node need not know what there is.
  */
 public interface ClientFace extends AutoCloseable {
-    /** The node begins to open. Starts in the background what can be loaded without it. */
+    /** Called before the node opens. Starts background loading that does not need the node. */
     default void preload() {}
 
     /** What it speaks on a port; may be asked before it is started. */
@@ -16,7 +16,7 @@ public interface ClientFace extends AutoCloseable {
     /** The node is open. Connections that came before are to be closed. */
     void start(FaceContext context);
 
-    /** Returns when it has loaded what it needs for the first request. Throws if that has failed. */
+    /** Blocks until this front end can serve requests. Throws if its loading has failed. */
     default void awaitReady() {}
 
     /** Ends its connections and its threads; the node still runs. */

@@ -17,7 +17,7 @@ public interface LocalLink {
      */
     boolean hasRoomToStay();
 
-    /** Makes I/O handlers for threads that take over this link's sockets: epoll or NIO, as its own use. */
+    /** I/O handlers for threads that take over this link's sockets: epoll or NIO, matching the link's threads. */
     IoHandlerFactory ioHandlers();
 
     /** Longest request frame that {@link LocalConnection#send} takes. */
