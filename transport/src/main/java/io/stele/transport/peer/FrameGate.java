@@ -36,7 +36,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class FrameGate {
     private static final ByteOrder LITTLE = ByteOrder.LITTLE_ENDIAN;
     private static final long STRANGER_EVERY = 16;
-    private static final int KEPT_LENGTH_MAX = 64 * 1024;
+    private static final int KEPT_LENGTH_MAX = LongBuffer.HEAP_LENGTH_MAX;
 
     private final PeerIdentity identity;
     private final int frameLengthMax;

@@ -22,12 +22,15 @@ final class PeerStream {
     private final FrameSealer sealer;
     private final FrameEncrypter encrypter;
     private final PeerKeys keys;
+    /** The end of a long frame: at least the part that has not been sent. */
     private final UnsafeBuffer unfinished = new UnsafeBuffer(0, 0);
+
     private final ExpandableArrayBuffer batch = new ExpandableArrayBuffer();
     private int batchLength;
     private ExclusivePublication publication;
     private int pieceLengthMax;
     private int frameNumber;
+    private int frameLength;
     private int sent;
     private boolean isUnfinished;
 
@@ -115,17 +118,17 @@ final class PeerStream {
 
     private int sendAlone(DirectBuffer buffer, int offset, int length) {
         frameNumber = encrypter.nextFrameNumber();
+        frameLength = length;
         int first = Math.min(length, pieceLengthMax);
-        int result = offer(length, 0, buffer, offset, first);
+        int result = offer(0, buffer, offset, first);
         if (result == SendResult.QUEUED && first < length) {
-            if (buffer instanceof LongBuffer) {
-                unfinished.wrap(buffer, offset, length);
-            } else {
-                unfinished.wrap(LongBuffer.copyOf(buffer, offset, length));
-            }
+            unfinished.wrap(buffer, offset, length);
             sent = first;
             isUnfinished = true;
             goOn();
+            if (isUnfinished && !(buffer instanceof LongBuffer)) { // the caller will reuse its buffer
+                unfinished.wrap(LongBuffer.copyOf(buffer, offset + sent, length - sent));
+            }
         }
         return result;
     }
@@ -156,14 +159,15 @@ final class PeerStream {
     int goOn() {
         int pieces = batchLength > 0 && flush() == SendResult.QUEUED ? 1 : 0;
         while (isUnfinished) {
-            int length = Math.min(unfinished.capacity() - sent, pieceLengthMax);
-            int result = offer(unfinished.capacity(), sent, unfinished, sent, length);
+            int left = frameLength - sent;
+            int length = Math.min(left, pieceLengthMax);
+            int result = offer(sent, unfinished, unfinished.capacity() - left, length);
             if (result == SendResult.BACK_PRESSURED) {
                 return pieces;
             }
             sent += length;
             pieces++;
-            if (result != SendResult.QUEUED || sent == unfinished.capacity()) {
+            if (result != SendResult.QUEUED || sent == frameLength) {
                 forget(); // sent, or the peer is gone and with it the beginning of the frame
             }
         }
@@ -175,7 +179,7 @@ final class PeerStream {
         unfinished.wrap(0, 0);
     }
 
-    private int offer(int frameLength, int pieceAt, DirectBuffer buffer, int offset, int length) {
+    private int offer(int pieceAt, DirectBuffer buffer, int offset, int length) {
         sealer.seal(receiver, lane, frameLength, pieceAt, buffer, offset, length);
         return offer(sealer.header(), buffer, offset, length);
     }

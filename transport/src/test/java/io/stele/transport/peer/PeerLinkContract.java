@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.transport.SendResult;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
@@ -138,7 +139,9 @@ public abstract class PeerLinkContract {
             for (int i = 0; i < lengths.length; i++) {
                 byte[] frame = new byte[lengths[i]];
                 random.nextBytes(frame);
-                until("sent", () -> one.send(2, lane, frame) == SendResult.QUEUED);
+                byte[] reused = frame.clone();
+                until("sent", () -> one.send(2, lane, reused) == SendResult.QUEUED);
+                Arrays.fill(reused, (byte) 0); // the longest frames are still being sent
                 until("arrived", () -> two.received.frames.size() == 1);
                 assertArrayEquals(frame, two.received.frames.remove(0));
             }
