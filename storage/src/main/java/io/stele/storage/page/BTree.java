@@ -141,11 +141,40 @@ public final class BTree {
         if (!get(key, offset, length, null)) {
             return 0;
         }
+        int count = Math.min(countMax, path.count(path.leaf()) - path.indexes[path.leaf()]);
+        removeFound(count);
+        return count;
+    }
+
+    /**
+     * Whether the key is in the same leaf as the entry that {@link #get} has just found, {@code distance} entries after
+     * it; if so, its value.
+     */
+    public boolean followsFound(int distance, DirectBuffer key, int offset, int length, Slice into) {
+        int leaf = path.leaf();
+        int index = path.indexes[leaf] + distance;
+        if (index >= path.count(leaf) || length > PageStoreContext.KEY_LENGTH_MAX) {
+            return false;
+        }
+        path.guard(leaf).checkEntry(index);
+        searchKey.set(key, offset, length);
+        boolean follows = Page.isKey(path.buffers[leaf], path.offsets[leaf], LEAF_SLOT_BYTES, index, searchKey);
+        if (follows) {
+            value(pages, path.buffers[leaf], path.offsets[leaf], index, into);
+        }
+        return follows;
+    }
+
+    /** Like {@link #removeFound()}, for that entry and those after it in its leaf, {@code count} in all. */
+    public void removeFound(int count) {
+        if (count == 1) {
+            removeFound();
+            return;
+        }
         store.requireRemoveRoom();
         writer.makePathWritable();
         int leaf = path.leaf();
         int first = path.indexes[leaf];
-        int count = Math.min(countMax, path.count(leaf) - first);
         try {
             pages.beginRewrite(path.blocks[leaf]);
             int weight = 0;
@@ -158,7 +187,6 @@ public final class BTree {
         } finally {
             pages.finishRewrites();
         }
-        return count;
     }
 
     /** Accounts for an entry that is about to leave its leaf, and returns its weight. */

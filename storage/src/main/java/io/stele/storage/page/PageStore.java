@@ -138,6 +138,19 @@ public final class PageStore implements AutoCloseable {
         return (int) Math.min(PageStoreContext.VALUE_LENGTH_MAX, (long) VALUE_REGIONS_MAX * regionBytes);
     }
 
+    /**
+     * Until {@link #endBatch}, treats the changes as one operation: a page that several of them change in a row is
+     * verified once, whole, and gets its checksums at the end. For a few hundred changes of neighbouring keys.
+     */
+    public void beginBatch() {
+        pages.beginBatch();
+    }
+
+    /** Must follow {@link #beginBatch}, also after an exception. Freezing the state ends a batch too. */
+    public void endBatch() {
+        pages.endBatch();
+    }
+
     /** Freezes the current state for reading. */
     public ReadView pin() {
         long pinned = mutatedInEpoch ? freeze() : epoch - 1;
@@ -483,6 +496,7 @@ public final class PageStore implements AutoCloseable {
     }
 
     private long freeze() {
+        pages.endBatch();
         mutatedInEpoch = false;
         return epoch++;
     }

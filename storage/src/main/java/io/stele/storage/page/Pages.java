@@ -28,6 +28,9 @@ final class Pages {
     /** Longer pages are rare, and say nothing about the next one. */
     private static final int USUAL_BYTES_MAX = 32 * 1024;
 
+    /** A batch keeps at most so many pages without sector checksums, because every page access searches them. */
+    private static final int BATCH_PAGES_MAX = 16;
+
     private final PageFile file;
     private final int blockBytes;
     private final int regionShift;
@@ -49,6 +52,7 @@ final class Pages {
 
     private UnsafeBuffer[] buffers = new UnsafeBuffer[0];
     private int blockCount;
+    private boolean isInBatch;
 
     Pages(PageFile file, int blockBytes, int regionBytes, VerifiedBlocks verified, ChecksumTable table, BlockMap map) {
         this.file = file;
@@ -204,7 +208,27 @@ final class Pages {
         return !rewriting.isEmpty() && rewriting.containsInt(block);
     }
 
+    /** Ends an operation. In a batch its pages stay open for the next one. */
     void finishRewrites() {
+        if (!isInBatch || rewriting.size() > BATCH_PAGES_MAX) {
+            updateRewritten();
+        }
+    }
+
+    boolean isInBatch() {
+        return isInBatch;
+    }
+
+    void beginBatch() {
+        isInBatch = true;
+    }
+
+    void endBatch() {
+        isInBatch = false;
+        updateRewritten();
+    }
+
+    private void updateRewritten() {
         while (!rewriting.isEmpty()) {
             guard.wrap(rewriting.popInt()).updateAll();
         }

@@ -27,6 +27,9 @@ final class TreeWriter {
 
     private static final int LEAF_ENTRIES_MIN = 2;
 
+    /** After so many changes of one leaf in a row, a batch expects more of them. */
+    private static final int REPEATS_MIN = 4;
+
     private final PageStore store;
     private final Pages pages;
     private final TreeRoot root;
@@ -39,6 +42,8 @@ final class TreeWriter {
     private PageGuard valueGuard;
 
     private int valueEntry;
+    private int lastChangedLeaf;
+    private int repeats;
 
     TreeWriter(PageStore store, TreeRoot root, TreePath path, int pageBytes) {
         this.store = store;
@@ -92,11 +97,17 @@ final class TreeWriter {
 
     void makePathWritable() {
         store.noteMutation();
-        if (Page.epoch(path.buffers[path.leaf()], path.offsets[path.leaf()]) == store.epoch()) {
-            return; // the pages above a writable page are writable
+        int leaf = path.leaf();
+        // The pages above a writable page are writable.
+        if (Page.epoch(path.buffers[leaf], path.offsets[leaf]) != store.epoch()) {
+            for (int depth = 0; depth <= leaf; depth++) {
+                makeWritable(depth);
+            }
         }
-        for (int depth = 0, height = path.height(); depth < height; depth++) {
-            makeWritable(depth);
+        repeats = pages.isInBatch() && path.blocks[leaf] == lastChangedLeaf ? repeats + 1 : 0;
+        lastChangedLeaf = path.blocks[leaf];
+        if (repeats >= REPEATS_MIN) {
+            pages.beginRewrite(lastChangedLeaf);
         }
     }
 
@@ -152,6 +163,9 @@ final class TreeWriter {
     void addWeight(long change) {
         root.weight += change;
         for (int depth = 0; depth < path.leaf(); depth++) {
+            if (repeats >= REPEATS_MIN) {
+                pages.beginRewrite(path.blocks[depth]);
+            }
             addWeight(depth, change);
         }
     }
@@ -277,7 +291,10 @@ final class TreeWriter {
         int stride = Page.stride(level);
         int first = Page.firstKeyed(level);
         int count = path.count(depth);
-        if (count <= first || Page.gap(b, p, stride) < need || need > entryBytesMax(level, bytesOf(depth))) {
+        if (pages.isRewriting(path.blocks[depth])
+                || count <= first
+                || Page.gap(b, p, stride) < need
+                || need > entryBytesMax(level, bytesOf(depth))) {
             return false;
         }
         PageGuard guard = path.guard(depth);

@@ -152,7 +152,24 @@ final class LiveCorruptionTest {
                     model.walk(view.cursor(0), key, 20);
                 }
             }
+            case 3 -> changeNeighboursInBatch(key);
             default -> put(key);
+        }
+    }
+
+    private void changeNeighboursInBatch(byte[] from) {
+        List<byte[]> neighbours =
+                model.entries().tailMap(from, true).keySet().stream().limit(24).toList();
+        store.beginBatch();
+        try {
+            for (byte[] key : neighbours) {
+                if (random.nextBoolean()) {
+                    model.remove(tree, key);
+                }
+                put(key);
+            }
+        } finally {
+            store.endBatch();
         }
     }
 

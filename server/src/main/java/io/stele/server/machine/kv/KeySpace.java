@@ -3,6 +3,7 @@ package io.stele.server.machine.kv;
 import io.stele.index.KeyIndex;
 import io.stele.index.KeyRecord;
 import io.stele.server.machine.record.GraveDescriptor;
+import io.stele.server.machine.record.KeyBatch;
 import io.stele.server.machine.record.KeyDescriptor;
 import io.stele.server.machine.record.RevisionDescriptor;
 import io.stele.server.machine.record.RevisionView;
@@ -12,6 +13,7 @@ import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.Slice;
+import java.util.stream.Stream;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -31,11 +33,15 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class KeySpace {
     private static final int SCRATCH_FIRST = 64 * 1024;
 
+    /** Neighbours that leave the tree of keys together: about a full leaf. */
+    private static final int NEIGHBOURS_MAX = 64;
+
     public final BTree keys;
     public final BTree graves;
     public final BTree revisions;
     public final Prefetcher prefetcher;
 
+    private final PageStore store;
     private final KeyIndex index;
     private final Stamp stamp;
     private final long compactedAtBegin;
@@ -44,7 +50,8 @@ public final class KeySpace {
 
     private final VersionChain chain;
     private final Slice slice = new Slice();
-    private final KeyRecord previous = new KeyRecord();
+    private final KeyRecord[] deleted =
+            Stream.generate(KeyRecord::new).limit(NEIGHBOURS_MAX).toArray(KeyRecord[]::new);
     private final KeyRecord grave = new KeyRecord();
     private final KeyRecord next = new KeyRecord();
     private final UnsafeBuffer keyRecordScratch = scratch(KeyDescriptor.LENGTH_MAX);
@@ -59,6 +66,7 @@ public final class KeySpace {
     private KeyObserver observer;
 
     public KeySpace(PageStore store, KeyIndex index, Stamp stamp, StateDigest digest, LeaseTable leases) {
+        this.store = store;
         keys = store.tree(TreeIds.KEYS);
         graves = store.tree(TreeIds.GRAVES);
         revisions = store.tree(TreeIds.REVISIONS);
@@ -245,12 +253,50 @@ public final class KeySpace {
         changes++;
     }
 
-    /** Deletes a key if it exists, and unless the caller has, detaches it. The key may not lie in the page store. */
-    boolean delete(DirectBuffer key, int offset, int length, boolean detaches) {
-        if (!findInTree(key, offset, length, previous)) {
+    /** Deletes a key if it exists, and detaches it from its lease. The key may not lie in the page store. */
+    boolean delete(DirectBuffer key, int offset, int length) {
+        if (!findInTree(key, offset, length, deleted[0])) {
             return false;
         }
         keys.removeFound();
+        recordDeletion(key, offset, length, deleted[0], true);
+        return true;
+    }
+
+    /** Deletes keys that exist, given in ascending order; {@code detaches} is false if the caller has detached them. */
+    void delete(KeyBatch batch, boolean detaches, Pulse pulse) {
+        store.beginBatch();
+        try {
+            for (int first = 0; first < batch.count(); ) {
+                int count = removeNeighbours(batch, first);
+                for (int i = 0; i < count; i++, first++) {
+                    recordDeletion(batch.buffer(), batch.offset(first), batch.length(first), deleted[i], detaches);
+                }
+                pulse.beat();
+            }
+        } finally {
+            store.endBatch();
+        }
+    }
+
+    /** Moves a key's record to {@link #deleted}, with those of the next keys in the same leaf. Returns how many. */
+    private int removeNeighbours(KeyBatch batch, int first) {
+        DirectBuffer buffer = batch.buffer();
+        if (!findInTree(buffer, batch.offset(first), batch.length(first), deleted[0])) {
+            throw new IllegalStateException("a key that is being deleted does not exist");
+        }
+        int countMax = Math.min(NEIGHBOURS_MAX, batch.count() - first);
+        int count = 1;
+        while (count < countMax
+                && keys.followsFound(count, buffer, batch.offset(first + count), batch.length(first + count), slice)) {
+            KeyDescriptor.decode(slice, deleted[count++]);
+        }
+        keys.removeFound(count);
+        return count;
+    }
+
+    /** Writes the tombstone of a key that has left the tree of keys. */
+    private void recordDeletion(DirectBuffer key, int offset, int length, KeyRecord previous, boolean detaches) {
         next.createRevision = 0;
         next.modRevision = revision + 1;
         next.modSubRevision = changes;
@@ -266,7 +312,6 @@ public final class KeySpace {
             leases.move(key, offset, length, previous.lease, 0);
         }
         changes++;
-        return true;
     }
 
     /** The version that a put follows: the live one, or the tombstone, which it takes out of its grave; or null. */

@@ -110,7 +110,7 @@ public final class Operations {
         if (previousTo != null) {
             encodePrevious(range.buffer(), range.keyOffset(), range.keyLength(), previousTo);
         }
-        boolean deleted = space.delete(range.buffer(), range.keyOffset(), range.keyLength(), true);
+        boolean deleted = space.delete(range.buffer(), range.keyOffset(), range.keyLength());
         counts.deletes += deleted ? 1 : 0;
         return deleted ? 1 : 0;
     }
@@ -131,14 +131,11 @@ public final class Operations {
 
     private void deleteBatch(KeyBatch keys, ReplyEncoder previousTo, boolean detaches) {
         counts.deletes += keys.count();
-        for (int i = 0; i < keys.count(); i++) {
-            if (previousTo != null) {
-                encodePrevious(keys.buffer(), keys.offset(i), keys.length(i), previousTo);
-            }
-            boolean deleted = space.delete(keys.buffer(), keys.offset(i), keys.length(i), detaches);
-            assert deleted : "a key was found and is gone";
+        for (int i = 0; previousTo != null && i < keys.count(); i++) {
+            encodePrevious(keys.buffer(), keys.offset(i), keys.length(i), previousTo);
             pulse.beat();
         }
+        space.delete(keys, detaches, pulse);
     }
 
     private void encodePrevious(DirectBuffer key, int offset, int length, ReplyEncoder previousTo) {

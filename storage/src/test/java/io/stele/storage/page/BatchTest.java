@@ -1,0 +1,101 @@
+package io.stele.storage.page;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.storage.file.StorageException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Random;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+/** Changes of neighbouring keys that share their verification. */
+final class BatchTest {
+    private static final int KEYS = 20_000;
+
+    private final PageStore store = PageStore.open(new HeapFileStore(64 << 20), new PageStoreContext());
+    private final BTree tree = store.tree(0);
+    private final ModelTree model = new ModelTree();
+    private final Slice slice = new Slice();
+
+    @Test
+    void shouldGiveTheSameTreeAsSingleChanges() {
+        Random random = new Random(7);
+        for (int round = 0; round < 200; round++) {
+            int from = random.nextInt(KEYS);
+            boolean removes = random.nextInt(3) == 0;
+            store.beginBatch();
+            for (int i = from, end = from + random.nextInt(1500); i < end; i++) {
+                if (removes) {
+                    model.remove(tree, key(i));
+                } else {
+                    model.put(tree, key(i), new byte[random.nextInt(150)], random.nextBoolean());
+                }
+            }
+            store.endBatch();
+            if (round % 20 == 19) {
+                model.count(tree, key(from), null);
+                assertIntact();
+            }
+        }
+    }
+
+    @Test
+    void shouldDetectAByteThatChangesAfterTheBatch() {
+        putInBatch(20);
+        store.endBatch();
+        assertTrue(tree.get(new UnsafeBuffer(key(19)), 0, Integer.BYTES, slice));
+        new UnsafeBuffer(slice.buffer()).putByte(slice.offset(), (byte) 1);
+        StorageException failure = assertThrows(StorageException.class, () -> model.get(tree, key(19)));
+        assertEquals(StorageException.Kind.CORRUPT, failure.kind());
+    }
+
+    @Test
+    void shouldEndWhenTheStateIsFrozen() {
+        putInBatch(20);
+        try (ReadView view = store.pin()) {
+            model.assertSame(view.cursor(0));
+        }
+        putInBatch(30);
+        assertIntact();
+    }
+
+    @Test
+    void shouldRemoveOnlyTheNeighboursThatFollowTheFoundKey() {
+        putInBatch(20);
+        store.endBatch();
+        assertTrue(tree.get(new UnsafeBuffer(key(17)), 0, Integer.BYTES, null));
+        assertFalse(follows(1, 19), "another key is between them");
+        assertFalse(follows(3, 20), "the leaf ends");
+        assertTrue(follows(1, 18));
+        assertEquals(18, slice.length());
+        tree.removeFound(2);
+        model.entries().subMap(key(17), key(19)).clear();
+        model.count(tree, key(0), null);
+        assertIntact();
+    }
+
+    private boolean follows(int distance, int number) {
+        return tree.followsFound(distance, new UnsafeBuffer(key(number)), 0, Integer.BYTES, slice);
+    }
+
+    private void putInBatch(int count) {
+        store.beginBatch();
+        for (int i = 0; i < count; i++) {
+            model.put(tree, key(i), new byte[i], true);
+        }
+    }
+
+    private void assertIntact() {
+        store.checkpoint();
+        model.assertSame(tree.cursor());
+        assertEquals(List.of(), PageCheck.check(store).problems());
+    }
+
+    private static byte[] key(int number) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+    }
+}
