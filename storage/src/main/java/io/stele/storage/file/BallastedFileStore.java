@@ -123,13 +123,13 @@ public final class BallastedFileStore implements FileStore {
         }
 
         @Override
-        public void extendUnsynced(long newLength) {
+        public void extendUnsynced(long newLength, int writeLength) {
             int drops = dropCount;
             try {
-                file.extendUnsynced(newLength);
+                file.extendUnsynced(newLength, writeLength);
             } catch (StorageException e) {
                 makeRoom(drops, e);
-                file.extendUnsynced(newLength);
+                file.extendUnsynced(newLength, writeLength);
             }
         }
 

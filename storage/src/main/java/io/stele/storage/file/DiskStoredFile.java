@@ -19,9 +19,6 @@ final class DiskStoredFile implements StoredFile {
     /** Length of a write of zeros, and so of the page cache's folios: a store through a mapping dirties all of one. */
     private static final int ZEROS_LENGTH = 16 * 1024;
 
-    /** The same where pages of 8 KiB are rewritten at any block: larger folios would take their neighbours along. */
-    private static final int UNSYNCED_ZEROS_LENGTH = 4 * 1024;
-
     /** A shorter file keeps the kernel's read-ahead: it is soon read whole, and loading the system calls costs more. */
     private static final long RANDOM_LENGTH_MIN = 32 << 20;
 
@@ -78,8 +75,8 @@ final class DiskStoredFile implements StoredFile {
 
     /** A file system reserves space when it accepts a write, so a full disk is still an error of this call. */
     @Override
-    public void extendUnsynced(long newLength) {
-        fillTo(newLength, UNSYNCED_ZEROS_LENGTH, false);
+    public void extendUnsynced(long newLength, int writeLength) {
+        fillTo(newLength, writeLength, false);
     }
 
     private void fillTo(long newLength, int writeLength, boolean isSynced) {

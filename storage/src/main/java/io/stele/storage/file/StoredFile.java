@@ -24,8 +24,11 @@ public interface StoredFile extends AutoCloseable {
     /**
      * Like {@link #extend}, but the zeros and the new length may be durable only once the range has been synced. What
      * is overwritten before that reaches the disk once instead of twice.
+     *
+     * @param writeLength bytes of each write. It sets the size of the page cache's folios: larger ones cost less to
+     *     create, fault in and sync, but a store through a mapping dirties a whole folio.
      */
-    default void extendUnsynced(long newLength) {
+    default void extendUnsynced(long newLength, int writeLength) {
         extend(newLength);
     }
 

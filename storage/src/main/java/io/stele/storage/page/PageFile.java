@@ -35,6 +35,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class PageFile implements AutoCloseable {
     private static final String DRAFT_SUFFIX = ".new";
     private static final int STEPS_PER_REGION_MAX = 8;
+    private static final int FOLIO_BYTES_MIN = 4 * 1024;
     private static final int ZEROS_BYTES = 8 * 1024;
 
     private final StoredFile file;
@@ -198,8 +199,12 @@ final class PageFile implements AutoCloseable {
         unused.clear();
     }
 
-    /** Makes at least so many steps available; a checkpoint must sync them before its root covers them. May be slow. */
-    void growTo(int steps) {
+    /**
+     * Makes at least so many steps available; a checkpoint must sync them before its root covers them. May be slow.
+     *
+     * @param folioBlocks see {@link FolioSize}
+     */
+    void growTo(int steps, int folioBlocks) {
         if (adoptRetired(steps)) {
             return;
         }
@@ -209,7 +214,7 @@ final class PageFile implements AutoCloseable {
                 long newLength = (long) newSteps * stepBytes;
                 long length = file.length();
                 if (length < newLength) {
-                    file.extendUnsynced(newLength);
+                    file.extendUnsynced(newLength, Math.max(FOLIO_BYTES_MIN, folioBlocks * meta.blockBytes));
                 }
                 try {
                     mapTo(newSteps);

@@ -425,7 +425,7 @@ public final class PageStore implements AutoCloseable {
             block = map.allocate(count);
         }
         untouched.prepare(block, count);
-        space.noteAllocated(count > regionBlocks ? block + count - 1 : block);
+        space.noteAllocated(block, count);
         dirty.add(block, count);
         verified.add(block, 1);
         return block;
@@ -525,7 +525,7 @@ public final class PageStore implements AutoCloseable {
     private void grow() {
         int steps = map.capacity() / stepBlocks;
         if (file.stepCount() <= steps) {
-            file.growTo(steps + 1);
+            space.growTo(steps + 1);
         }
         int firstNew = map.capacity();
         adopt();

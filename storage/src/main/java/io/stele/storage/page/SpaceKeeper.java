@@ -20,12 +20,13 @@ final class SpaceKeeper {
     private final FileStore files;
     private final PageFile file;
     private final BlockMap map;
+    private final FolioSize folios = new FolioSize();
     private final int blockBytes;
     private final int regionBlocks;
     private final int stepBlocks;
     private int usedAtBegin;
     private int takenInRun;
-    /** Steps that are kept ready while the store grows: half of what it took between two checkpoints. */
+    /** Steps that are kept ready while the store grows: what it took between two checkpoints. */
     private int lead = 1;
 
     private boolean nearEnd;
@@ -42,8 +43,9 @@ final class SpaceKeeper {
     }
 
     /** Called for each allocation. */
-    void noteAllocated(int block) {
-        int wanted = block / stepBlocks + 1 + lead;
+    void noteAllocated(int block, int count) {
+        folios.onAllocated(count);
+        int wanted = (count > regionBlocks ? block + count - 1 : block) / stepBlocks + 1 + lead;
         if (wanted > map.capacity() / stepBlocks) {
             nearEnd = true;
             if (stepsWanted < wanted) {
@@ -68,7 +70,7 @@ final class SpaceKeeper {
         stepsWanted = steps;
         nearEnd = false;
         int used = map.usedCount();
-        lead = Math.max(1, Math.min(LEAD_MAX, (used - usedAtBegin) / (2 * stepBlocks)));
+        lead = Math.max(1, Math.min(LEAD_MAX, (used - usedAtBegin) / stepBlocks));
         usedAtBegin = used;
     }
 
@@ -89,7 +91,7 @@ final class SpaceKeeper {
             return false;
         }
         try {
-            file.growTo(steps + 1);
+            growTo(steps + 1);
             return true;
         } catch (StorageException e) {
             if (e.kind() != StorageException.Kind.NO_SPACE) {
@@ -98,6 +100,11 @@ final class SpaceKeeper {
             stepsWanted = 0;
             return false;
         }
+    }
+
+    /** Any thread. */
+    void growTo(int steps) {
+        file.growTo(steps, folios.blocks());
     }
 
     /** Blocks that only removals and checkpoints may take. */

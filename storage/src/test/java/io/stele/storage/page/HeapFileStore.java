@@ -22,6 +22,9 @@ final class HeapFileStore implements FileStore {
     /** The KiB that were added unsynced, and that no sync of a mapping has covered since. */
     final BitSet unsynced = new BitSet();
 
+    /** Of the zeros with which a file last grew. */
+    int lastWriteLength;
+
     /** No file may grow beyond {@code capacity}. */
     HeapFileStore(int capacity) {
         this.capacity = capacity;
@@ -104,8 +107,9 @@ final class HeapFileStore implements FileStore {
         }
 
         @Override
-        public void extendUnsynced(long newLength) {
+        public void extendUnsynced(long newLength, int writeLength) {
             long oldLength = length;
+            lastWriteLength = writeLength;
             extend(newLength);
             unsynced.set((int) (oldLength >> 10), (int) (newLength >> 10));
         }

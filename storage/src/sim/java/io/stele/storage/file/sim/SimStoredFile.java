@@ -53,7 +53,7 @@ final class SimStoredFile implements StoredFile {
     }
 
     @Override
-    public void extendUnsynced(long newLength) {
+    public void extendUnsynced(long newLength, int writeLength) {
         int oldLength = Math.toIntExact(length());
         UnsafeBuffer zeros = new UnsafeBuffer(new byte[Math.toIntExact(newLength - oldLength)]);
         checkOpen();
