@@ -24,9 +24,12 @@ public final class BackgroundPace {
     /** Entries in a window from which on the node is written to at full speed: 10,000 per second. */
     private static final int ENTRIES_OF_FULL_SPEED = 1000;
 
+    /** Likewise while the page cache is cold, when every entry waits for the disk: 1,000 per second. */
+    private static final int COLD_ENTRIES_OF_FULL_SPEED = 100;
+
     private long windowNs;
     private long windowIndex;
-    private boolean isFullSpeed;
+    private long entriesPerWindow;
     private long lastWorkNs;
     private long nextNs;
     private boolean isWorkLeft;
@@ -49,15 +52,15 @@ public final class BackgroundPace {
     /** Everything up to this entry was applied. */
     public void onApplied(long logIndex, long nowNs) {
         if (nowNs - windowNs >= WINDOW_NS) {
-            isFullSpeed = logIndex - windowIndex >= ENTRIES_OF_FULL_SPEED * ((nowNs - windowNs) / WINDOW_NS);
+            entriesPerWindow = (logIndex - windowIndex) / ((nowNs - windowNs) / WINDOW_NS);
             windowNs = nowNs;
             windowIndex = logIndex;
         }
     }
 
     /** Whether entries come so fast that whatever else is done costs some of them. */
-    public boolean isFullSpeed() {
-        return isFullSpeed;
+    public boolean isFullSpeed(boolean isCold) {
+        return entriesPerWindow >= (isCold ? COLD_ENTRIES_OF_FULL_SPEED : ENTRIES_OF_FULL_SPEED);
     }
 
     /** Whether background work may be done in this cycle. */

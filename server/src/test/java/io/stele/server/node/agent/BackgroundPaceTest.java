@@ -60,12 +60,13 @@ final class BackgroundPaceTest {
         long windowNs = 100_000_000;
         pace.onApplied(0, windowNs);
         pace.onApplied(999, 2 * windowNs - 1);
-        assertFalse(pace.isFullSpeed());
+        assertFalse(pace.isFullSpeed(false));
         pace.onApplied(999, 2 * windowNs);
-        assertFalse(pace.isFullSpeed());
+        assertFalse(pace.isFullSpeed(false));
         pace.onApplied(1999, 3 * windowNs);
-        assertTrue(pace.isFullSpeed());
+        assertTrue(pace.isFullSpeed(false));
         pace.onApplied(3998, 5 * windowNs);
-        assertFalse(pace.isFullSpeed(), "1,999 in two windows");
+        assertFalse(pace.isFullSpeed(false), "1,999 in two windows");
+        assertTrue(pace.isFullSpeed(true), "with a cold page cache a tenth of the rate is enough");
     }
 }
