@@ -30,15 +30,14 @@ final class LinuxPageCache implements PageCacheControl {
     private static final int RUSAGE_SELF = 0;
     private static final int RUSAGE_LONGS = 18;
     private static final int RUSAGE_BLOCKS_READ = 11;
+    private static final int RUSAGE_BLOCK_BYTES = 512;
     private static final long SAMPLE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long COLD_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final long[] usage = new long[RUSAGE_LONGS];
+    private final DiskReadRate reads = new DiskReadRate(System.nanoTime());
     private CompletableFuture<Boolean> loaded;
     private Field descriptorField;
     private Method descriptorNumber;
-    private long blocksRead;
-    private long lastReadNs = System.nanoTime() - COLD_NS;
     private volatile long sampledNs = System.nanoTime();
     private volatile boolean isCold;
 
@@ -80,11 +79,7 @@ final class LinuxPageCache implements PageCacheControl {
     private synchronized void sample(long nowNs) {
         sampledNs = nowNs;
         Libc.getrusage(RUSAGE_SELF, usage);
-        if (usage[RUSAGE_BLOCKS_READ] != blocksRead) {
-            blocksRead = usage[RUSAGE_BLOCKS_READ];
-            lastReadNs = nowNs;
-        }
-        isCold = nowNs - lastReadNs < COLD_NS;
+        isCold = reads.isCold(usage[RUSAGE_BLOCKS_READ] * RUSAGE_BLOCK_BYTES, nowNs);
     }
 
     private synchronized CompletableFuture<Boolean> startLoading() {
