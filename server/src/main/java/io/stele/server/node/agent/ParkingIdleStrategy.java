@@ -72,30 +72,32 @@ public final class ParkingIdleStrategy implements IdleStrategy, Wakeable {
 
     @Override
     public void idle(int workCount) {
-        if (workCount > 0) {
-            reset();
-        } else {
+        if (workCount == 0) {
             idle();
+            return;
+        }
+        boolean hasWaited = idle;
+        reset();
+        if (hasWaited && averageWaitNs >= yieldNs) {
+            asleep = true; // under light load the next cycle usually finds nothing, and can be the last one
         }
     }
 
     @Override
     public void idle() {
-        if (asleep) {
-            sleep.accept(nextSleepNs);
-            nextSleepNs = sleepNsMax;
-            asleep = false; // the wait goes on until a cycle finds work
-            return;
-        }
         long nowNs = clock.nanoTime();
         if (!idle) {
             idle = true;
             idleSinceNs = nowNs;
+            thread = Thread.currentThread();
         }
-        if (nowNs - idleSinceNs < yieldNs && averageWaitNs < yieldNs) {
+        if (asleep) {
+            sleep.accept(nextSleepNs);
+            nextSleepNs = sleepNsMax;
+            asleep = false; // the wait goes on until a cycle finds work
+        } else if (nowNs - idleSinceNs < yieldNs && averageWaitNs < yieldNs) {
             Thread.yield();
         } else {
-            thread = Thread.currentThread();
             asleep = true;
         }
     }

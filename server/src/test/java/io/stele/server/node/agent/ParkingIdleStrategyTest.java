@@ -31,10 +31,23 @@ final class ParkingIdleStrategyTest {
         idle.wake();
         assertEquals(1, wakes.get(), "whoever enqueues from now on wakes");
         idle.idle(1);
-        idle.idle(0);
         assertEquals(0, sleeps.get(), "that cycle found work");
+        idle.wake();
+        assertEquals(2, wakes.get(), "after a wait the flag is up again for the next cycle");
         idle.idle(0);
         assertEquals(1, sleeps.get());
+    }
+
+    @Test
+    void shouldLowerTheFlagWhileWorkGoesOn() {
+        AtomicInteger calls = new AtomicInteger();
+        ParkingIdleStrategy idle = new ParkingIdleStrategy(0, 1, ns -> calls.incrementAndGet(), calls::incrementAndGet);
+        idle.idle(0);
+        idle.idle(1);
+        idle.idle(1);
+        idle.wake();
+        idle.idle(0);
+        assertEquals(0, calls.get(), "neither a wake-up nor a sleep");
     }
 
     @Test
