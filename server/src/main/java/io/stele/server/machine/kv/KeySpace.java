@@ -271,8 +271,8 @@ public final class KeySpace {
                 int count = removeNeighbours(batch, first);
                 for (int i = 0; i < count; i++, first++) {
                     recordDeletion(batch.buffer(), batch.offset(first), batch.length(first), deleted[i], detaches);
+                    pulse.beat();
                 }
-                pulse.beat();
             }
         } finally {
             store.endBatch();
