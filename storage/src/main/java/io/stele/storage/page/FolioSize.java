@@ -9,7 +9,7 @@ package io.stele.storage.page;
 final class FolioSize {
     private static final int LARGE_BLOCKS = 16;
 
-    /** Long values must outweigh other allocations by this many blocks, and count for at most twice as many. */
+    /** Folios are large once blocks of long values outnumber the weighted other blocks by this many. */
     private static final int SURPLUS_MIN = 256;
 
     private int surplus;

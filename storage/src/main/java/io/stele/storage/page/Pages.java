@@ -28,7 +28,7 @@ final class Pages {
     /** Longer pages are rare, and say nothing about the next one. */
     private static final int USUAL_BYTES_MAX = 32 * 1024;
 
-    /** A batch keeps at most so many pages without sector checksums, because every page access searches them. */
+    /** Limits the pages whose checksums a batch defers, because every page access searches their list. */
     private static final int BATCH_PAGES_MAX = 16;
 
     private final PageFile file;
@@ -208,7 +208,7 @@ final class Pages {
         return !rewriting.isEmpty() && rewriting.containsInt(block);
     }
 
-    /** Ends an operation. In a batch its pages stay open for the next one. */
+    /** Updates the sector checksums of an operation's pages. A batch defers that until it ends. */
     void finishRewrites() {
         if (!isInBatch || rewriting.size() > BATCH_PAGES_MAX) {
             updateRewritten();

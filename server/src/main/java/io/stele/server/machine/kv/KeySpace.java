@@ -33,7 +33,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class KeySpace {
     private static final int SCRATCH_FIRST = 64 * 1024;
 
-    /** Neighbours that leave the tree of keys together: about a full leaf. */
+    /** The most keys that one removal from the key tree takes: about a full leaf. */
     private static final int NEIGHBOURS_MAX = 64;
 
     public final BTree keys;
@@ -279,7 +279,7 @@ public final class KeySpace {
         }
     }
 
-    /** Moves a key's record to {@link #deleted}, with those of the next keys in the same leaf. Returns how many. */
+    /** Removes a key and the batch's next keys in its leaf. Returns how many; {@link #deleted} has their records. */
     private int removeNeighbours(KeyBatch batch, int first) {
         DirectBuffer buffer = batch.buffer();
         if (!findInTree(buffer, batch.offset(first), batch.length(first), deleted[0])) {
@@ -295,7 +295,7 @@ public final class KeySpace {
         return count;
     }
 
-    /** Writes the tombstone of a key that has left the tree of keys. */
+    /** Writes the tombstone of a key that was removed from the key tree. */
     private void recordDeletion(DirectBuffer key, int offset, int length, KeyRecord previous, boolean detaches) {
         next.createRevision = 0;
         next.modRevision = revision + 1;

@@ -131,11 +131,8 @@ public final class LeaseTable {
         into.clear();
         LeaseDescriptor.encodePrefix(keyScratch, LeaseDescriptor.ATTACHMENT, leaseId);
         boolean on = cursor.seek(keyScratch, 0, LeaseDescriptor.PREFIX_LENGTH);
-        while (on && !into.isFull()) {
+        while (on && !into.isFull() && onPrefix()) {
             Slice key = cursor.key();
-            if (!Bytes.startsWith(key, keyScratch, LeaseDescriptor.PREFIX_LENGTH)) {
-                break;
-            }
             into.add(
                     key.buffer(),
                     key.offset() + LeaseDescriptor.PREFIX_LENGTH,

@@ -24,7 +24,7 @@ public final class BackgroundPace {
     /** Entries in a window from which on the node is written to at full speed: 10,000 per second. */
     private static final int ENTRIES_OF_FULL_SPEED = 1000;
 
-    /** Likewise while the page cache is cold, when every entry waits for the disk: 1,000 per second. */
+    /** The same threshold while the page cache is cold and entries wait for the disk: 1,000 per second. */
     private static final int COLD_ENTRIES_OF_FULL_SPEED = 100;
 
     private long windowNs;
