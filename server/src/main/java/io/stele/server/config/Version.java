@@ -2,7 +2,7 @@ package io.stele.server.config;
 
 /** Versions of what this build is and writes. */
 public final class Version {
-    public static final String NUMBER = "0.2.0";
+    public static final String NUMBER = "0.3.0";
     /** Layout of the data directory. */
     public static final String STORAGE = "1";
     /** The etcd API whose semantics these are. */
