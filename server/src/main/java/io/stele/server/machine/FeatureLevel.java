@@ -15,6 +15,10 @@ public final class FeatureLevel {
 
     /** Label indexes. */
     public static final int INDEXES = 2;
+
+    /** Page format 3: immutable values in extents. */
+    public static final int VALUE_EXTENTS = 3;
+
     /** The highest level that this build supports. */
     public static final int CURRENT = Stamp.FEATURE_LEVEL_MAX;
 

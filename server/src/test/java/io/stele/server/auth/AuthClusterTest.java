@@ -56,7 +56,7 @@ class AuthClusterTest {
 
     @BeforeEach
     void enableAuth() {
-        cluster.until("level 2", () -> follower.node.machine().featureLevel() == FeatureLevel.AUTH);
+        cluster.until("level 2", () -> follower.node.machine().featureLevel() >= FeatureLevel.AUTH);
         admin(
                 password(AuthChange.USER_ADD, "root", "secret"),
                 change(AuthChange.USER_GRANT, "root", "root"),

@@ -99,14 +99,15 @@ class FeatureLevelTest {
         for (DirectBuffer entry : List.of(
                 message(99, 8),
                 txn,
-                level(3),
+                level(FeatureLevel.CURRENT + 1),
                 blank(RequestType.STATUS),
                 with(blank(RequestType.AUTH_CHANGE), AuthChangeRequestDecoder.changeEncodingOffset(), 12),
                 with(blank(RequestType.ALARM), AlarmRequestDecoder.alarmEncodingOffset(), 3),
                 with(blank(RequestType.TOKEN), TokenRequestDecoder.actionEncodingOffset(), 4))) {
             UnsupportedVersionException e =
                     assertThrows(UnsupportedVersionException.class, () -> fixture.applyAs(null, entry));
-            assertEquals(List.of(3L, 2L), List.of(e.found(), e.supported()));
+            assertEquals(
+                    List.of(FeatureLevel.CURRENT + 1L, (long) FeatureLevel.CURRENT), List.of(e.found(), e.supported()));
         }
         UnsafeBuffer version2 = new UnsafeBuffer(new byte[] {2});
         for (byte type : new byte[] {StateMachine.MEMBERSHIP, 4}) {
@@ -183,7 +184,7 @@ class FeatureLevelTest {
     void shouldNotTakeANewerStateForADamagedOne() {
         ReceivedState received = new ReceivedState(fixture.store());
         received.onEntry(TreeIds.SESSIONS, new UnsafeBuffer(new byte[2]), 0, 1, 1, 1);
-        new Stamp(fixture.store().stamp()).featureLevel(3);
+        new Stamp(fixture.store().stamp()).featureLevel(FeatureLevel.CURRENT + 1);
         assertThrows(UnsupportedVersionException.class, () -> received.problem(0, 0));
     }
 }

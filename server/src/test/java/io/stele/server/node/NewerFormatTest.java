@@ -30,11 +30,11 @@ class NewerFormatTest {
     @ParameterizedTest
     @CsvSource({
         "superblock, 8, 1020, 3",
-        "superblock, 1016, 1020, 2",
+        "superblock, 1016, 1020, 3",
         "wal-, 8, 60, 1",
         "wal.headers, 8, 60, 1",
         "pages, 8, 4092, 2",
-        "pages, 326, 4092, 2"
+        "pages, 326, 4092, 3"
     })
     void shouldStopWithBothVersionsAndChangeNothing(String prefix, int versionAt, int crcAt, int supported) {
         try (SimCluster cluster = new SimCluster(3, new SimPeerWeather() {})) {

@@ -109,7 +109,7 @@ final class VersionSkewTest {
             assertEquals(0, old.node.log().lastIndex());
 
             cluster.garbler = frame -> {};
-            assertStops(cluster, "the feature level of the cluster is 2, but this release supports at most 1");
+            assertStops(cluster, "the feature level of the cluster is 3, but this release supports at most 1");
         }
     }
 
