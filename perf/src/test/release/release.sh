@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# Sourced by the commands in this directory, with their arguments. Provides a build of the last release.
-# Sets root (this checkout), work (a scratch directory, kept after a failure), release and sources.
+# Sourced by the commands in this directory, with their arguments. Provides a build of one release.
+# Sets root (this checkout), work (a scratch directory, kept after a failure), sources, and for the release: version,
+# feature_level, release (its built checkout) and ctl_module (the module that holds its stelectl).
 
-release_commit=112e981
 root=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../../../..")
 # shellcheck disable=SC2034 # used by the commands
 sources=$root/perf/src/test/java/io/stele/perf/release
@@ -21,28 +21,42 @@ clean_up() {
     if ((status == 0)); then rm -rf "$work"; else echo "data and logs are kept in $work" >&2; fi
 }
 
+fail_usage() {
+    echo "${0##*/}: $1" >&2
+    echo "usage: ${0##*/} [VERSION | --release DIR]" >&2
+    echo "  VERSION: 0.1.0 or 0.2.0 (the default), built from git history; DIR: a built checkout of either" >&2
+    exit 2
+}
+
+release=
 if [[ $# == 2 && $1 == --release ]]; then
-    if [[ ! -s $2/gateway/target/classpath.txt ]]; then
-        echo "${0##*/}: $2 is not a built checkout of Stele" >&2
-        exit 2
-    fi
+    [[ -s $2/gateway/target/classpath.txt ]] || fail_usage "$2 is not a built checkout of Stele"
     release=$(readlink -f "$2")
-elif (($# > 0)); then
-    echo "usage: ${0##*/} [--release DIR]   DIR: a built checkout of $release_commit, to save building it" >&2
-    exit 2
-elif ! git -C "$root" cat-file -e "$release_commit"; then
-    echo "${0##*/}: commit $release_commit is not in this clone; run git fetch --unshallow" >&2
-    exit 2
+    version=$(sed -n '/<version>/{s/.*<version>\([0-9.]*\).*/\1/p;q}' "$release/pom.xml")
+elif (($# <= 1)); then
+    version=${1:-0.2.0}
+else
+    fail_usage "too many arguments"
+fi
+
+# shellcheck disable=SC2034 # used by the commands
+case $version in
+    0.1.0) release_commit=112e981 feature_level=1 ctl_module=client modules=gateway,client ;;
+    0.2.0) release_commit=923eb1b feature_level=2 ctl_module=ctl modules=gateway,ctl,testkit ;;
+    *) fail_usage "'$version' is not a release" ;;
+esac
+if [[ -z $release ]] && ! git -C "$root" cat-file -e "$release_commit"; then
+    fail_usage "commit $release_commit is not in this clone; run git fetch --unshallow"
 fi
 
 work=$(mktemp -d -t stele-release.XXXXXX)
 trap clean_up EXIT
 
-if (($# == 0)); then
+if [[ -z $release ]]; then
     release=$work/release
-    echo "building release $release_commit from git history"
+    echo "building release $version from git history"
     mkdir "$release"
     git -C "$root" archive "$release_commit" | tar -x -C "$release"
-    (cd "$release" && MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -B -ntp -q -pl gateway,client -am \
+    (cd "$release" && MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -B -ntp -q -pl "$modules" -am \
         -Dmaven.test.skip -Dspotless.check.skip -Dcheckstyle.skip package)
 fi

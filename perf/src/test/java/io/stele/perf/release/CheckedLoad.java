@@ -111,7 +111,7 @@ public final class CheckedLoad {
                         .when(Compare.version(counter(writer), CompareResult.EQUAL, count))
                         .then(
                                 Op.put(counter(writer), Bytes.EMPTY),
-                                Op.put(item(writer, count), item(writer, count)),
+                                Op.put(item(writer, count), value(writer, count)),
                                 Op.delete(item(writer, count - KEYS_KEPT)))
                         .otherwise(Op.get(counter(writer)))
                         .commit()
@@ -162,7 +162,7 @@ public final class CheckedLoad {
             for (int writer = 0; writer < WRITERS; writer++) {
                 List<Bytes> expected = new ArrayList<>();
                 for (long i = Math.max(0, acknowledged.get(writer) - KEYS_KEPT); i < acknowledged.get(writer); i++) {
-                    expected.add(item(writer, i));
+                    expected.add(value(writer, i));
                 }
                 List<KeyValue> found = member.kv()
                         .get(counter(writer).plus("/"), GetOptions.DEFAULT.withPrefix())
@@ -181,6 +181,20 @@ public final class CheckedLoad {
 
     private Bytes item(int writer, long number) {
         return counter(writer).plus(String.format(Locale.ROOT, "/%09d", number));
+    }
+
+    /** Compressible values of every size class. Most are small, because the history is never compacted. */
+    private Bytes value(int writer, long number) {
+        int length = number % KEYS_KEPT == 0
+                ? 200_000
+                : switch ((int) (number % 50)) {
+                    case 1 -> 10_000;
+                    case 2 -> 3_000;
+                    case 3, 4, 5 -> 1_000;
+                    default -> 100;
+                };
+        String text = item(writer, number).utf8();
+        return Bytes.of(text.repeat(length / text.length()));
     }
 
     private static long total(AtomicLongArray counts) {

@@ -4,20 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Programs compiled against the release must still link and compile. Add and deprecate; do not edit the record. */
+/** Programs compiled against a release must still link and compile. Add and deprecate; do not edit the record. */
 class ReleasedApiTest {
-    private static final Path RECORD = Path.of("src/test/release/fixtures/api.txt");
-
-    @Test
-    void shouldKeepTheReleasedApi() throws Exception {
-        List<String> released = Files.readAllLines(RECORD);
+    @ParameterizedTest
+    @EnumSource
+    void shouldKeepTheReleasedApi(Release release) throws Exception {
+        List<String> released = Files.readAllLines(release.fixture("api.txt"));
         assertTrue(released.contains("io.stele.client.SteleClient class"));
         assertEquals("", String.join("\n", incompatibilities(released)));
     }

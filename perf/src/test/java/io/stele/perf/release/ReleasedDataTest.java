@@ -2,15 +2,21 @@ package io.stele.perf.release;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.stele.client.Bytes;
+import io.stele.client.ClientContext;
 import io.stele.client.GetOptions;
 import io.stele.client.HashKvResult;
+import io.stele.client.IndexDefinition;
+import io.stele.client.IndexStatus;
+import io.stele.client.KeyValue;
 import io.stele.client.LeaseTimeToLiveResult;
 import io.stele.client.SteleClient;
+import io.stele.client.SteleException;
 import io.stele.server.Server;
 import io.stele.server.cli.Main;
 import io.stele.server.config.ServerConfig;
@@ -20,6 +26,7 @@ import io.stele.server.machine.record.Stamp;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.PageStore;
+import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.snapshot.SnapshotDescriptor;
 import io.stele.transport.snapshot.SnapshotException;
 import io.stele.transport.snapshot.SnapshotSummary;
@@ -31,22 +38,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
-/** Opens the files that the release wrote in {@code src/test/release/record-fixtures}. */
+/** Opens the files that each release wrote in {@code src/test/release/record-fixtures}. */
 class ReleasedDataTest {
+    /** Key prefixes of the data that reached the page file, and of the data that is only in the WAL. */
+    private static final List<String> HALVES = List.of("pages", "wal");
+
     @TempDir
     Path directory;
 
-    @BeforeEach
-    void unpack() throws IOException {
-        try (ZipFile zip = new ZipFile("src/test/release/fixtures/data.zip")) {
+    private void unpack(Release release) throws IOException {
+        try (ZipFile zip = new ZipFile(release.fixture("data.zip").toFile())) {
             Files.createDirectory(directory.resolve("data"));
+            Files.createDirectory(directory.resolve("values"));
             for (ZipEntry entry :
                     zip.stream().filter(each -> !each.isDirectory()).toList()) {
                 Files.copy(zip.getInputStream(entry), directory.resolve(entry.getName()));
@@ -54,8 +68,10 @@ class ReleasedDataTest {
         }
     }
 
-    @Test
-    void shouldOpenTheDirectoryOfAKilledMember() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void shouldOpenTheDirectoryOfAKilledMember(Release release) throws Exception {
+        unpack(release);
         Path data = directory.resolve("data");
         try (FileStore files = DiskFileStore.openExisting(data)) {
             assertEquals(
@@ -63,18 +79,21 @@ class ReleasedDataTest {
                     new Stamp(PageStore.readStamp(files, "pages")).leaseCount(),
                     "the second half is in the WAL only");
         }
-        assertServesEverything(data);
+        assertServesEverything(release, data);
     }
 
-    @Test
-    void shouldRestoreASnapshot() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void shouldRestoreASnapshot(Release release) throws Exception {
+        unpack(release);
         assertEquals(0, restore());
-        assertServesEverything(directory.resolve("restored"));
+        assertServesEverything(release, directory.resolve("restored"));
     }
 
     @Test
     void shouldRefuseANewerSnapshotAndCreateNothing() throws Exception {
         assertEquals(FeatureLevel.CURRENT, SnapshotDescriptor.FORMAT_MAX, "each feature level is a snapshot format");
+        unpack(Release.V0_2_0);
         Path file = directory.resolve("snapshot");
         byte[] bytes = Files.readAllBytes(file);
         bytes[8] = 9;
@@ -105,8 +124,8 @@ class ReleasedDataTest {
         return Main.run(arguments);
     }
 
-    private void assertServesEverything(Path data) throws Exception {
-        assertEquals(0, stele("check", data.toString()));
+    /** The second start reads what this build wrote over the released files, at its own feature level. */
+    private void assertServesEverything(Release release, Path data) throws Exception {
         ServerConfig config = CommandLine.populateCommand(
                         new ServerOptions(),
                         "--name=test",
@@ -115,20 +134,123 @@ class ReleasedDataTest {
                         "--listen-client-urls=http://127.0.0.1:0",
                         "--wal-segment-bytes=4194304")
                 .toConfig();
-        try (Server server = Server.launch(config, (code, cause) -> fail(cause));
-                SteleClient client =
-                        SteleClient.connect(server.clientUrls().get(0).toString())) {
-            assertHolds(server, client, "pages", 1);
-            assertHolds(server, client, "wal", 2);
-            HashKvResult history = client.maintenance().hashKv(0).join();
-            assertEquals(
-                    Long.parseLong(Files.readString(directory.resolve("hashkv")).trim()), history.hash());
-            assertEquals(2, history.compactRevision());
-            assertEquals(
-                    history.hashRevision() + 1,
-                    client.kv().put("new", "value").join().header().revision());
+        long hash = Long.parseLong(Files.readString(directory.resolve("hashkv")).trim());
+        for (int start = 0; start < 2; start++) {
+            assertEquals(0, stele("check", data.toString()));
+            try (Server server = Server.launch(config, (code, cause) -> fail(cause));
+                    SteleClient client = SteleClient.connect(endpoint(server))) {
+                if (start == 0 && release.featureLevel() >= FeatureLevel.AUTH) {
+                    assertEnforcesAuthThenDisable(server, client);
+                }
+                assertHolds(server, client, "pages", 1);
+                assertHolds(server, client, "wal", 2);
+                for (String name : HALVES) {
+                    assertHoldsEverySize(client, name);
+                    if (release.featureLevel() >= FeatureLevel.INDEXES) {
+                        assertHoldsIndex(client, name);
+                    }
+                }
+                HashKvResult history = client.maintenance().hashKv(0).join();
+                assertEquals(hash, history.hash());
+                assertEquals(2, history.compactRevision());
+                assertEquals(
+                        history.hashRevision() + 1,
+                        client.kv().put("new", "value").join().header().revision());
+                for (String name : HALVES) {
+                    writeEverySizeAgain(client, name);
+                }
+                hash = client.maintenance().hashKv(0).join().hash();
+            }
         }
         assertEquals(0, stele("check", data.toString()));
+    }
+
+    private static String endpoint(Server server) {
+        return server.clientUrls().get(0).toString();
+    }
+
+    private static SteleClient connectAs(Server server, String user) {
+        return SteleClient.connect(
+                new ClientContext().endpoints(endpoint(server)).credentials(user, "password"));
+    }
+
+    private static void assertEnforcesAuthThenDisable(Server server, SteleClient anonymous) {
+        assertRefused(ErrorCode.INVALID_ARGUMENT, anonymous.kv().get("pages/history"));
+        for (String name : HALVES) {
+            try (SteleClient user = connectAs(server, name)) {
+                assertEquals("second", value(user, name + "/history", 0));
+                assertRefused(ErrorCode.PERMISSION_DENIED, user.kv().get(name + "/large"));
+                assertRefused(ErrorCode.PERMISSION_DENIED, user.kv().put(name + "/history", "third"));
+            }
+        }
+        try (SteleClient root = connectAs(server, "root")) {
+            for (String name : HALVES) {
+                assertEquals("root", value(root, name + "/authenticated", 0));
+            }
+            root.auth().disable().join();
+        }
+    }
+
+    private static void assertRefused(ErrorCode code, CompletableFuture<?> request) {
+        Throwable cause = assertThrows(CompletionException.class, request::join).getCause();
+        assertEquals(code, assertInstanceOf(SteleException.class, cause).code());
+    }
+
+    private List<Path> valueFiles() throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve("values"))) {
+            return files.sorted().toList();
+        }
+    }
+
+    private static Bytes sizedKey(String name, Path file) {
+        return Bytes.of(name + "/" + file.getFileName());
+    }
+
+    private static Bytes sizedValue(String prefix, Path file) throws IOException {
+        return Bytes.of(prefix).plus(Bytes.of(Files.readAllBytes(file)));
+    }
+
+    /** The release wrote two versions of each key: the file's bytes after "old", and then after the name. */
+    private void assertHoldsEverySize(SteleClient client, String name) throws IOException {
+        assertEquals(7, valueFiles().size());
+        for (Path file : valueFiles()) {
+            Bytes key = sizedKey(name, file);
+            KeyValue latest = pair(client, key, 0);
+            assertEquals(sizedValue(name, file), latest.value(), key.utf8());
+            assertEquals(
+                    sizedValue("old", file),
+                    pair(client, key, latest.createRevision()).value(),
+                    key.utf8());
+            assertEquals(
+                    sizedValue(name, file),
+                    pair(client, key, latest.createRevision() + 1).value(),
+                    key.utf8());
+        }
+    }
+
+    private void writeEverySizeAgain(SteleClient client, String name) throws IOException {
+        for (Path file : valueFiles()) {
+            client.kv().put(sizedKey(name, file), sizedValue(name, file)).join();
+        }
+    }
+
+    private static void assertHoldsIndex(SteleClient client, String name) {
+        IndexStatus index = client.index().list().join().indexes().stream()
+                .filter(each -> each.definition().name().equals(name))
+                .findFirst()
+                .orElseThrow();
+        assertTrue(index.isReady());
+        assertEquals(IndexDefinition.json(name, name + "/svc/", "/labels"), index.definition());
+        assertEquals(1, index.unparsableCount());
+        assertEquals(List.of(name + "/svc/before", name + "/svc/large"), select(client, name, "app=web"));
+        assertEquals(List.of(name + "/svc/relabelled"), select(client, name, "app=db"));
+    }
+
+    private static List<String> select(SteleClient client, String name, String selector) {
+        GetOptions options = GetOptions.DEFAULT.withPrefix().withSelector(selector);
+        return client.kv().get(Bytes.of(name + "/svc/"), options).join().pairs().stream()
+                .map(pair -> pair.key().utf8())
+                .toList();
     }
 
     private static void assertHolds(Server server, SteleClient client, String name, long leaseId) throws IOException {
@@ -157,11 +279,13 @@ class ReleasedDataTest {
     }
 
     private static String value(SteleClient client, String key, long revision) {
+        return pair(client, Bytes.of(key), revision).value().utf8();
+    }
+
+    private static KeyValue pair(SteleClient client, Bytes key, long revision) {
         return client.kv()
-                .get(Bytes.of(key), GetOptions.DEFAULT.withRevision(revision))
+                .get(key, GetOptions.DEFAULT.withRevision(revision))
                 .join()
-                .first()
-                .value()
-                .utf8();
+                .first();
     }
 }

@@ -26,13 +26,15 @@ public final class UpgradeCheck {
     private static final int WAL_OVERFLOW_MIB = 340;
 
     private final Path work;
+    private final int releasedLevel;
     private final Build released;
     private final Build current;
     private final List<MemberProcess> members = new ArrayList<>();
     private final List<Process> loads = new ArrayList<>();
 
-    private UpgradeCheck(Path work, Build released, Build current) {
+    private UpgradeCheck(Path work, int releasedLevel, Build released, Build current) {
         this.work = work;
+        this.releasedLevel = releasedLevel;
         this.released = released;
         this.current = current;
         int[] ports = FreePorts.find(6);
@@ -44,7 +46,7 @@ public final class UpgradeCheck {
         }
     }
 
-    /** Arguments: a scratch directory, then home and class paths of the released build and of the new one. */
+    /** Arguments: a scratch directory, the release's feature level, then home and class paths of each build. */
     public static void main(String[] args) throws Exception {
         Runtime.getRuntime()
                 .addShutdownHook(
@@ -55,8 +57,9 @@ public final class UpgradeCheck {
         });
         UpgradeCheck check = new UpgradeCheck(
                 Path.of(args[0]),
-                new Build("released", Path.of(args[1]), args[2], args[3], args[4]),
-                new Build("new", Path.of(args[5]), args[6], args[7], args[8]));
+                Integer.parseInt(args[1]),
+                new Build("released", Path.of(args[2]), args[3], args[4], args[5]),
+                new Build("new", Path.of(args[6]), args[7], args[8], args[9]));
         check.start();
         check.upgrade();
         check.finish();
@@ -87,9 +90,13 @@ public final class UpgradeCheck {
         restart(m2, current);
         elect(m1);
         verify("m2 upgraded, m1 leads");
-        expect(1, "m3", current.stelectl("--endpoints", m1.endpoint, "auth", "enable"));
-        expect(0, "restored", restoreByRelease(m1, "level-1"));
-        check(featureLevel(m1) == 1 && featureLevel(m2) == 1, "the feature level rose beside a released member");
+        if (releasedLevel == 1) {
+            expect(1, "m3", current.stelectl("--endpoints", m1.endpoint, "auth", "enable"));
+        }
+        expect(0, "restored", restoreByRelease(m1, "released-level"));
+        check(
+                featureLevel(m1) == releasedLevel && featureLevel(m2) == releasedLevel,
+                "the feature level rose beside a released member");
 
         restartBehind(m2, released, m1);
         verify("m2 rolled back, with a snapshot from a new leader");
@@ -102,16 +109,26 @@ public final class UpgradeCheck {
             restart(member, current);
             verify(member.name + " upgraded");
         }
+        int newLevel = reportedLevel(m1, "memberFeatureLevel");
         for (MemberProcess member : members) {
-            await("the feature level of " + member.name + " to rise", () -> featureLevel(member) > 1);
+            await("feature level " + newLevel + " on " + member.name, () -> featureLevel(member) == newLevel);
         }
         expect(0, "new stelectl", released.stelectl("--endpoints", m1.endpoint, "get", "by"));
         verify("feature level " + featureLevel(m1));
+        if (newLevel > releasedLevel) {
+            checkReleaseRefusesNewData(m1, m3);
+        }
+    }
 
-        expect(1, "another version", restoreByRelease(m1, "level-2"));
+    private void checkReleaseRefusesNewData(MemberProcess m1, MemberProcess m3) throws Exception {
+        boolean isFirstRelease = releasedLevel == 1;
+        expect(1, isFirstRelease ? "another version" : "supports at most", restoreByRelease(m1, "new-level"));
         m3.stop();
         Map<Path, Long> before = m3.checksums();
-        expect(1, "superblock has version", released.stele(m3.flags));
+        expect(
+                isFirstRelease ? 1 : 5,
+                isFirstRelease ? "superblock has version" : "supports at most",
+                released.stele(m3.flags));
         check(before.equals(m3.checksums()), "the release changed a data directory that it refused");
         m3.start(current);
         m3.awaitReady();
@@ -203,12 +220,16 @@ public final class UpgradeCheck {
     }
 
     private int featureLevel(MemberProcess member) throws Exception {
+        return reportedLevel(member, "clusterFeatureLevel");
+    }
+
+    private int reportedLevel(MemberProcess member, String field) throws Exception {
         String status = expect(
                 0,
                 "",
                 current.stelectl(
                         "--endpoints", member.endpoint, "endpoint", "status", "--feature-level", "-w", "json"));
-        Matcher level = Pattern.compile("\"clusterFeatureLevel\":(\\d+)").matcher(status);
+        Matcher level = Pattern.compile(field + "\":(\\d+)").matcher(status);
         check(level.find(), "no feature level in " + status);
         return Integer.parseInt(level.group(1));
     }
