@@ -94,6 +94,29 @@ final class VersionSkewTest {
         }
     }
 
+    @Test
+    void shouldNameAMemberThatStoppedBetweenTheTwoStepsOfAnUpgrade() {
+        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+            cluster.garbler = frame ->
+                    put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.diskLevelEncodingOffset(), OLD);
+            cluster.rounds(500);
+            Member leader = cluster.leader();
+            Member follower = cluster.follower();
+            Member stopped = cluster.beside(leader, follower);
+            stopped.kill();
+            cluster.garbler = frame -> {};
+            cluster.rounds(2500);
+            for (Member member : List.of(leader, follower)) {
+                assertEquals(NEW, member.node.superblock().featureLevel());
+                assertEquals(OLD, member.node.machine().featureLevel());
+                String refusal = enableAuth(member);
+                assertTrue(refusal.matches(".*member " + stopped.name + " \\(\\w+\\) is unreachable.*"), refusal);
+            }
+            stopped.start();
+            assertLevel(cluster, NEW);
+        }
+    }
+
     /** The first release does not read the cluster's level, and would skip the entries that it does not know. */
     @Test
     void shouldSendNothingToAnOldMemberThatJoinsLater() {

@@ -177,6 +177,10 @@ public final class Envelope {
         return nowNs - deadlineNs >= 0;
     }
 
+    public boolean arrivedBefore(long timeNs) {
+        return deadlineNs - TIMEOUT_NS - timeNs < 0;
+    }
+
     /** Copies the request, so that it can be executed later. */
     public Envelope retain() {
         assert availableLength == length : "the request was dropped";

@@ -12,13 +12,10 @@ import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.AuthenticateReplyDecoder;
 import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.codec.MemberListRequestEncoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 
 /** The member's own requests on behalf of authentication. Results are delivered by {@link #doWork}. */
 final class AuthCalls implements AuthHost {
@@ -28,8 +25,7 @@ final class AuthCalls implements AuthHost {
     private final CycleTime time;
     private final Consumer<Envelope> submit;
     private final ArrayDeque<Runnable> results = new ArrayDeque<>();
-    private final ExpandableArrayBuffer barrier = new ExpandableArrayBuffer();
-    private final int barrierLength;
+    private final ReadBarrier barrier;
 
     AuthCalls(RaftStatus raft, StateView state, Responder responder, CycleTime time, Consumer<Envelope> submit) {
         this.raft = raft;
@@ -37,12 +33,7 @@ final class AuthCalls implements AuthHost {
         this.responder = responder;
         this.time = time;
         this.submit = submit;
-        // The one linearizable read that is also served under a CORRUPT alarm and by learners.
-        barrierLength = new MemberListRequestEncoder()
-                .wrapAndApplyHeader(barrier, 0, new MessageHeaderEncoder())
-                .correlationId(0)
-                .linearizable((short) 1)
-                .limit();
+        barrier = new ReadBarrier(responder, submit);
     }
 
     @Override
@@ -70,7 +61,7 @@ final class AuthCalls implements AuthHost {
 
     /** Calls back with null once this member has applied everything that was committed before the call. */
     void catchUp(Consumer<ApiError> onResult) {
-        call(barrier, barrierLength, (done, outcome, reply, offset) -> {
+        barrier.begin(time.nanoTime(), (done, outcome, reply, offset) -> {
             ApiError error = error(outcome, reply, offset);
             results.add(() -> onResult.accept(error));
         });

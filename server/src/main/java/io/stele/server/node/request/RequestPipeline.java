@@ -98,7 +98,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         reads = new LinearizableReads(config.bootId());
         held = new HeldRequests(raft, peers, pending, responder, this::submit);
         heldChanges = new HeldRequests(raft, peers, pending, responder, this::submit);
-        gate = new FeatureGate(raft, log.level(), state, peers, heldChanges, responder);
+        gate = new FeatureGate(raft, log.level(), state, peers, heldChanges, responder, this::submit);
         proposals = new Proposals(state, pending, held, responder, config, log);
         compactions = new CompactionReplies(state, responder);
         forwarded = new ForwardedRequests(config, raft, peers, responder, this::submit, connections, compactions);
