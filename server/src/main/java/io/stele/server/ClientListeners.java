@@ -57,7 +57,9 @@ final class ClientListeners implements AutoCloseable {
                 .requestBytesMax(config.maxRequestBytes())
                 .partialBytesMax(Math.max(PARTIAL_BYTES_MIN, (long) PARTIAL_REQUESTS_MIN * config.maxRequestBytes()))
                 .queueBytesMax(QUEUED_BYTES_MAX)
-                .socketsMax(DescriptorBudget.clientSockets(ClientLinkContext.CONNECTIONS_MAX_DEFAULT))
+                .socketsMax(DescriptorBudget.clientSockets(
+                        ClientLinkContext.CONNECTIONS_MAX_DEFAULT,
+                        !config.faces().listenMetricsUrls().isEmpty()))
                 .goodbyes(new GoodbyeLog(SystemNanoClock.INSTANCE, LOG::warn));
         addClients(config.listenClientUrls(), clientUse());
         addClients(config.faces().listenHttpUrls(), PortUse.HTTP);

@@ -17,6 +17,9 @@ final class DescriptorBudget {
      */
     private static final int RESERVED = 384;
 
+    /** Connections of the metrics ports, and those that are being refused there. */
+    private static final int METRICS_SOCKETS = 192;
+
     private static final int CLIENTS_MIN = 16;
     private static final Logger LOG = LoggerFactory.getLogger(DescriptorBudget.class);
     private static final String LIMIT_NAME = "Max open files";
@@ -24,9 +27,12 @@ final class DescriptorBudget {
     private DescriptorBudget() {}
 
     /** How many of the wanted client connections this process can afford. Reads /proc, as JMX slows the start. */
-    static int clientSockets(int wanted) {
+    static int clientSockets(int wanted, boolean hasMetricsPort) {
         try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
-            return clientSockets(wanted, Files.readString(Path.of("/proc/self/limits")), open.count());
+            return clientSockets(
+                    wanted,
+                    Files.readString(Path.of("/proc/self/limits")),
+                    open.count() + (hasMetricsPort ? METRICS_SOCKETS : 0));
         } catch (IOException e) {
             LOG.debug("the limit on open files is unknown: {}", e.toString());
             return wanted;

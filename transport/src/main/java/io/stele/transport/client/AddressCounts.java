@@ -40,6 +40,10 @@ final class AddressCounts {
         return key == null ? 0 : counts.merge(key, 1, Integer::sum);
     }
 
+    int count(InetAddress key) {
+        return key == null ? 0 : counts.getOrDefault(key, 0);
+    }
+
     void remove(InetAddress key) {
         if (key != null) {
             counts.computeIfPresent(key, (address, count) -> count == 1 ? null : count - 1);

@@ -18,7 +18,6 @@ import io.stele.transport.codec.ClientHelloDecoder;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.PingRequestDecoder;
 import io.stele.transport.codec.SetCredentialsDecoder;
-import java.net.InetAddress;
 import java.util.concurrent.TimeUnit;
 import org.agrona.collections.IntArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -70,7 +69,16 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
     private int unsentPongs;
 
     private State state = State.SNIFFING;
-    private InetAddress address;
+    private final Clearance clearance = new Clearance();
+    /** Whether the node is being asked about the client, before a long request is buffered. */
+    private boolean isChecking;
+    /** Whether the long request that is arriving may be buffered. */
+    private boolean isFrameCleared;
+    /** What is still to come of a request that was refused. */
+    private int skippedLength;
+    /** How {@link #collected} is counted in the loop's budget. */
+    private boolean isCollectedUnauthenticated;
+
     private long id;
     private Caller caller = Caller.ANONYMOUS;
     private boolean isCallerQueued;
@@ -130,10 +138,15 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         lastWriteNs = startedNs;
         loop.add(this);
         caller = ChannelCaller.of(channel, point.isPeerPort());
-        address = AddressCounts.key(channel.remoteAddress());
-        String refusal = link.limit(point).admit(address);
+        ConnectionSlot slot = ConnectionSlot.of(channel);
+        String refusal = slot.refusal;
         if (refusal != null) {
             goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, refusal);
+        } else if (point.use() != PortUse.METRICS
+                && (point.isPeerPort()
+                        || !link.requiresAuthentication()
+                        || !ChannelCaller.certificates(channel).isEmpty())) {
+            link.limit(point).onAuthenticated(slot);
         }
     }
 
@@ -144,7 +157,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         loop.remove(this);
         unregister();
         useToken("");
-        link.limit(point).leave(address);
     }
 
     /** From here on the node cannot reach it, and is told. */
@@ -193,7 +205,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
             collected = bytes;
         } else {
             bytes.release();
-            loop.releasePartial(capacity);
+            loop.releasePartial(capacity, isCollectedUnauthenticated);
         }
     }
 
@@ -268,8 +280,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         state = State.CLOSED;
         releaseCollected();
         loop.remove(this);
-        // The connection still counts until it closes; this handler's end is not the connection's.
-        channel.closeFuture().addListener(future -> link.limit(point).leave(address));
+
         channel.pipeline().remove(this);
         HeldReads held = channel.pipeline().get(HeldReads.class);
         if (held != null) {
@@ -323,8 +334,10 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         if (!useToken(Handshakes.token(hello))) {
             return true;
         }
-        long newId = link.table().add(this);
-        assert newId != 0 : "admitted, and there is no place";
+        if (link.table().add(this) == 0) { // the connection whose place it took is still closing
+            goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, link.limit(point).refusal());
+            return true;
+        }
         if (!link.ingress().offer(Ingress.CONNECTED, id)) {
             link.table().remove(this);
             pause();
@@ -340,6 +353,15 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
     }
 
     private boolean request(ByteBuf in) {
+        if (skippedLength > 0) {
+            int skipped = Math.min(skippedLength, in.readableBytes());
+            skippedLength -= skipped;
+            in.skipBytes(skipped);
+            return true;
+        }
+        if (awaitsCheck(in)) {
+            return false;
+        }
         int length = completeFrame(in, context.frameLengthMax());
         if (length <= 0) {
             return length < 0;
@@ -359,11 +381,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
                 pause();
                 return false;
             }
-            unsentPongs++;
-            channel.writeAndFlush(loop.handshakes().pong(channel.alloc(), view)).addListener(sent -> {
-                unsentPongs--;
-                resume();
-            });
+            answer(loop.handshakes().pong(channel.alloc(), view));
         } else if (requestCount - egress.replyCount() >= context.inFlightMax) {
             pause();
             return false;
@@ -378,7 +396,51 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
             loop.enqueued();
         }
         in.skipBytes(LENGTH_LENGTH + length);
+        isFrameCleared = false;
         return true;
+    }
+
+    /** Whether the frame that starts here is a long one of a client that the node has yet to authenticate. */
+    private boolean awaitsCheck(ByteBuf in) {
+        int length = in.readableBytes() < LENGTH_LENGTH ? 0 : in.getIntLE(in.readerIndex());
+        if (length <= Clearance.UNCHECKED_LENGTH_MAX || length > context.frameLengthMax() || isFrameCleared) {
+            return false;
+        }
+        if (!isChecking && (!link.requiresAuthentication() || clearance.covers(caller.token(), loop.nowNs()))) {
+            isFrameCleared = true;
+            return false;
+        }
+        int idOffset = LENGTH_LENGTH + FRAME_LENGTH_MIN;
+        if (in.readableBytes() >= idOffset + Long.BYTES) {
+            pause();
+            if (!isChecking && unsentPongs < UNSENT_PONGS_MAX) {
+                isChecking = true;
+                long correlationId = in.getLongLE(in.readerIndex() + idOffset);
+                new CallerCheck(link, channel, caller, correlationId, error -> onChecked(error, length)).start();
+            }
+        }
+        return true;
+    }
+
+    private void onChecked(ByteBuf error, int length) {
+        isChecking = false;
+        if (error == null) {
+            isFrameCleared = true;
+            clearance.grant(caller.token(), loop.nowNs());
+        } else {
+            skippedLength = LENGTH_LENGTH + length;
+            answer(error);
+        }
+        resume();
+    }
+
+    /** Sends a reply that the node has no part in. */
+    private void answer(ByteBuf frame) {
+        unsentPongs++;
+        channel.writeAndFlush(frame).addListener(sent -> {
+            unsentPongs--;
+            resume();
+        });
     }
 
     private boolean offer(int length) {
@@ -425,7 +487,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
             collected.writeBytes(received);
             received.release();
         }
-        if (!loop.reservePartial(collected.capacity())) {
+        if (!reserveCollected()) {
             overloaded();
         }
     }
@@ -441,12 +503,17 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         }
         collected.writeBytes(received);
         received.release();
-        loop.releasePartial(before);
-        if (!loop.reservePartial(collected.capacity())) {
+        loop.releasePartial(before, isCollectedUnauthenticated);
+        if (!reserveCollected()) {
             overloaded();
             return false;
         }
         return true;
+    }
+
+    private boolean reserveCollected() {
+        isCollectedUnauthenticated = ConnectionSlot.isUnauthenticated(channel);
+        return loop.reservePartial(collected.capacity(), isCollectedUnauthenticated);
     }
 
     private int growthMax() {
@@ -460,7 +527,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
 
     private void releaseCollected() {
         if (collected != null) {
-            loop.releasePartial(collected.capacity());
+            loop.releasePartial(collected.capacity(), isCollectedUnauthenticated);
             collected.release();
             collected = null;
         }

@@ -36,6 +36,12 @@ public interface ClientLink extends AutoCloseable {
      */
     int send(long connectionId, DirectBuffer buffer, int offset, int length);
 
+    /** While true, a client must authenticate before the link buffers a long request of it. */
+    default void requireAuthentication(boolean value) {}
+
+    /** The caller's connection no longer gives way to others; see {@link ConnectionSlot}. */
+    default void onAuthenticated(Caller caller) {}
+
     /** Wakes the network threads for what was queued since the last flush. Called once a duty cycle. */
     void flush();
 

@@ -21,6 +21,9 @@ public final class ClientLinkContext {
     /** The peer ports have a limit of their own, so that clients cannot lock members out. */
     static final int PEER_CONNECTIONS_MAX = 128;
 
+    /** So have the metrics ports, which need no credentials. */
+    static final int METRICS_CONNECTIONS_MAX = 128;
+
     private static final int RING_CAPACITY_MAX = 16 * 1024 * 1024;
 
     final List<ListenPoint> listenPoints = new ArrayList<>();

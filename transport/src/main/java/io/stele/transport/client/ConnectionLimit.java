@@ -1,56 +1,173 @@
 package io.stele.transport.client;
 
+import io.netty.channel.Channel;
 import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
-/** Counts the connections of a group of ports, in total and by remote address. Thread-safe. */
+/**
+ * Counts the connections of a group of listeners. Each listener has a reserve that the others cannot take, and all
+ * share the rest. When there is no place left, an unauthenticated connection gives its place to the new one.
+ * Thread-safe.
+ */
 final class ConnectionLimit {
     /** Sockets beyond the limit that may stay open while their clients are told why they were refused. */
     static final int REFUSALS_MAX = 64;
 
+    /** The listeners' reserves together are one part in so many of the limit. */
+    private static final int RESERVED_SHARE = 5;
+
     /** Every connection may hold a token of this length, which covers simple tokens and ordinary JWTs. */
     private static final int TOKEN_CHARS_FREE = 1024;
+
     /** What all longer tokens together may have beyond that. */
     private static final int TOKEN_CHARS_SHARED = 4 * 1024 * 1024;
 
     private final int connectionsMax;
     private final int perAddressMax;
-    private final AtomicInteger socketCount = new AtomicInteger();
-    private final AtomicInteger connectionCount = new AtomicInteger();
+    private final int reserve;
+    private final int refusalsMax;
+    private final List<Share> shares = new ArrayList<>();
+    private final Map<String, ConnectionSlot> unauthenticated = new ConcurrentHashMap<>();
     private final AtomicInteger tokenChars = new AtomicInteger();
-    private final AddressCounts addresses = new AddressCounts();
+    private int sharedFree;
+    private int socketCount;
 
-    ConnectionLimit(int connectionsMax, int perAddressMax) {
+    /** The connections of one listener. */
+    static final class Share {
+        private final AddressCounts addresses = new AddressCounts();
+        /** By address, the oldest first. */
+        private final Map<InetAddress, Set<ConnectionSlot>> evictable = new HashMap<>();
+
+        private int count;
+        private int refusedCount;
+    }
+
+    ConnectionLimit(int connectionsMax, int perAddressMax, int listenerCount) {
         this.connectionsMax = connectionsMax;
         this.perAddressMax = perAddressMax;
+        reserve = listenerCount < 2 ? 0 : connectionsMax / RESERVED_SHARE / listenerCount;
+        refusalsMax = Math.max(1, REFUSALS_MAX / Math.max(1, listenerCount));
+        sharedFree = connectionsMax - reserve * listenerCount;
     }
 
-    /** Takes a file descriptor from the budget. False: the socket must be closed at once. */
-    boolean openSocket() {
-        if (socketCount.incrementAndGet() > connectionsMax + REFUSALS_MAX) {
-            closeSocket();
-            return false;
+    synchronized Share addListener() {
+        Share share = new Share();
+        shares.add(share);
+        return share;
+    }
+
+    /**
+     * Counts a socket until {@link #leave}, even a refused one. Null: it must be closed at once.
+     *
+     * @param onEvicted must close the connection that has lost its place to this one
+     */
+    synchronized ConnectionSlot admit(Share share, Channel channel, Consumer<ConnectionSlot> onEvicted) {
+        ConnectionSlot slot = new ConnectionSlot(share, channel);
+        String refusal = null;
+        ConnectionSlot evicted = null;
+        if (share.addresses.count(slot.host) >= perAddressMax) {
+            refusal = "the limit of " + perAddressMax + " connections for one address is reached";
+            evicted = oldest(share.evictable.get(slot.host));
+        } else if (share.count >= reserve && sharedFree == 0) {
+            refusal = refusal();
+            evicted = oldestOfLargestAddress(share);
         }
-        return true;
-    }
-
-    void closeSocket() {
-        socketCount.decrementAndGet();
-    }
-
-    /** Counts a connection until {@link #leave}, even a refused one. Returns why it is refused, or null. */
-    String admit(InetAddress address) {
-        boolean isOverall = connectionCount.incrementAndGet() > connectionsMax;
-        boolean isOfAddress = addresses.add(address) > perAddressMax;
-        if (isOverall) {
-            return refusal();
+        if (refusal != null && (evicted == null ? share : evicted.share).refusedCount >= refusalsMax) {
+            return null;
         }
-        return isOfAddress ? "the limit of " + perAddressMax + " connections for one address is reached" : null;
+        socketCount++;
+        if (evicted != null) {
+            vacate(evicted);
+            refuse(evicted, refusal);
+            onEvicted.accept(evicted);
+        } else if (refusal != null) {
+            refuse(slot, refusal);
+            return slot;
+        }
+        sharedFree -= share.count++ < reserve ? 0 : 1;
+        share.addresses.add(slot.host);
+        if (slot.host != null) { // a Unix domain socket is guarded by its file's permissions
+            slot.isUnauthenticated = true;
+            unauthenticated.put(slot.address, slot);
+        }
+        return slot;
     }
 
-    void leave(InetAddress address) {
-        addresses.remove(address);
-        connectionCount.decrementAndGet();
+    /** The socket has an event loop by now, and so can be closed from any thread. */
+    synchronized void onRegistered(ConnectionSlot slot) {
+        if (slot.isUnauthenticated && slot.refusal == null) {
+            slot.share
+                    .evictable
+                    .computeIfAbsent(slot.host, host -> new LinkedHashSet<>())
+                    .add(slot);
+        }
+    }
+
+    /** Costs one lookup for a connection that is authenticated already. */
+    void onAuthenticated(String address) {
+        ConnectionSlot slot = unauthenticated.get(address);
+        if (slot != null) {
+            onAuthenticated(slot);
+        }
+    }
+
+    synchronized void onAuthenticated(ConnectionSlot slot) {
+        slot.isUnauthenticated = false;
+        forget(slot);
+    }
+
+    synchronized void leave(ConnectionSlot slot) {
+        socketCount--;
+        if (slot.refusal == null) {
+            vacate(slot);
+            slot.refusal = "the connection is closed";
+        } else {
+            slot.share.refusedCount--;
+        }
+    }
+
+    private static void refuse(ConnectionSlot slot, String reason) {
+        slot.refusal = reason;
+        slot.share.refusedCount++;
+    }
+
+    private void vacate(ConnectionSlot slot) {
+        sharedFree += --slot.share.count < reserve ? 0 : 1;
+        slot.share.addresses.remove(slot.host);
+        forget(slot);
+    }
+
+    private void forget(ConnectionSlot slot) {
+        unauthenticated.remove(slot.address, slot);
+        Set<ConnectionSlot> ofHost = slot.share.evictable.get(slot.host);
+        if (ofHost != null && ofHost.remove(slot) && ofHost.isEmpty()) {
+            slot.share.evictable.remove(slot.host);
+        }
+    }
+
+    /** One address that floods the listeners loses its own connections, not those of clients that are logging in. */
+    private ConnectionSlot oldestOfLargestAddress(Share own) {
+        Set<ConnectionSlot> largest = Set.of();
+        for (Share share : shares) {
+            if (share == own || share.count > reserve) {
+                for (Set<ConnectionSlot> ofHost : share.evictable.values()) {
+                    largest = ofHost.size() > largest.size() ? ofHost : largest;
+                }
+            }
+        }
+        return oldest(largest);
+    }
+
+    private static ConnectionSlot oldest(Set<ConnectionSlot> slots) {
+        return slots == null || slots.isEmpty() ? null : slots.iterator().next();
     }
 
     /** Accounts for a connection's change of token. False: there is no memory for the new one, and the old stays. */
@@ -67,7 +184,7 @@ final class ConnectionLimit {
         return "the limit of " + connectionsMax + " connections is reached";
     }
 
-    int count() {
-        return connectionCount.get();
+    synchronized int count() {
+        return socketCount;
     }
 }

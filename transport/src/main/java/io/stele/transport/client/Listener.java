@@ -32,10 +32,12 @@ final class Listener extends ChannelInboundHandlerAdapter {
 
     private final NettyClientLink link;
     private final ConnectionLimit limit;
+    private final ConnectionLimit.Share share;
 
     private Listener(NettyClientLink link, ConnectionLimit limit) {
         this.link = link;
         this.limit = limit;
+        share = limit.addListener();
     }
 
     /** Listens, or throws {@link UncheckedIOException}. {@code onAccepted} runs on one of {@code children}. */
@@ -105,12 +107,29 @@ final class Listener extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         Channel accepted = (Channel) message;
-        if (limit.openSocket()) {
-            accepted.closeFuture().addListener(closed -> limit.closeSocket());
+        ConnectionSlot slot = limit.admit(share, accepted, this::evict);
+        if (slot != null) {
+            accepted.closeFuture().addListener(closed -> limit.leave(slot));
             context.fireChannelRead(accepted);
+            limit.onRegistered(slot);
         } else {
             link.goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, accepted, limit.refusal());
             accepted.unsafe().closeForcibly(); // it has no event loop yet
+        }
+    }
+
+    private void evict(ConnectionSlot slot) {
+        link.goodbye(
+                GoodbyeReason.TOO_MANY_CONNECTIONS, slot.channel, slot.refusal + " and this one has not authenticated");
+        slot.channel.eventLoop().execute(() -> closeNow(slot.channel));
+    }
+
+    /** Bypasses the protocol's handlers, which would let open calls finish. */
+    private static void closeNow(Channel channel) {
+        if (channel.eventLoop().inEventLoop()) {
+            channel.unsafe().close(channel.voidPromise());
+        } else { // it has moved to another thread meanwhile
+            channel.eventLoop().execute(() -> closeNow(channel));
         }
     }
 

@@ -22,4 +22,7 @@ public interface LocalLink {
 
     /** Longest request frame that {@link LocalConnection#send} takes. */
     int frameLengthMax();
+
+    /** Whether authentication is enabled, as far as the node has told. Any thread. */
+    boolean requiresAuthentication();
 }

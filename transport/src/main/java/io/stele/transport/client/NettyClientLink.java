@@ -61,6 +61,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private final List<Channel> listeners = new ArrayList<>();
     private final ConnectionLimit clientLimit;
     private final ConnectionLimit peerLimit;
+    private final ConnectionLimit metricsLimit;
     private final AtomicLongArray goodbyes = new AtomicLongArray(256);
     private final AtomicBoolean isCrowded = new AtomicBoolean();
 
@@ -68,6 +69,8 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private final ArrayList<Recipient> dirty = new ArrayList<>();
     /** Null without a TLS port. */
     private TlsAcceptor tlsAcceptor;
+
+    private volatile boolean requiresAuthentication;
 
     private long acceptedBytes;
     private boolean isOwned;
@@ -78,9 +81,15 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         context.conclude();
         this.context = context;
         int peersMax = ClientLinkContext.PEER_CONNECTIONS_MAX;
+        int metricsMax = ClientLinkContext.METRICS_CONNECTIONS_MAX;
+        int peerPorts = listenerCount(PortUse.MEMBERS);
+        int metricsPorts = listenerCount(PortUse.METRICS);
         clientLimit = new ConnectionLimit(
-                Math.min(context.connectionsMax, context.socketsMax), context.connectionsPerAddressMax);
-        peerLimit = new ConnectionLimit(peersMax, peersMax / 2);
+                Math.min(context.connectionsMax, context.socketsMax),
+                context.connectionsPerAddressMax,
+                context.listenPoints.size() - peerPorts - metricsPorts);
+        peerLimit = new ConnectionLimit(peersMax, peersMax / 2, peerPorts);
+        metricsLimit = new ConnectionLimit(metricsMax, metricsMax, metricsPorts);
         table = new ConnectionTable(context.connectionsMax + peersMax, context.connectionsMax);
         threads = new NetworkThreads(
                 "stele-net", context.loopCount, context.useEpoll, () -> new SpinStrategy(context.spinNs));
@@ -107,6 +116,12 @@ public final class NettyClientLink implements ClientLink, LocalLink {
             close();
             throw e;
         }
+    }
+
+    private int listenerCount(PortUse use) {
+        return (int) context.listenPoints.stream()
+                .filter(point -> point.use() == use)
+                .count();
     }
 
     private Channel listen(ListenPoint point) {
@@ -210,7 +225,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     /** Connections there are now, in whatever state. */
     public int connectionCount() {
-        return clientLimit.count() + peerLimit.count();
+        return clientLimit.count() + peerLimit.count() + metricsLimit.count();
     }
 
     /** How often a connection was ended for this reason. */
@@ -261,6 +276,23 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     @Override
     public Caller caller() {
         return ingress.caller();
+    }
+
+    @Override
+    public boolean requiresAuthentication() {
+        return requiresAuthentication;
+    }
+
+    @Override
+    public void requireAuthentication(boolean value) {
+        if (requiresAuthentication != value) {
+            requiresAuthentication = value;
+        }
+    }
+
+    @Override
+    public void onAuthenticated(Caller caller) {
+        clientLimit.onAuthenticated(caller.address());
     }
 
     @Override
@@ -464,7 +496,11 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     }
 
     ConnectionLimit limit(ListenPoint point) {
-        return point.isPeerPort() ? peerLimit : clientLimit;
+        return switch (point.use()) {
+            case MEMBERS -> peerLimit;
+            case METRICS -> metricsLimit;
+            case CLIENTS, CLIENTS_WITHOUT_HTTP, HTTP -> clientLimit;
+        };
     }
 
     void goodbye(GoodbyeReason reason, Channel channel, String text) {

@@ -50,6 +50,7 @@ final class NetworkLoop implements Runnable {
     private boolean isAnnounceDue;
     private boolean isSweeping;
     private long partialBytes;
+    private long unauthenticatedBytes;
     private long requestCount;
 
     /** {@code isForeign}: no thread of the link's own, nor the node's. */
@@ -244,12 +245,15 @@ final class NetworkLoop implements Runnable {
         announce();
     }
 
-    boolean reservePartial(int length) {
+    /** Unauthenticated connections may take half of the budget. Counts the bytes even if it returns false. */
+    boolean reservePartial(int length, boolean isUnauthenticated) {
         partialBytes += length;
-        return partialBytes <= partialBytesMax;
+        unauthenticatedBytes += isUnauthenticated ? length : 0;
+        return partialBytes <= partialBytesMax && (!isUnauthenticated || unauthenticatedBytes <= partialBytesMax / 2);
     }
 
-    void releasePartial(int length) {
+    void releasePartial(int length, boolean isUnauthenticated) {
+        unauthenticatedBytes -= isUnauthenticated ? length : 0;
         partialBytes -= length;
         assert partialBytes >= 0;
     }

@@ -84,7 +84,7 @@ final class TlsHandshake extends ChannelDuplexHandler {
         context = value;
         channel.pipeline().addLast(outcome);
         deadline = context.executor().schedule(this::onTimeout, link.context().tlsTimeoutNs, TimeUnit.NANOSECONDS);
-        String refusal = link.limit(point).admit(address);
+        String refusal = ConnectionSlot.of(channel).refusal;
         if (refusal != null) {
             link.goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, channel, refusal);
             abort();
@@ -98,7 +98,7 @@ final class TlsHandshake extends ChannelDuplexHandler {
         queued.forEach(ByteBuf::release);
         queued.clear();
         releaseSlot();
-        link.limit(point).leave(address);
+
         acceptor.onFinished(this);
     }
 

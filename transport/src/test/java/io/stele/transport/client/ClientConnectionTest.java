@@ -18,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** One connection whose socket takes something only when it is flushed, and whose deadlines are looked at by hand. */
@@ -31,6 +32,11 @@ class ClientConnectionTest {
     private final EmbeddedChannel channel = new EmbeddedChannel();
     private final ClientConnection connection = new ClientConnection(
             link, new NetworkLoop(link, channel.eventLoop(), false), context.listenPoints.get(0), channel);
+
+    @BeforeEach
+    void accept() {
+        new ConnectionLimit(1, 1, 1).admit(new ConnectionLimit.Share(), channel, evicted -> {});
+    }
 
     @AfterEach
     void close() {

@@ -20,6 +20,7 @@ import io.stele.server.node.state.StateView;
 import io.stele.storage.file.StorageException;
 import io.stele.transport.ApiError;
 import io.stele.transport.client.Caller;
+import io.stele.transport.client.ClientLink;
 import io.stele.transport.codec.AuthenticateRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import java.util.function.Consumer;
@@ -34,6 +35,7 @@ import org.agrona.concurrent.SystemEpochClock;
  * lagging member does not reject a new token or a new permission.
  */
 final class AccessControl implements AutoCloseable {
+    private final ClientLink clients;
     private final RaftStatus raft;
     private final StateView state;
     private final Responder responder;
@@ -48,11 +50,13 @@ final class AccessControl implements AutoCloseable {
 
     AccessControl(
             NodeConfig config,
+            ClientLink clients,
             RaftStatus raft,
             StateView state,
             Responder responder,
             CycleTime time,
             Consumer<Envelope> submit) {
+        this.clients = clients;
         this.raft = raft;
         this.state = state;
         this.responder = responder;
@@ -121,12 +125,18 @@ final class AccessControl implements AutoCloseable {
         request.keepHead().enter(Stage.QUEUE, nowNs);
         authenticator.login(request.caller(), name, password, nowNs, (token, error) -> {
             if (passOrFail(request, error)) {
+                clients.onAuthenticated(request.caller());
                 responder
                         .beginReply()
                         .authenticate(request.correlationId(), state.machine().revision(), token);
                 responder.complete(request);
             }
         });
+    }
+
+    /** Call it before clients are polled. */
+    void publishRequirement() {
+        clients.requireAuthentication(state.machine().auth().isEnabled());
     }
 
     int doWork(long nowNs) {
@@ -175,6 +185,9 @@ final class AccessControl implements AutoCloseable {
         ApiError denial = denial(state, request);
         boolean isAhead = principal == null && authenticator.isAhead(caller.token());
         if (denial == null && !isAhead) {
+            if (request.principal().isUser()) {
+                clients.onAuthenticated(caller);
+            }
             return true;
         }
         if (waited != Wait.READ_INDEX && canAwaitReadIndex(request)) {

@@ -94,7 +94,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 diagnostics.requestObserver(connections));
         admission = new Admission(raft, state);
         limitLog = new LimitLog(config.server(), LoggerFactory.getLogger(LimitLog.class)::warn, time.nanoTime());
-        access = new AccessControl(config, raft, state, responder, time, this::submit);
+        access = new AccessControl(config, clients, raft, state, responder, time, this::submit);
         reads = new LinearizableReads(config.bootId());
         held = new HeldRequests(raft, peers, pending, responder, this::submit);
         heldChanges = new HeldRequests(raft, peers, pending, responder, this::submit);
@@ -227,6 +227,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             return 0;
         }
         polledNs = nowNs;
+        access.publishRequirement();
         return clients.poll(ingress, REQUESTS_PER_CYCLE);
     }
 

@@ -1,0 +1,45 @@
+package io.stele.transport.client;
+
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import java.net.InetAddress;
+
+/**
+ * An accepted socket's place in its listener's {@link ConnectionLimit}. Until its client has authenticated, the
+ * connection gives way to others: it is the first to be closed when connections or memory run out. Thread-safe.
+ */
+public final class ConnectionSlot {
+    private static final AttributeKey<ConnectionSlot> KEY = AttributeKey.valueOf(ConnectionSlot.class, "slot");
+
+    final ConnectionLimit.Share share;
+    final Channel channel;
+    final InetAddress host;
+    /** As in {@link Caller#address}. */
+    final String address;
+
+    /** Why the connection is refused; null while it has a place. */
+    volatile String refusal;
+
+    volatile boolean isUnauthenticated;
+
+    ConnectionSlot(ConnectionLimit.Share share, Channel channel) {
+        this.share = share;
+        this.channel = channel;
+        host = AddressCounts.key(channel.remoteAddress());
+        address = ChannelCaller.address(channel.remoteAddress());
+        channel.attr(KEY).set(this);
+    }
+
+    /**
+     * Whether the client has yet to show a certificate, a password or a token. False on a client port while
+     * authentication is disabled, and always true on a metrics port.
+     */
+    public static boolean isUnauthenticated(Channel channel) {
+        ConnectionSlot slot = of(channel);
+        return slot != null && slot.isUnauthenticated;
+    }
+
+    static ConnectionSlot of(Channel channel) {
+        return channel.attr(KEY).get();
+    }
+}
