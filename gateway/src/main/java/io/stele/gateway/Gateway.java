@@ -12,6 +12,7 @@ import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.port.GatewayThreads;
 import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialBudget;
+import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadBudget;
 import io.stele.gateway.service.AuthService;
 import io.stele.gateway.service.ClusterService;
@@ -125,10 +126,12 @@ final class Gateway implements AutoCloseable {
     // ---- connections that have moved to one of the gateway's threads, and read nothing yet
 
     void adoptGrpc(Channel channel, ByteBuf received) {
+        PartialRequests requests = partial.get().open(channel);
         GrpcServer.Budgets budgets = new GrpcServer.Budgets(
-                partial.get().open(channel),
+                requests,
                 unread.get().open(channel),
-                headers.get().of(channel));
+                headers.get().of(channel),
+                calls.get().gate(requests));
         grpc.serve(channel, budgets, received);
     }
 

@@ -30,8 +30,10 @@ import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.gateway.grpc.GrpcServer;
 import io.stele.gateway.node.ReplyReader;
 import io.stele.gateway.node.RequestWriter;
+import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialBudget;
+import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadBudget;
 import io.stele.gateway.wire.RangeWriter;
 import io.stele.gateway.wire.WireMarshaller;
@@ -106,10 +108,12 @@ final class WarmUp {
     }
 
     private void connect(MethodTable methods) {
+        PartialRequests partial = new PartialBudget(BUDGET_BYTES, BUDGET_BYTES, System::nanoTime).open(server);
         GrpcServer.Budgets budgets = new GrpcServer.Budgets(
-                new PartialBudget(BUDGET_BYTES, BUDGET_BYTES, System::nanoTime).open(server),
+                partial,
                 new UnreadBudget(BUDGET_BYTES).open(server),
-                new HeaderBudget(BUDGET_BYTES).of(server));
+                new HeaderBudget(BUDGET_BYTES).of(server),
+                CallerGate.open(partial));
         new GrpcServer(methods, FaceSettings.DEFAULT, BUDGET_BYTES, server.eventLoop())
                 .serve(server, budgets, Http2CodecUtil.connectionPrefaceBuf());
         ChannelHandlerContext out = client.pipeline().firstContext();

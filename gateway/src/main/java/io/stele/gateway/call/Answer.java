@@ -53,4 +53,7 @@ public interface Answer<R> {
 
     /** Memory for an only answer until the caller has taken it. */
     UnreadAnswers.Room room();
+
+    /** The method keeps nothing of the request any more, so its decoded size no longer counts against the client. */
+    default void releaseRequest() {}
 }

@@ -10,6 +10,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Requests;
+import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.UnreadAnswers;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.client.Caller;
@@ -44,6 +45,12 @@ final class GrpcCall<Q, R> implements Answer<R> {
     private boolean hasLastFrame;
     private boolean isInputDone;
     private boolean isPaused;
+    /** Whether the call may send long requests, and whether the node is being asked about that. */
+    private boolean isCleared;
+
+    private boolean isChecking;
+    private boolean keepsRequest;
+    private long requestCharge;
 
     private long unsentBytes;
     private boolean hasSentHeaders;
@@ -98,14 +105,19 @@ final class GrpcCall<Q, R> implements Answer<R> {
     private void deliver(ByteBuf bytes) {
         try {
             while (!isOver && bytes.isReadable()) {
-                isPaused = hasRequest && !route.takesOneRequest() && !takesMore();
-                Object message = isPaused ? null : connection.messages().next(bytes, route.parser(), isGzip);
-                if (message == null) {
+                isPaused = awaitsCheck(bytes) || (hasRequest && !route.takesOneRequest() && !takesMore());
+                MessageDecoder.Decoded decoded =
+                        isPaused ? null : connection.messages().next(bytes, route, isGzip);
+                if (decoded == null) {
                     break;
                 }
                 hasRequest = true;
                 route.counts().onReceived();
-                requests.onRequest(route.requestType().cast(message));
+                keepsRequest = route.takesOneRequest();
+                requests.onRequest(route.requestType().cast(decoded.message()));
+                if (keepsRequest && !isOver) {
+                    requestCharge += connection.budgets().headers().holdRequest(decoded.size());
+                }
             }
             if (hasLastFrame && !isOver && !isPaused && !isInputDone) {
                 isInputDone = true;
@@ -120,6 +132,37 @@ final class GrpcCall<Q, R> implements Answer<R> {
         } catch (RuntimeException e) {
             onFault(e);
         }
+    }
+
+    /** Whether the node has to authenticate the client before more of the call is buffered or decoded. */
+    private boolean awaitsCheck(ByteBuf bytes) throws StatusException {
+        CallerGate gate = connection.budgets().gate();
+        if (isChecking || isCleared || gate.isOpenFor(caller.token())) {
+            return isChecking;
+        }
+        boolean hasBacklog = bytes.readableBytes() > MessageDecoder.PREFIX_LENGTH + CallerGate.UNCHECKED_LENGTH_MAX;
+        if (hasBacklog || connection.messages().isLong(bytes, isGzip)) {
+            isChecking = true;
+            gate.check(caller.token(), (then, onFailure) -> then.accept(caller), this::onChecked);
+        }
+        return isChecking;
+    }
+
+    private void onChecked(Status result) {
+        isChecking = false;
+        isCleared = result.isOk();
+        if (!isCleared) {
+            abort(result);
+        } else if (!isOver) {
+            connection.returnWindow(stream, onData(Unpooled.EMPTY_BUFFER, 0, false));
+        }
+    }
+
+    @Override
+    public void releaseRequest() {
+        keepsRequest = false;
+        connection.budgets().headers().release(requestCharge);
+        requestCharge = 0;
     }
 
     private boolean takesMore() {
@@ -293,6 +336,7 @@ final class GrpcCall<Q, R> implements Answer<R> {
         }
         isOver = true;
         route.counts().onHandled(code, startedNs);
+        releaseRequest();
         if (unparsed != null) {
             RequestBuffer dropped = unparsed;
             unparsed = null;

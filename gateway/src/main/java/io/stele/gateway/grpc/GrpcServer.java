@@ -17,6 +17,7 @@ import io.netty.handler.codec.http2.UniformStreamByteDistributor;
 import io.netty.util.concurrent.EventExecutor;
 import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.call.Traffic;
+import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadAnswers;
@@ -40,7 +41,8 @@ public final class GrpcServer implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_MS = 500;
 
     /** One connection's accounts in the memory budgets of its thread. */
-    public record Budgets(PartialRequests partial, UnreadAnswers unread, HeaderBudget.Account headers) {}
+    public record Budgets(
+            PartialRequests partial, UnreadAnswers unread, HeaderBudget.Account headers, CallerGate gate) {}
 
     private final FaceSettings settings;
     private final Routes routes;

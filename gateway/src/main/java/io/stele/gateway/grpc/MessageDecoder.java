@@ -1,14 +1,16 @@
 package io.stele.gateway.grpc;
 
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.Parser;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
+import io.stele.gateway.call.DecodedSize;
 import io.stele.gateway.call.Traffic;
+import io.stele.gateway.port.CallerGate;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.zip.GZIPInputStream;
 
 /** Parses gRPC's length-prefixed messages: a compression flag, a 32-bit length, then protobuf. Errors are etcd's. */
@@ -17,6 +19,12 @@ final class MessageDecoder {
 
     private static final Status UNREADABLE = Status.INTERNAL.withDescription(
             "grpc: error unmarshalling request: proto: cannot parse invalid wire-format data");
+
+    /** The elements of a shorter message are not counted: it cannot have many. */
+    private static final int UNCOUNTED_LENGTH_MAX = 1024;
+
+    /** A request, and the heap that it takes. */
+    record Decoded(Object message, long size) {}
 
     private final int lengthMax;
     private final Traffic traffic;
@@ -33,8 +41,24 @@ final class MessageDecoder {
                 : PREFIX_LENGTH + bytes.getUnsignedInt(bytes.readerIndex() + 1);
     }
 
+    /** Whether the next message is accepted, but is or inflates to more than an unauthenticated client may send. */
+    boolean isLong(ByteBuf bytes, boolean isGzip) throws StatusException {
+        long length = frameLength(bytes) - PREFIX_LENGTH;
+        if (length > CallerGate.UNCHECKED_LENGTH_MAX) {
+            return length <= lengthMax;
+        }
+        if (!isGzip
+                || length < 0
+                || bytes.readableBytes() < PREFIX_LENGTH + length
+                || bytes.getByte(bytes.readerIndex()) != 1) {
+            return false;
+        }
+        return inflate(bytes.slice(bytes.readerIndex() + PREFIX_LENGTH, (int) length), CallerGate.UNCHECKED_LENGTH_MAX)
+                == null;
+    }
+
     /** Reads the next message, or reads nothing and returns null if it is incomplete. */
-    Object next(ByteBuf bytes, Parser<?> parser, boolean isGzip) throws StatusException {
+    Decoded next(ByteBuf bytes, Routes.Route<?, ?> route, boolean isGzip) throws StatusException {
         if (bytes.readableBytes() < PREFIX_LENGTH) {
             return null;
         }
@@ -55,28 +79,39 @@ final class MessageDecoder {
             return null;
         }
         ByteBuf body = bytes.skipBytes(PREFIX_LENGTH).readSlice((int) length);
-        CodedInputStream input = flag == 0
-                ? CodedInputStream.newInstance(body.nioBuffer())
-                : CodedInputStream.newInstance(decompress(body));
+        ByteBuffer plain = flag == 0 ? body.nioBuffer() : ByteBuffer.wrap(decompress(body));
         try {
-            Object message = parser.parseFrom(input);
+            int elementCount = plain.remaining() <= UNCOUNTED_LENGTH_MAX
+                    ? 0
+                    : DecodedSize.countElements(CodedInputStream.newInstance(plain), route.descriptor());
+            if (elementCount > DecodedSize.ELEMENTS_MAX) {
+                throw DecodedSize.refusal(route.descriptor()).asException();
+            }
+            CodedInputStream input = CodedInputStream.newInstance(plain);
+            Object message = route.parser().parseFrom(input);
             input.checkLastTagWas(0);
             traffic.onReceived(input.getTotalBytesRead());
-            return message;
+            return new Decoded(message, DecodedSize.of(input.getTotalBytesRead(), elementCount));
         } catch (IOException e) {
             throw UNREADABLE.withCause(e).asException();
         }
     }
 
     private byte[] decompress(ByteBuf body) throws StatusException {
+        byte[] message = inflate(body, lengthMax);
+        if (message == null) {
+            throw failure(
+                    Status.RESOURCE_EXHAUSTED,
+                    "grpc: received message after decompression larger than max " + lengthMax);
+        }
+        return message;
+    }
+
+    /** Null if the message is longer than the limit. */
+    private static byte[] inflate(ByteBuf body, int limit) throws StatusException {
         try (InputStream gzip = new GZIPInputStream(new ByteBufInputStream(body))) {
-            byte[] message = gzip.readNBytes(lengthMax);
-            if (gzip.read() >= 0) {
-                throw failure(
-                        Status.RESOURCE_EXHAUSTED,
-                        "grpc: received message after decompression larger than max " + lengthMax);
-            }
-            return message;
+            byte[] message = gzip.readNBytes(limit);
+            return gzip.read() < 0 ? message : null;
         } catch (IOException e) {
             throw failure(Status.INTERNAL, "grpc: failed to decompress the received message: " + e.getMessage());
         }

@@ -1,6 +1,8 @@
 package io.stele.gateway.grpc;
 
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -14,7 +16,8 @@ import java.util.Map;
 /** Finds the method of a request by its exact path, {@code /package.Service/Method}. */
 final class Routes {
     /** A method with what each of its calls needs. */
-    record Route<Q, R>(Method<Q, R> method, CallCounts counts, Parser<?> parser, Class<Q> requestType) {
+    record Route<Q, R>(
+            Method<Q, R> method, CallCounts counts, Parser<?> parser, Descriptor descriptor, Class<Q> requestType) {
         boolean takesOneRequest() {
             return method.descriptor().getType().clientSendsOneMessage();
         }
@@ -31,10 +34,17 @@ final class Routes {
     private <Q, R> void add(Method<Q, R> method) {
         var requests =
                 (MethodDescriptor.PrototypeMarshaller<Q>) method.descriptor().getRequestMarshaller();
-        Parser<?> parser = ((MessageLite) requests.getMessagePrototype()).getParserForType();
+        Message prototype = (Message) requests.getMessagePrototype();
+        // Kept unknown fields would take a hundred times their length.
+        Parser<?> parser = DiscardUnknownFieldsParser.wrap(prototype.getParserForType());
         routes.put(
                 new AsciiString("/" + method.descriptor().getFullMethodName()),
-                new Route<>(method, methods.counts(method), parser, requests.getMessageClass()));
+                new Route<>(
+                        method,
+                        methods.counts(method),
+                        parser,
+                        prototype.getDescriptorForType(),
+                        requests.getMessageClass()));
     }
 
     /** The route of this path, or null. */

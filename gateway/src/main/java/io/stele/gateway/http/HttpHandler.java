@@ -2,6 +2,7 @@ package io.stele.gateway.http;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -14,11 +15,13 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketFrameAggregator;
+import io.netty.handler.codec.http.websocketx.WebSocketFrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocketServerHandshakerFactory;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.call.Requests;
+import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadAnswers;
 import java.util.ArrayDeque;
@@ -38,6 +41,9 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     /** Those who put values that are longer have HTTP's requests for it, which are metered while they come. */
     private static final int SOCKET_MESSAGE_BYTES_MAX = 64 * 1024;
 
+    /** One connection's accounts in the memory budgets of its thread. */
+    record Budgets(PartialRequests partial, UnreadAnswers unread, HeaderBudget.Account heap, HeldInput held) {}
+
     private final MethodTable methods;
     private final JsonRoutes routes;
     private final Pages pages;
@@ -45,6 +51,8 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final HttpDoor door;
     private final PartialRequests reading;
     private final UnreadAnswers.Room room;
+    private final HeaderBudget.Account heap;
+    private final HeldInput held;
     private final boolean onlyMetrics;
     /** Requests that came before the answer to the one before: no more than one read may bring. */
     private final ArrayDeque<FullHttpRequest> waiting = new ArrayDeque<>();
@@ -59,16 +67,17 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             Pages pages,
             List<HttpSite> sites,
             HttpDoor door,
-            PartialRequests reading,
-            UnreadAnswers unread,
+            Budgets budgets,
             boolean onlyMetrics) {
         this.methods = methods;
         this.routes = routes;
         this.pages = pages;
         this.sites = sites;
         this.door = door;
-        this.reading = reading;
-        room = unread.open();
+        reading = budgets.partial();
+        room = budgets.unread().open();
+        heap = budgets.heap();
+        held = budgets.held();
         this.onlyMetrics = onlyMetrics;
     }
 
@@ -124,7 +133,9 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private void handle(Channel channel, FullHttpRequest request) {
         boolean keepAlive = HttpUtil.isKeepAlive(request);
-        if (request.decoderResult().isFailure() || request.uri().indexOf('\0') >= 0) {
+        Status refusal = refusal(request);
+        if ((refusal == null && request.decoderResult().isFailure())
+                || request.uri().indexOf('\0') >= 0) {
             HttpReplies.send(channel, false, HttpResponseStatus.BAD_REQUEST, HttpReplies.TEXT, "400 Bad Request");
             return;
         }
@@ -146,7 +157,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         HttpCall call = new HttpCall(channel, request, uri, keepAlive, () -> done(channel));
         for (HttpSite site : sites) {
             if (!onlyMetrics && path.startsWith(site.root())) {
-                visit(site, call);
+                visit(refusal == null ? site.open(call) : site.refuse(call, refusal));
                 return;
             }
         }
@@ -197,9 +208,13 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         page.accept(call);
     }
 
-    private void visit(HttpSite site, HttpCall call) {
+    /** Why {@link GatedBodies} has dropped the body; null if it has not. */
+    private static Status refusal(FullHttpRequest request) {
+        return request.decoderResult().cause() instanceof StatusException refused ? refused.getStatus() : null;
+    }
+
+    private void visit(HttpSite.Opened opened) {
         reading.busy();
-        HttpSite.Opened opened = site.open(call);
         current = opened;
         opened.start();
     }
@@ -221,9 +236,13 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             answer.fail(Status.INVALID_ARGUMENT.withDescription("invalid grpc-timeout: " + timeout));
             return;
         }
-        List<Q> messages;
+        if (refusal(request) != null) {
+            answer.fail(refusal(request));
+            return;
+        }
+        Json.Parsed<Q> parsed;
         try {
-            messages = Json.requests(method, request.content());
+            parsed = Json.requests(method, request.content());
         } catch (InvalidProtocolBufferException e) {
             answer.fail(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
             return;
@@ -232,7 +251,8 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         if (timeout != null) {
             answer.expireIn(Timeout.nanos(timeout));
         }
-        answer.take(new JsonRequests<>(messages, requests, answer));
+        answer.take(new JsonRequests<>(parsed.requests(), requests, answer));
+        answer.charge(heap, parsed.size());
     }
 
     private static boolean wantsSocket(HttpHeaders headers) {
@@ -265,10 +285,15 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         WebSocketAnswer<Q, R> answer = new WebSocketAnswer<>(
                 channel, method, new JsonCall(channel, headers, methods.counts(method)), room, reading);
         current = answer;
+        GatedFrames frames = new GatedFrames(held, reading, answer);
         channel.pipeline()
+                .addLast(frames.afterDecoder())
                 .addLast(new WebSocketFrameAggregator(SOCKET_MESSAGE_BYTES_MAX))
                 .addLast(answer);
         var unused = handshaker.handshake(channel, request);
+        channel.pipeline()
+                .addBefore(
+                        channel.pipeline().context(WebSocketFrameDecoder.class).name(), null, frames.beforeDecoder());
         answer.open();
     }
 

@@ -35,10 +35,18 @@ public final class HttpLogin {
     private final boolean isCrossOrigin;
 
     public HttpLogin(NodeCalls node, HttpCall call) {
+        this(
+                node,
+                call.channel(),
+                call.request().headers().get(HttpHeaderNames.AUTHORIZATION, ""),
+                call.request().headers().contains(HttpHeaderNames.ORIGIN));
+    }
+
+    HttpLogin(NodeCalls node, Channel channel, String header, boolean isCrossOrigin) {
         this.node = node;
-        channel = call.channel();
-        header = call.request().headers().get(HttpHeaderNames.AUTHORIZATION, "");
-        isCrossOrigin = call.request().headers().contains(HttpHeaderNames.ORIGIN);
+        this.channel = channel;
+        this.header = header;
+        this.isCrossOrigin = isCrossOrigin;
     }
 
     boolean hasPassword() {

@@ -30,6 +30,7 @@ public final class HttpServer {
 
     private final MethodTable methods;
     private final Supplier<HeaderBudget> headerBudget;
+    private final Supplier<NodeCalls> calls;
     private final JsonRoutes routes;
     private final HttpAccess access;
     private final Pages pages;
@@ -44,6 +45,7 @@ public final class HttpServer {
             FaceContext context,
             List<HttpSite> more) {
         this.methods = methods;
+        this.calls = calls;
         this.headerBudget = headerBudget;
         sites = List.copyOf(more);
         access = context.settings().http();
@@ -66,17 +68,20 @@ public final class HttpServer {
     private void serve(
             Channel channel, PartialRequests requests, UnreadAnswers unread, ByteBuf received, boolean onlyMetrics) {
         HttpDoor door = new HttpDoor(access);
-        MeteredHeaders headers =
-                new MeteredHeaders(headerBudget.get().of(channel), LINE_LENGTH_MAX + HEADERS_LENGTH_MAX);
+        HeaderBudget.Account heap = headerBudget.get().of(channel);
+        HeldInput held = new HeldInput(calls.get().gate(requests), requests);
+        HttpHandler.Budgets budgets = new HttpHandler.Budgets(requests, unread, heap, held);
+        MeteredHeaders headers = new MeteredHeaders(heap, LINE_LENGTH_MAX + HEADERS_LENGTH_MAX);
         // How many requests may wait is not the codec's to say: what they take is on a budget.
         channel.pipeline()
                 .addLast(unread)
                 .addLast(new IdleStateHandler(true, 0, 0, IDLE_SECONDS_MAX, TimeUnit.SECONDS))
                 .addLast(headers.beforeCodec(), new HttpServerCodec(DECODING, Integer.MAX_VALUE), headers.afterCodec())
                 .addLast(new OversizedBodies(bodyLengthMax))
+                .addLast(new GatedBodies(held, calls.get()))
                 .addLast(new MeteredAggregator(bodyLengthMax, requests))
                 .addLast(door)
-                .addLast(new HttpHandler(methods, routes, pages, sites, door, requests, unread, onlyMetrics));
+                .addLast(new HttpHandler(methods, routes, pages, sites, door, budgets, onlyMetrics));
         requests.idle();
         channel.pipeline().fireChannelRead(received);
         channel.pipeline().fireChannelReadComplete();

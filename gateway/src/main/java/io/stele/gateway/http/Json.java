@@ -7,6 +7,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.stele.gateway.call.DecodedSize;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.LongBuffer;
@@ -38,6 +39,12 @@ final class Json {
 
     private static final Pattern EXCEPTION_NAME = Pattern.compile("^[\\w.$]+(Exception|Error): ");
 
+    /** The parser builds a tree of all values, unknown fields included. A message has a few for each element. */
+    private static final int VALUES_MAX = 2 * DecodedSize.ELEMENTS_MAX;
+
+    /** The requests of a text, and the heap that they take. */
+    record Parsed<Q>(List<Q> requests, long size) {}
+
     private Json() {}
 
     /** Whether a response that is not part of a stream is refused. */
@@ -65,14 +72,17 @@ final class Json {
 
     /** Like {@link #requests(Method, String)}, for a body of any length that the server accepts. */
     @SuppressWarnings("unchecked") // a message with other values keeps its type
-    static <Q> List<Q> requests(Method<Q, ?> method, ByteBuf body) throws InvalidProtocolBufferException {
+    static <Q> Parsed<Q> requests(Method<Q, ?> method, ByteBuf body) throws InvalidProtocolBufferException {
         if (body.readableBytes() <= PARSED_LENGTH_MAX) {
             return requests(method, body.toString(StandardCharsets.UTF_8));
         }
         LongValues values = new LongValues();
-        return requests(method, values.takeOut(body, PARSED_LENGTH_MAX)).stream()
+        int length = body.readableBytes();
+        Parsed<Q> parsed = requests(method, values.takeOut(body, PARSED_LENGTH_MAX));
+        List<Q> requests = parsed.requests().stream()
                 .map(request -> (Q) values.putBack((Message) request))
                 .toList();
+        return new Parsed<>(requests, parsed.size() + length);
     }
 
     static String of(MessageOrBuilder message) {
@@ -88,19 +98,28 @@ final class Json {
      * other where it does. Nothing at all is one request without anything in it, or none.
      */
     @SuppressWarnings("unchecked") // the prototype is the method's own
-    static <Q> List<Q> requests(Method<Q, ?> method, String text) throws InvalidProtocolBufferException {
+    static <Q> Parsed<Q> requests(Method<Q, ?> method, String text) throws InvalidProtocolBufferException {
         boolean isOne = method.descriptor().getType().clientSendsOneMessage();
         List<Q> requests = new ArrayList<>();
         JsonValues values = new JsonValues(text);
-        while (values.hasNext() && !(isOne && requests.size() == 1)) {
+        List<String> texts = new ArrayList<>();
+        while (values.hasNext() && !(isOne && texts.size() == 1)) {
+            texts.add(values.nextValue());
+            if (values.count() > VALUES_MAX) {
+                throw new InvalidProtocolBufferException(
+                        DecodedSize.refusal(Prototypes.request(method).getDescriptorForType())
+                                .getDescription());
+            }
+        }
+        for (String one : texts) {
             Message.Builder builder = Prototypes.request(method).newBuilderForType();
-            parse(values.nextValue(), builder);
+            parse(one, builder);
             requests.add((Q) builder.build());
         }
         if (isOne && requests.isEmpty()) {
             requests.add((Q) Prototypes.request(method));
         }
-        return requests;
+        return new Parsed<>(requests, DecodedSize.of(text.length(), values.count()));
     }
 
     /**

@@ -15,6 +15,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Method;
+import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.UnreadAnswers;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.client.Caller;
@@ -35,6 +36,8 @@ final class JsonAnswer<R> implements Answer<R>, HttpExchange {
     private final UnreadAnswers.Room room;
     private final Runnable onDone;
     private JsonRequests<?> requests;
+    private Runnable releaseCharge = () -> {};
+    private boolean keepsRequest = true;
     private boolean hasBegun;
     private boolean isOver;
     private Runnable onReady;
@@ -66,6 +69,22 @@ final class JsonAnswer<R> implements Answer<R>, HttpExchange {
     void take(JsonRequests<?> value) {
         requests = value;
         requests.goOn();
+    }
+
+    /** Counts the decoded requests for as long as the call keeps them. */
+    void charge(HeaderBudget.Account heap, long decodedSize) {
+        if (keepsRequest) {
+            long charge = heap.holdRequest(decodedSize);
+            releaseCharge = () -> heap.release(charge);
+        }
+    }
+
+    @Override
+    public void releaseRequest() {
+        if (keepsRequest) {
+            keepsRequest = false;
+            releaseCharge.run();
+        }
     }
 
     @Override
@@ -194,6 +213,7 @@ final class JsonAnswer<R> implements Answer<R>, HttpExchange {
 
     private void over(Status.Code code) {
         call.onEnd(code);
+        releaseRequest();
         isOver = true;
         if (deadline != null) {
             deadline.cancel(false);

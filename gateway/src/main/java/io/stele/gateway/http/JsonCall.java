@@ -30,9 +30,13 @@ final class JsonCall {
         this.channel = channel;
         this.headers = headers;
         this.counts = counts;
-        caller = Callers.withoutCertificate(
-                channel, headers.get(METADATA + "token", headers.get(HttpHeaderNames.AUTHORIZATION)));
+        caller = Callers.withoutCertificate(channel, credentials(headers));
         startedNs = counts.onStarted();
+    }
+
+    /** Empty if there are none. */
+    static String credentials(HttpHeaders headers) {
+        return headers.get(METADATA + "token", headers.get(HttpHeaderNames.AUTHORIZATION, ""));
     }
 
     Caller caller() {

@@ -12,9 +12,15 @@ final class JsonValues {
     private final String text;
     private final StringBuilder open = new StringBuilder();
     private int position;
+    private int count;
 
     JsonValues(String text) {
         this.text = text;
+    }
+
+    /** The values read so far, nested ones included. */
+    int count() {
+        return count;
     }
 
     /** Whether there is more than spaces. */
@@ -36,6 +42,7 @@ final class JsonValues {
     /** One value, or the beginning of one that has others in it, and all that ends with it. */
     private void value() throws InvalidProtocolBufferException {
         char first = next();
+        count++;
         if (first == '{' || first == '[') {
             open.append(first);
             position++;

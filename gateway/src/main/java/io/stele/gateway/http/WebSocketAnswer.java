@@ -79,7 +79,7 @@ final class WebSocketAnswer<Q, R> extends SimpleChannelInboundHandler<WebSocketF
 
     private void request(String text) {
         try {
-            for (Q request : Json.requests(method, text)) {
+            for (Q request : Json.requests(method, text).requests()) {
                 if (isOver) {
                     return;
                 }

@@ -3,11 +3,14 @@ package io.stele.gateway.node;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import io.stele.gateway.call.Answer;
+import io.stele.gateway.port.CallerGate;
+import io.stele.gateway.port.PartialRequests;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.DirectMemory;
 import io.stele.transport.client.FaceContext;
 import io.stele.transport.client.LocalHandler;
+import io.stele.transport.codec.Access;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
@@ -83,6 +86,16 @@ public final class NodeCalls {
             }
         });
         answer.onCancel(() -> connection.forget(correlationId, false));
+        answer.releaseRequest();
+    }
+
+    /** The gate of a connection that is read through {@code reading}. */
+    public CallerGate gate(PartialRequests reading) {
+        return new CallerGate(reading, context.link()::requiresAuthentication, this::checkCaller);
+    }
+
+    private void checkCaller(Caller caller, Consumer<Status> then) {
+        call(caller, writer.accessCheck(Access.USER), reply -> then.accept(Status.OK), then);
     }
 
     /** Sends a request whose reply is not itself the response to a client. */

@@ -198,6 +198,11 @@ public final class NodeConnection implements LocalHandler {
         }
     }
 
+    /** Whether no request waits for its reply. */
+    public boolean isIdle() {
+        return pending.isEmpty();
+    }
+
     /** Holds the node's replies back. */
     public void pause() {
         if (connection != null) {

@@ -1,17 +1,21 @@
 package io.stele.gateway.port;
 
 import io.netty.channel.Channel;
+import io.stele.transport.client.ConnectionSlot;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Heap for the open calls of one thread's connections and for their headers, tokens included. Clients can fill it
- * before they have authenticated. Beyond the budget the connection that holds the most is closed, so the others are
- * still served.
+ * Heap for the open calls of one thread's connections: their headers, tokens included, and the decoded requests that
+ * they keep. Beyond the budget the connection that holds the most is closed, unauthenticated ones before all others.
  */
 public final class HeaderBudget {
+    private static final Comparator<Account> CLOSING_ORDER = Comparator.<Account, Boolean>comparing(
+                    one -> one.held > 0 && ConnectionSlot.isUnauthenticated(one.channel))
+            .thenComparingLong(one -> one.held);
+
     private final long bytesMax;
     private final Map<Channel, Account> accounts = new HashMap<>();
     private long bytes;
@@ -29,11 +33,18 @@ public final class HeaderBudget {
         public void hold(long length) {
             add(length);
             while (bytes > bytesMax) {
-                Account largest = Collections.max(accounts.values(), Comparator.comparingLong(one -> one.held));
+                Account largest = Collections.max(accounts.values(), CLOSING_ORDER);
                 largest.end();
                 // Past the handlers: gRPC would wait for the calls to finish.
                 largest.channel.unsafe().close(largest.channel.voidPromise());
             }
+        }
+
+        /** Holds a decoded request, and returns what to release. The longest request fits into any budget. */
+        public long holdRequest(long decodedBytes) {
+            long counted = Math.min(decodedBytes, bytesMax / 2);
+            hold(counted);
+            return counted;
         }
 
         public void release(long length) {

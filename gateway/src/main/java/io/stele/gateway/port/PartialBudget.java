@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,8 @@ import java.util.function.LongSupplier;
  * nothing: a request that comes whole with one read is not delayed. Nobody waits for ever, since one that is read and
  * makes no progress is closed; and beyond {@link #CLOSE_FACTOR} budgets the connection that asks for more is sent away
  * when its calls are over. Those may still bring much: beyond {@link #HANG_UP_FACTOR} budgets it is closed at once.
+ *
+ * <p>Unauthenticated connections may hold half of the budget together. Beyond that the oldest of them are closed.
  */
 public final class PartialBudget {
     /** What those bring that still are read when the budget is used up has to fit in between. */
@@ -36,6 +39,10 @@ public final class PartialBudget {
     /** Those that hold something, the oldest first. */
     private final LinkedHashSet<PartialRequests> holders = new LinkedHashSet<>();
 
+    /** What each of those holds that were unauthenticated when they last grew, the oldest first. */
+    private final LinkedHashMap<PartialRequests, Long> unauthenticated = new LinkedHashMap<>();
+
+    private long unauthenticatedBytes;
     private long bytes;
     private Future<?> sweeping;
 
@@ -67,6 +74,14 @@ public final class PartialBudget {
         if (holders.add(requests)) {
             sweepLater(requests.eventLoop());
         }
+        countUnauthenticated(requests);
+        while (unauthenticatedBytes > bytesMax / 2) {
+            PartialRequests oldest = unauthenticated.keySet().iterator().next();
+            unauthenticatedBytes -= unauthenticated.remove(oldest);
+            if (oldest.isUnauthenticated()) {
+                oldest.close();
+            }
+        }
         if (bytes > HANG_UP_FACTOR * bytesMax) {
             requests.close();
         } else if (bytes > CLOSE_FACTOR * bytesMax) {
@@ -85,6 +100,7 @@ public final class PartialBudget {
         boolean wasFull = bytes > bytesMax;
         bytes -= length;
         assert bytes >= 0;
+        countUnauthenticated(requests);
         boolean hasLeft = requests.held() == 0 && holders.remove(requests);
         if (hasLeft) {
             requests.unpause();
@@ -92,6 +108,12 @@ public final class PartialBudget {
         if (wasFull && (hasLeft || bytes <= bytesMax)) {
             admit();
         }
+    }
+
+    private void countUnauthenticated(PartialRequests requests) {
+        long held = requests.isUnauthenticated() ? requests.held() : 0;
+        Long before = held == 0 ? unauthenticated.remove(requests) : unauthenticated.put(requests, held);
+        unauthenticatedBytes += held - (before == null ? 0 : before);
     }
 
     private boolean mayBeRead(PartialRequests requests) {

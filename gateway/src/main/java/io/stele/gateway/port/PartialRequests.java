@@ -2,6 +2,7 @@ package io.stele.gateway.port;
 
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
+import io.stele.transport.client.ConnectionSlot;
 
 /** One connection's requests that have come in part, and whether it is read: see {@link PartialBudget}. */
 public final class PartialRequests {
@@ -15,6 +16,7 @@ public final class PartialRequests {
     private long progressNs;
     private boolean isPaused;
     private boolean isBusy;
+    private int checkCount;
     private boolean isSentAway;
     private boolean isOver;
 
@@ -60,8 +62,23 @@ public final class PartialRequests {
         read();
     }
 
+    void beginCheck() {
+        checkCount++;
+        read();
+    }
+
+    void endCheck() {
+        checkCount--;
+        progressNs = budget.nowNs();
+        read();
+    }
+
+    boolean isUnauthenticated() {
+        return ConnectionSlot.isUnauthenticated(channel);
+    }
+
     private void read() {
-        channel.config().setAutoRead(!isBusy && !isPaused);
+        channel.config().setAutoRead(!isBusy && !isPaused && checkCount == 0);
     }
 
     // ---- called by the budget
@@ -83,7 +100,7 @@ public final class PartialRequests {
 
     /** Whether it was read for long and nothing came; while it is not read it cannot show any progress. */
     boolean isStalled(long nowNs) {
-        return !isPaused && !isBusy && nowNs - progressNs > PartialBudget.STALL_NS;
+        return !isPaused && !isBusy && checkCount == 0 && nowNs - progressNs > PartialBudget.STALL_NS;
     }
 
     /** Takes no more calls. By gRPC those under way come to their end first: one client may have many large ones. */

@@ -61,6 +61,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     private final WatchFlow flow;
 
     private int creatingCount;
+    private boolean hasHadWatch;
     /** Whether the stream is for one watch, and ends with it. */
     private boolean isForOne;
     /** Of all watches; what several of them wait for counts for each. */
@@ -152,6 +153,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
             public void onReply(MessageSequence reply) {
                 creatingCount--;
                 onCreated(reply, watch);
+                releaseUnusedLane();
             }
 
             @Override
@@ -163,6 +165,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
             public void onError(Status status, long revision, long raftTerm) {
                 creatingCount--;
                 onNotCreated(status, revision, raftTerm);
+                releaseUnusedLane();
             }
         });
     }
@@ -172,12 +175,20 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         lane.call(answer.caller(), node.writer().watchCancel(watchId), onReply(this::onCanceled));
     }
 
+    /** A client that may not watch must not use up the node's connections. The next request opens a new one. */
+    private void releaseUnusedLane() {
+        if (!hasHadWatch && lane.isIdle()) {
+            lane.close();
+        }
+    }
+
     /** A reply whose failure ends the stream. */
     private ReplyHandler onReply(Consumer<MessageSequence> handler) {
         return new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
                 handler.accept(reply);
+                releaseUnusedLane();
             }
 
             @Override
@@ -202,6 +213,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         WatchCreatedReplyDecoder created = new WatchCreatedReplyDecoder()
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         watches.put(created.watchId(), watch);
+        hasHadWatch = true;
         send(response(created.revision(), created.raftTerm(), created.watchId()).setCreated(true));
     }
 

@@ -12,11 +12,18 @@ final class Form {
     private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
     private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
 
+    /** A request has a dozen at most, and each costs far more heap than its text. */
+    private static final int FIELDS_MAX = 1000;
+
     private final Map<String, String> fields = new HashMap<>();
 
     /** Adds those that are not there yet. */
     void add(String encoded) throws KeysException {
-        for (String pair : encoded.split("&", -1)) {
+        String[] pairs = encoded.split("&", FIELDS_MAX + 1);
+        if (pairs.length > FIELDS_MAX) {
+            throw new KeysException(KeysError.INVALID_FORM, "more than " + FIELDS_MAX + " parameters", 0);
+        }
+        for (String pair : pairs) {
             if (!pair.isEmpty()) {
                 int equals = pair.indexOf('=');
                 String name = decode(equals < 0 ? pair : pair.substring(0, equals));

@@ -1,5 +1,6 @@
 package io.stele.gateway.v2;
 
+import io.grpc.Status;
 import io.netty.handler.codec.http.HttpMethod;
 import io.stele.gateway.http.HttpCall;
 import io.stele.gateway.http.HttpLogin;
@@ -50,6 +51,12 @@ public final class VersionTwo implements HttpSite {
                 call,
                 answer,
                 caller -> new MemberPages(calls.get(), caller, answer, stats, memberName, version).open(method, path));
+    }
+
+    @Override
+    public Opened refuse(HttpCall call, Status failure) {
+        KeysAnswer answer = new KeysAnswer(call);
+        return begin(answer, () -> answer.fail(KeysException.of(failure), clusterId()));
     }
 
     private Opened keys(HttpCall call, KeysAnswer answer, String path) {
