@@ -98,7 +98,7 @@ final class LeaderRole {
         Progress member = progress.get(target);
         if (member != null && !member.isLearner() && target != config.memberId()) {
             transfer.begin(target);
-            transfer.advance(member);
+            transfer.advance(progress);
             replicator.wake();
         }
     }
@@ -121,6 +121,9 @@ final class LeaderRole {
         heartbeatElapsed++;
         checkElapsed++;
         transfer.tick();
+        for (int i = 0; i < progress.count(); i++) {
+            progress.at(i).tick();
+        }
         if (checkElapsed >= config.electionTicks()) {
             checkElapsed = 0;
             if (config.checkQuorum() && !quorumIsAlive()) {
@@ -180,7 +183,6 @@ final class LeaderRole {
         replicator.onReply(member, message);
         if (!message.flag()) {
             advanceCommit();
-            transfer.advance(member);
         }
     }
 
@@ -210,6 +212,7 @@ final class LeaderRole {
             replicator.wake();
             leaveJointIfDue();
         }
+        transfer.advance(progress);
     }
 
     /** The membership has changed: new members get probed, and fewer may be needed to agree. */
@@ -218,22 +221,35 @@ final class LeaderRole {
         replicator.wake();
         transfer.endUnless(raft.membership());
         if (!raft.membership().isVoter(config.memberId())) {
-            transferToBest(); // we lead on without a voice until somebody takes over (§4.2.2 of the dissertation)
+            transferTo(successor()); // a removed leader leads without a vote until then (§4.2.2 of the dissertation)
         }
         onOwnDurable();
     }
 
-    private void transferToBest() {
+    /** See {@link Leadership#successor}. */
+    long successor() {
         Progress best = null;
         for (int i = 0; i < progress.count(); i++) {
             Progress member = progress.at(i);
-            if (member.isIncomingVoter() && (best == null || member.match() > best.match())) {
+            boolean isEligible = member.isIncomingVoter()
+                    && member.memberId() != config.memberId()
+                    && member.silentTicks() <= config.electionTicks();
+            if (isEligible && (best == null || isBetterSuccessor(member, best))) {
                 best = member;
             }
         }
-        if (best != null) {
-            transferTo(best.memberId());
+        return best == null ? 0 : best.memberId();
+    }
+
+    private boolean isBetterSuccessor(Progress member, Progress other) {
+        if (isKeepingUp(member) != isKeepingUp(other)) {
+            return isKeepingUp(member);
         }
+        return member.isFit() != other.isFit() ? member.isFit() : member.match() > other.match();
+    }
+
+    private boolean isKeepingUp(Progress member) {
+        return member.state() == Progress.State.REPLICATE && member.silentTicks() <= 2 * config.heartbeatTicks();
     }
 
     private void leaveJointIfDue() {

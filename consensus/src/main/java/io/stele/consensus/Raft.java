@@ -52,6 +52,13 @@ public final class Raft implements Leadership, Proposer {
     private long term;
     private long vote;
     private long leaderId;
+
+    /** The last term whose election a leadership transfer began. */
+    private long transferTerm = -1;
+
+    /** The leader that told this member to campaign in {@link #transferTerm}, or 0. */
+    private long predecessorId;
+
     private boolean readyTaken;
 
     private long durableTerm;
@@ -118,7 +125,12 @@ public final class Raft implements Leadership, Proposer {
             return;
         }
         switch (message.type()) {
-            case PRE_VOTE, VOTE -> termRules.answerVote(message);
+            case PRE_VOTE, VOTE -> {
+                if (message.type() == MessageType.VOTE && message.flag()) {
+                    transferTerm = term;
+                }
+                termRules.answerVote(message);
+            }
             case PRE_VOTE_REPLY, VOTE_REPLY -> stepAsCandidate(message);
             case APPEND, HEARTBEAT -> stepAsFollower(message);
             case APPEND_REPLY, HEARTBEAT_REPLY, READ, TRANSFER -> stepAsLeader(message);
@@ -131,6 +143,8 @@ public final class Raft implements Leadership, Proposer {
             case CAMPAIGN_NOW -> {
                 if (role == Role.FOLLOWER && mayCampaign()) {
                     campaign(true);
+                    transferTerm = term;
+                    predecessorId = message.from();
                 }
             }
         }
@@ -538,6 +552,18 @@ public final class Raft implements Leadership, Proposer {
     }
 
     @Override
+    public boolean isTransferring() {
+        return role == Role.LEADER
+                ? leader.transfer().isUnderWay()
+                : term == transferTerm && leaderId == 0 && follower.silentTicks() < config.electionTicks();
+    }
+
+    @Override
+    public long successor() {
+        return role == Role.LEADER ? leader.successor() : 0;
+    }
+
+    @Override
     public long matchIndex(long peerId) {
         Progress member = role == Role.LEADER ? leader.progress().get(peerId) : null;
         return member == null ? -1 : member.match();
@@ -611,6 +637,11 @@ public final class Raft implements Leadership, Proposer {
         assert durableTerm == term && durableVote == config.memberId() : "leads before its vote is durable";
         become(Role.LEADER, config.memberId());
         leader.begin();
+        if (term == transferTerm && predecessorId != 0 && !membership().contains(predecessorId)) {
+            // A removed leader gets no appends. This tells it where to forward the writes that it still holds.
+            send(MessageType.HEARTBEAT, predecessorId);
+        }
+        predecessorId = 0;
     }
 
     void becomeFollower(long newTerm, long newLeaderId) {

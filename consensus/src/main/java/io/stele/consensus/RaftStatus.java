@@ -42,6 +42,9 @@ public interface RaftStatus {
     /** The target of the leadership transfer in progress, or 0. */
     long transferTarget();
 
+    /** Whether this leader is transferring leadership, or this member waits for the election that a transfer began. */
+    boolean isTransferring();
+
     /** What the leader knows to be durable at a member; -1 if it is none or this is not the leader. */
     long matchIndex(long peerId);
 

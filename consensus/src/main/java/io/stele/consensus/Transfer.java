@@ -2,11 +2,14 @@ package io.stele.consensus;
 
 import io.stele.consensus.log.RaftLog;
 import io.stele.consensus.membership.Membership;
-import io.stele.consensus.progress.Progress;
+import io.stele.consensus.progress.ProgressTable;
 
 /**
- * Handing leadership over (§3.10 of the dissertation): the leader takes no more proposals, brings the target up to
- * date, and tells it to campaign at once. Given up after an election timeout.
+ * A leadership transfer (§3.10 of the dissertation): the leader stops taking proposals, commits those it has, brings
+ * the target up to date and tells it to campaign. It is aborted after an election timeout.
+ *
+ * <p>Committing first lets the leader answer every proposal itself. A leader that was removed or is shutting down would
+ * not learn their fate from its successor.
  */
 final class Transfer {
     private final Raft raft;
@@ -36,9 +39,12 @@ final class Transfer {
         }
     }
 
-    /** Tells the target to campaign once its log is as good as ours. */
-    void advance(Progress member) {
-        if (target == member.memberId() && !told && member.match() == log.lastIndex()) {
+    /** Tells the target to campaign once it has the whole log, and all of that is committed. */
+    void advance(ProgressTable progress) {
+        if (target != 0
+                && !told
+                && log.committed() == log.lastIndex()
+                && progress.get(target).match() == log.lastIndex()) {
             told = true;
             raft.send(MessageType.CAMPAIGN_NOW, target);
         }

@@ -42,6 +42,7 @@ public final class Progress {
     private long sentCommit;
     private long ackedRound;
     private boolean active;
+    private int silentTicks;
     private boolean fit = true;
     private long token;
     private boolean incomingVoter;
@@ -90,6 +91,16 @@ public final class Progress {
 
     public void active(boolean heard) {
         active = heard;
+        silentTicks = heard ? 0 : silentTicks;
+    }
+
+    public void tick() {
+        silentTicks += silentTicks < Integer.MAX_VALUE ? 1 : 0;
+    }
+
+    /** Ticks since the member last replied to this leader. */
+    public int silentTicks() {
+        return silentTicks;
     }
 
     /** Whether the member is fit to lead, as it has last said. */
@@ -197,7 +208,7 @@ public final class Progress {
 
     /** A heartbeat was answered: the member lives, so one more append may leave whatever came of the last one. */
     public void onHeartbeatReply(long round, long memberCommit, boolean memberIsFit) {
-        active = true;
+        active(true);
         fit = memberIsFit;
         paused = false;
         ackedRound = Math.max(ackedRound, round);
