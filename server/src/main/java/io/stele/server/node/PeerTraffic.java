@@ -202,6 +202,7 @@ final class PeerTraffic implements PeerHandler {
         LOG.info("member {} connected", peers.describe(memberId));
         peers.onPeerRestarted(memberId);
         sender.onPeerRestarted(memberId);
+        pipeline.onPeerStopped(memberId);
         snapshots.onPeerRestarted(memberId);
         corruptionCheck.onPeerRestarted();
         monitor.onProgress(memberId, time.nanoTime());
@@ -212,6 +213,7 @@ final class PeerTraffic implements PeerHandler {
     public void onGone(long memberId) {
         monitor.onStopped(memberId, time.nanoTime());
         log.onPeerStopped(memberId);
+        pipeline.onPeerStopped(memberId);
     }
 
     @Override

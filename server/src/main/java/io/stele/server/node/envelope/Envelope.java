@@ -198,6 +198,15 @@ public final class Envelope {
         return this;
     }
 
+    /** Undoes {@link #keepHead} with a copy of the request's {@link #length} bytes, which belongs to the caller. */
+    public Envelope restore(DirectBuffer request, int at) {
+        buffer = request;
+        offset = at;
+        availableLength = length;
+        ownsBuffer = false;
+        return this;
+    }
+
     /** Heap bytes while it is retained; queues are bounded by their sum. */
     public int footprint() {
         return FOOTPRINT_BYTES + (length > HEAD_LENGTH ? length : 0);

@@ -33,6 +33,10 @@ public final class PeerConnections implements ClientLink {
     /** For requests of this member itself: what is replied to it is dropped. */
     public static final long INTERNAL = Long.MAX_VALUE;
 
+    // Outcomes of a ForwardedReply.
+    private static final byte REPLIED = 0;
+    private static final byte NOT_LEADER = 1;
+
     private static final int PEER_SHIFT = 48;
     private static final long REQUEST_MASK = (1L << PEER_SHIFT) - 1;
     private static final int PEER_MASK = 0x7FFF;
@@ -106,18 +110,29 @@ public final class PeerConnections implements ClientLink {
         if (!isPeer(connectionId)) {
             return clients.send(connectionId, source, offset, length);
         }
+        return sendToPeer(connectionId, REPLIED, ReplySplitter.isPartial(source, offset), source, offset, length);
+    }
+
+    /** Returns a forwarded request that had no effect to the member that forwarded it; returns a SendResult. */
+    public int sendBack(Envelope request) {
+        return sendToPeer(
+                request.connectionId(), NOT_LEADER, false, request.buffer(), request.offset(), request.length());
+    }
+
+    private int sendToPeer(
+            long connectionId, byte outcome, boolean isPartial, DirectBuffer source, int offset, int length) {
         int number = (int) (connectionId >>> PEER_SHIFT) & PEER_MASK;
         long memberId = members.getLong(number);
         if (length > LongBuffer.HEAP_LENGTH_MAX && peers.isBackPressured(memberId)) {
             return SendResult.BACK_PRESSURED;
         }
         MutableDirectBuffer frame = LongBuffer.orReused(buffer, REPLY_HEADER_LENGTH + length);
-        boolean isPartial = ReplySplitter.isPartial(source, offset);
+
         long piece = sentPieces.isEmpty() ? 0 : sentPieces.get(connectionId);
         reply.wrapAndApplyHeader(frame, 0, header)
                 .requestId(connectionId & REQUEST_MASK)
                 .partial((byte) (isPartial ? 1 : 0))
-                .outcome((byte) 0)
+                .outcome(outcome)
                 .piece((int) piece)
                 .bootId(lives.getLong(number));
         reply.putFrame(source, offset, length);

@@ -23,7 +23,6 @@ import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.PingReplyDecoder;
 import io.stele.transport.peer.PeerLane;
 import io.stele.transport.peer.codec.ForwardedReplyDecoder;
-import io.stele.transport.peer.codec.ForwardedReplyEncoder;
 import io.stele.transport.peer.codec.ForwardedRequestDecoder;
 import io.stele.transport.peer.codec.ForwardedRequestEncoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
@@ -41,9 +40,11 @@ import org.agrona.collections.Long2ObjectHashMap;
  * because this one leads.
  *
  * <p>The leader carries out a forwarded request as if its client were connected here, and only once however often the
- * network repeats it, see {@link ForwardDeduplication}; {@link PeerConnections} sends the reply back. The member that
- * forwarded it answers its client when the reply comes, when the leader changes, or when its time is up; the outcome is
- * unknown in the latter two cases, and so it says.
+ * network repeats it, see {@link ForwardDeduplication}; {@link PeerConnections} sends the reply back.
+ *
+ * <p>A leader change does not end the wait at once. After a leadership transfer the former leader still answers what it
+ * has proposed, and returns the rest ({@link ReturnedRequests}), which is then sent to its successor. The client is
+ * told that the outcome is unknown only if the former leader has stopped, or has been silent for an election timeout.
  */
 final class ForwardedRequests {
 
@@ -68,6 +69,7 @@ final class ForwardedRequests {
         private long leaderId;
         private long term;
         private int nextPiece;
+        private boolean hasLeaderStopped;
     }
 
     private final NodeConfig config;
@@ -77,6 +79,8 @@ final class ForwardedRequests {
     private final Consumer<Envelope> submit;
     private final PeerConnections connections;
     private final CompactionReplies compactions;
+    private final HeldRequests held;
+    private final ReturnedRequests returned;
     private final Long2ObjectHashMap<Waiting> waiting = new Long2ObjectHashMap<>();
     private final ArrayDeque<Waiting> inOrder = new ArrayDeque<>();
 
@@ -88,7 +92,7 @@ final class ForwardedRequests {
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final ForwardedRequestEncoder requestEncoder = new ForwardedRequestEncoder();
     private final ForwardedRequestDecoder request = new ForwardedRequestDecoder();
-    private final ForwardedReplyEncoder replyEncoder = new ForwardedReplyEncoder();
+
     private final ForwardedReplyDecoder reply = new ForwardedReplyDecoder();
 
     private final PrincipalEntry principals = new PrincipalEntry();
@@ -97,6 +101,20 @@ final class ForwardedRequests {
     /** The last very long request. Nothing follows it until it is answered, which bounds what the leader holds. */
     private long longRequestId;
 
+    /** The leader and term as of the last cycle, and when that leader was last heard. */
+    private long seenLeaderId;
+
+    private long seenTerm;
+    private long leaderHeardNs;
+
+    /** The first term in which this process led. */
+    private long firstLedTerm = Long.MAX_VALUE;
+
+    /** The leader of this term has returned a request: nothing is forwarded to it until {@link #resumeNs}. */
+    private long pausedTerm = -1;
+
+    private long resumeNs;
+
     ForwardedRequests(
             NodeConfig config,
             RaftStatus raft,
@@ -104,7 +122,8 @@ final class ForwardedRequests {
             Responder responder,
             Consumer<Envelope> submit,
             PeerConnections connections,
-            CompactionReplies compactions) {
+            CompactionReplies compactions,
+            HeldRequests held) {
         this.config = config;
         this.raft = raft;
         this.peers = peers;
@@ -112,6 +131,8 @@ final class ForwardedRequests {
         this.submit = submit;
         this.connections = connections;
         this.compactions = compactions;
+        this.held = held;
+        returned = new ReturnedRequests(connections, responder);
     }
 
     /** Sends a request to the leader; null if it is on its way, else why not. */
@@ -121,6 +142,7 @@ final class ForwardedRequests {
             return ApiError.NO_LEADER; // or it takes this life for a clone as yet, or has no way for the answer
         }
         if (waiting.size() >= UNDER_WAY_MAX
+                || (raft.term() == pausedTerm && nowNs - resumeNs < 0)
                 || (longRequestId == lastRequestId && waiting.containsKey(longRequestId))
                 || (envelope.length() > LongBuffer.HEAP_LENGTH_MAX && peers.isBackPressured(leaderId))) {
             return ApiError.TOO_MANY_REQUESTS;
@@ -162,14 +184,47 @@ final class ForwardedRequests {
         return null;
     }
 
-    /** Answers those that wait for nothing any more. */
+    /** Sends a request that another member forwarded, and that had no effect, back to that member. */
+    void sendBack(Envelope request) {
+        returned.add(request);
+    }
+
+    /** Whether requests still have to be sent back. */
+    boolean isReturning() {
+        return !returned.isEmpty();
+    }
+
+    /** The member's process has ended or restarted, so it will not answer after a leader change. */
+    void onPeerStopped(long memberId) {
+        for (Waiting request : inOrder) {
+            request.hasLeaderStopped |= request.leaderId == memberId;
+        }
+    }
+
+    private void followLeader(long nowNs) {
+        if (raft.leaderId() != seenLeaderId || raft.term() != seenTerm) {
+            long giveUpNs = leaderHeardNs + config.electionTimeoutNs();
+            for (Waiting request : inOrder) {
+                if (request.leaderId == seenLeaderId && request.term == seenTerm && request.deadlineNs - giveUpNs > 0) {
+                    request.deadlineNs = giveUpNs;
+                }
+            }
+            seenLeaderId = raft.leaderId();
+            seenTerm = raft.term();
+            firstLedTerm = raft.isLeader() ? Math.min(firstLedTerm, seenTerm) : firstLedTerm;
+        }
+        leaderHeardNs = nowNs - raft.leaderSilentTicks() * config.tickNs();
+    }
+
+    /** Fails the requests whose reply will not come. */
     int doWork(long nowNs) {
-        int workCount = 0;
+        followLeader(nowNs);
+        int workCount = returned.doWork(nowNs);
         while (!inOrder.isEmpty()) {
             Waiting oldest = inOrder.peek();
             boolean leaderChanged = oldest.leaderId != raft.leaderId() || oldest.term != raft.term();
             boolean answered = !waiting.containsKey(oldest.requestId);
-            if (!answered && !leaderChanged && nowNs - oldest.deadlineNs < 0) {
+            if (!answered && !(leaderChanged && oldest.hasLeaderStopped) && nowNs - oldest.deadlineNs < 0) {
                 break;
             }
             inOrder.poll();
@@ -195,17 +250,9 @@ final class ForwardedRequests {
                 .isFirst(request.bootId(), request.requestId())) {
             return; // not even refused: the first one may have been carried out
         }
-        if (!raft.isLeader() || request.term() != raft.term()) {
-            replyEncoder
-                    .wrapAndApplyHeader(buffer, 0, headerEncoder)
-                    .requestId(request.requestId())
-                    .partial((byte) 0)
-                    .outcome((byte) 1)
-                    .piece(0)
-                    .bootId(request.bootId());
-            replyEncoder.putFrame(buffer, 0, 0);
-            peers.send(memberId, PeerLane.BULK, buffer, 0, replyEncoder.limit());
-            return;
+        boolean isForThisLeader = raft.isLeader() && request.term() == raft.term();
+        if (!isForThisLeader && request.term() < firstLedTerm) {
+            return; // meant for an earlier process of this member, which may have applied it
         }
         boolean hasPrincipal = header.blockLength() > REQUEST_BLOCK_LENGTH_MIN && request.hasPrincipal() == 1;
         Principal principal = hasPrincipal ? principals.principal(source, frameAt, frameLength) : Principal.ANONYMOUS;
@@ -218,7 +265,11 @@ final class ForwardedRequests {
         long connectionId = connections.open(memberId, request.bootId(), request.requestId());
         Envelope envelope = responder.open(Origin.FORWARDED, connectionId, source, frameAt, requestLength, nowNs);
         envelope.authenticated(principal);
-        submit.accept(envelope);
+        if (isForThisLeader) {
+            submit.accept(envelope);
+        } else {
+            sendBack(envelope);
+        }
     }
 
     /** A client's request, or the one internal type that followers propose. */
@@ -251,12 +302,24 @@ final class ForwardedRequests {
         if (!isWhole) {
             responder.fail(answered.envelope, ApiError.TIMEOUT_CONNECTION_LOST);
         } else if (reply.outcome() != 0) {
-            responder.fail(answered.envelope, ApiError.LEADER_CHANGED);
+            onReturned(answered, source, frameAt, frameLength, nowNs);
         } else if (reply.partial() != 0) {
             responder.send(answered.envelope.connectionId(), source, frameAt, frameLength);
         } else if (!compactions.hold(answered.envelope, source, frameAt, frameLength, nowNs)) {
             responder.complete(answered.envelope, source, frameAt, frameLength);
         }
+    }
+
+    private void onReturned(Waiting request, DirectBuffer source, int offset, int length, long nowNs) {
+        if (length != request.envelope.length()) { // releases before 0.3.0 refuse a request without returning it
+            responder.fail(request.envelope, ApiError.LEADER_CHANGED);
+            return;
+        }
+        if (request.term == raft.term()) {
+            pausedTerm = request.term;
+            resumeNs = nowNs + config.heartbeatNs();
+        }
+        held.holdBackPressured(request.envelope.restore(source, offset), nowNs);
     }
 
     private static int frameLength(DirectBuffer source, int frameAt, int limit) {

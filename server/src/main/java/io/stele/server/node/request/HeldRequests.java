@@ -2,6 +2,7 @@ package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.member.Peers;
@@ -19,6 +20,8 @@ import java.util.function.Consumer;
  *   the checkpoint is behind likewise
  *   the leader is not ready  during a leadership transfer, or behind another membership change
  * </pre>
+ *
+ * <p>During a leadership transfer a full queue causes back pressure instead of refusals.
  */
 final class HeldRequests {
     /** Heap bytes of the held requests. */
@@ -32,6 +35,7 @@ final class HeldRequests {
     private final ArrayDeque<Envelope> held = new ArrayDeque<>();
     private int bytes;
     private boolean isBackPressured;
+    private boolean mayHoldForwarded;
 
     /** The request being resubmitted: if it is held again, it keeps its place. */
     private Envelope retried;
@@ -47,7 +51,8 @@ final class HeldRequests {
 
     /** Holds the request, or fails it with {@code ifFull}. */
     void hold(Envelope request, ApiError ifFull, long nowNs) {
-        if (request != retried && !held.isEmpty() && bytes + request.footprint() > BYTES_MAX) {
+        boolean fits = request == retried || held.isEmpty() || bytes + request.footprint() <= BYTES_MAX;
+        if (!fits && !raft.isTransferring()) {
             responder.fail(request, ifFull);
         } else {
             keep(request, nowNs);
@@ -74,7 +79,26 @@ final class HeldRequests {
 
     /** Whether the node has to stop polling clients. */
     boolean isFull() {
-        return isBackPressured && bytes >= BYTES_MAX;
+        return bytes >= BYTES_MAX && (isBackPressured || raft.isTransferring());
+    }
+
+    /** Removes the requests that other members have forwarded, and returns their number. */
+    int removeForwarded(Consumer<Envelope> to) {
+        if (!mayHoldForwarded) {
+            return 0;
+        }
+        mayHoldForwarded = false;
+        int count = held.size();
+        for (int i = 0; i < count; i++) {
+            Envelope request = held.poll();
+            if (request.origin() == Origin.FORWARDED) {
+                bytes -= request.footprint();
+                to.accept(request);
+            } else {
+                held.add(request);
+            }
+        }
+        return count - held.size();
     }
 
     /** Resubmits the requests once a leader is reachable, and fails those that have timed out. */
@@ -120,6 +144,7 @@ final class HeldRequests {
     private void keep(Envelope request, long nowNs) {
         request.retain().enter(Stage.QUEUE, nowNs);
         bytes += request.footprint();
+        mayHoldForwarded |= request.origin() == Origin.FORWARDED;
         if (request == retried) {
             held.addFirst(request);
             retried = null;

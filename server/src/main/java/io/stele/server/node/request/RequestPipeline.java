@@ -23,6 +23,7 @@ import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.codec.ErrorCode;
+import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.slf4j.LoggerFactory;
@@ -60,6 +61,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private final FeatureGate gate;
     private final Proposals proposals;
     private final ForwardedRequests forwarded;
+    private final Consumer<Envelope> sendBack;
     private final CompactionReplies compactions;
     private final Completions completions;
     private final MemberRequests members;
@@ -101,7 +103,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         gate = new FeatureGate(raft, log.level(), state, peers, heldChanges, responder, this::submit);
         proposals = new Proposals(state, pending, held, responder, config, log);
         compactions = new CompactionReplies(state, responder);
-        forwarded = new ForwardedRequests(config, raft, peers, responder, this::submit, connections, compactions);
+        forwarded = new ForwardedRequests(config, raft, peers, responder, this::submit, connections, compactions, held);
+        sendBack = forwarded::sendBack;
         members = new MemberRequests(config, log, state, peers, pending, responder, time.nanoTime());
         completions = new Completions(raft, pending, members, compactions, responder, counters);
         leaseKeeper = new LeaseKeeper(config, raft, state, this, time);
@@ -199,6 +202,10 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     }
 
     private void forward(Envelope request, long nowNs) {
+        if (request.origin() == Origin.FORWARDED) {
+            forwarded.sendBack(request);
+            return;
+        }
         ApiError error = held.isBackPressured()
                 ? ApiError.TOO_MANY_REQUESTS
                 : forwarded.forward(request, state.machine().featureLevel(), nowNs);
@@ -223,7 +230,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     public int poll(long nowNs) {
         if (!pending.hasRoomFor(REQUESTS_PER_CYCLE)
                 || raft.uncommittedBytes() > RaftSetup.UNCOMMITTED_BYTES_MAX
-                || held.isFull()) {
+                || held.isFull()
+                || heldChanges.isFull()) {
             return 0;
         }
         polledNs = nowNs;
@@ -233,7 +241,11 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Resubmits waiting requests, and requests one read index for this cycle's linearizable reads. */
     public int dispatch(long nowNs) {
-        int workCount = held.doWork(nowNs) + heldChanges.doWork(nowNs) + access.doWork(nowNs) + leases.doWork(nowNs);
+        int workCount = 0;
+        if (!raft.isLeader() || raft.isTransferring()) {
+            workCount += held.removeForwarded(sendBack) + heldChanges.removeForwarded(sendBack);
+        }
+        workCount += held.doWork(nowNs) + heldChanges.doWork(nowNs) + access.doWork(nowNs) + leases.doWork(nowNs);
         if (reads.wantsClosing()) {
             raft.requestRead(reads.closeBatch(nowNs));
             workCount++;
@@ -286,6 +298,10 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         forwarded.onReply(memberId, frame, offset, length, nowNs);
     }
 
+    public void onPeerStopped(long memberId) {
+        forwarded.onPeerStopped(memberId);
+    }
+
     public void beforeSnapshotInstall() {
         handlers.abortScans();
     }
@@ -308,6 +324,11 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     public int pendingProposalCount() {
         return pending.count();
+    }
+
+    /** Whether this former leader follows its successor, and has not yet answered or returned all that it took on. */
+    public boolean hasRequestsOfEarlierTerm() {
+        return !raft.isLeader() && raft.leaderId() != 0 && (pending.count() > 0 || forwarded.isReturning());
     }
 
     public int openScanCount() {

@@ -1,0 +1,69 @@
+package io.stele.server.node.request;
+
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.PeerConnections;
+import io.stele.server.node.envelope.Responder;
+import io.stele.transport.ApiError;
+import io.stele.transport.SendResult;
+import io.stele.transport.codec.ErrorCode;
+import java.util.ArrayDeque;
+
+/**
+ * Forwarded requests that had no effect here because this member is no longer the leader, or is transferring
+ * leadership. Each goes back whole, so a follower can send it to the next leader without keeping a copy of every write.
+ */
+final class ReturnedRequests {
+    /** Bytes that may wait for the link. Beyond that, the client is told that the leader changed. */
+    private static final long BYTES_MAX = 4L * HeldRequests.BYTES_MAX;
+
+    private final PeerConnections connections;
+    private final Responder responder;
+    private final ArrayDeque<Envelope> waiting = new ArrayDeque<>();
+    private long bytes;
+
+    ReturnedRequests(PeerConnections connections, Responder responder) {
+        this.connections = connections;
+        this.responder = responder;
+    }
+
+    void add(Envelope request) {
+        if (waiting.isEmpty() && trySend(request)) {
+            return;
+        }
+        if (bytes >= BYTES_MAX) {
+            responder.fail(request, ApiError.LEADER_CHANGED);
+            return;
+        }
+        bytes += request.footprint();
+        waiting.add(request.retain());
+    }
+
+    boolean isEmpty() {
+        return waiting.isEmpty();
+    }
+
+    /** Tries each request again, because one follower's full link must not delay the others. */
+    int doWork(long nowNs) {
+        int count = waiting.size();
+        for (int i = 0; i < count; i++) {
+            Envelope request = waiting.poll();
+            int footprint = request.footprint();
+            if (request.isExpired(nowNs)) {
+                responder.release(request, ErrorCode.UNAVAILABLE); // the follower has timed it out too
+            } else if (!trySend(request)) {
+                waiting.add(request);
+                continue;
+            }
+            bytes -= footprint;
+        }
+        return count - waiting.size();
+    }
+
+    private boolean trySend(Envelope request) {
+        if (connections.sendBack(request) == SendResult.BACK_PRESSURED) {
+            return false;
+        }
+        responder.release(request, ErrorCode.CANCELLED);
+        return true;
+    }
+}
