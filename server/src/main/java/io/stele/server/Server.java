@@ -18,11 +18,14 @@ import io.stele.server.watch.WatchLimits;
 import io.stele.storage.file.FileStore;
 import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.NettyClientLink;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -195,7 +198,17 @@ public final class Server implements AutoCloseable {
                             .progressIntervalNs(TimeUnit.MILLISECONDS.toNanos(config.watchProgressNotifyMs())))
                     .spaceListener(Launch::onSpaceChanged)
                     .clock(SystemNanoClock.INSTANCE)
+                    .cpuClock(cpuClock())
                     .seed(new SecureRandom().nextLong());
+        }
+
+        /** Only a leader with followers needs it, and loading the management classes would delay a single member. */
+        private NanoClock cpuClock() {
+            if (!config.cluster().isListening()) {
+                return () -> 0;
+            }
+            ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+            return threads.isCurrentThreadCpuTimeSupported() ? threads::getCurrentThreadCpuTime : () -> 0;
         }
 
         Server run() {

@@ -30,6 +30,7 @@ import io.stele.storage.file.StorageException;
 import io.stele.storage.wal.Superblock;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * The single writer: all state of the node changes in {@link #doWork()}, on one thread, in these phases.
@@ -73,7 +74,7 @@ public final class NodeAgent implements Agent {
     private boolean areTimersDue;
     private volatile NodeStatus status = new NodeStatus(false, 0, 0, false, false, false, false);
 
-    NodeAgent(Owners owners, Superblock superblock, SnapshotReceiver receiver) {
+    NodeAgent(Owners owners, Superblock superblock, SnapshotReceiver receiver, NanoClock cpuClock) {
         NodeConfig config = owners.config();
         time = owners.time();
         tickNs = config.tickNs();
@@ -96,9 +97,9 @@ public final class NodeAgent implements Agent {
         recovery = new StateRecovery(log, state, peers, snapshots, pipeline::onFenced);
         traffic = new PeerTraffic(
                 sender, snapshots, receiver, corruptionCheck, recovery, handshake, provisionalPeers, owners);
-        health = new LeaderHealth(log, state, handshake, config.electionTimeoutNs(), nowNs);
-        transfer = new LeadershipTransfer(
-                log.leadership(), state, peers, health, diagnostics.leadership(), config.electionTimeoutNs(), nowNs);
+        health = new LeaderHealth(log, state, handshake, cpuClock, config.electionTimeoutNs(), nowNs);
+        transfer =
+                new LeadershipTransfer(log.leadership(), state, peers, health, diagnostics.leadership(), config, nowNs);
         compactor = new AutoCompactor(raft, state, pipeline, config.server().autoCompaction(), nowNs);
         alarms = new AlarmKeeper(raft, state, state.integrity(), pipeline.quota(), pipeline);
         indexBuilder = new IndexBuilder(raft, state, pipeline, nowNs);
@@ -232,6 +233,7 @@ public final class NodeAgent implements Agent {
         long nowNs = time.advance();
         traffic.pollControlMessages();
         advanceDurableIndex(nowNs);
+        health.doWork(nowNs);
         tick(nowNs);
         log.drain(logOutput);
         peers.flush();
@@ -268,7 +270,7 @@ public final class NodeAgent implements Agent {
                 state.machine().revision(),
                 appliedIndex,
                 led,
-                transfer.leadsOthers(),
+                transfer.leadsOthers(nowNs) || pipeline.hasRequestsOfEarlierTerm(),
                 peers.isLongRemoved(nowNs),
                 traffic.isDuplicate());
     }

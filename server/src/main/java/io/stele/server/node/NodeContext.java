@@ -32,6 +32,7 @@ public final class NodeContext {
         throw new IllegalStateException("no cluster to join is configured");
     };
     NanoClock clock;
+    NanoClock cpuClock = () -> 0;
     long seed;
     UnaryOperator<WalContext> log = UnaryOperator.identity();
     UnaryOperator<PageStoreContext> pages = UnaryOperator.identity();
@@ -87,6 +88,12 @@ public final class NodeContext {
 
     public NodeContext clock(NanoClock value) {
         clock = value;
+        return this;
+    }
+
+    /** The CPU time of the calling thread. Without it, every long duty cycle counts as a pause. */
+    public NodeContext cpuClock(NanoClock value) {
+        cpuClock = value;
         return this;
     }
 

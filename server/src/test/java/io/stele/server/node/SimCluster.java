@@ -91,6 +91,9 @@ public final class SimCluster implements AutoCloseable {
         /** The process is paused. */
         public long standsStillUntilNs;
 
+        /** CPU time of the node's thread. */
+        public long cpuNs;
+
         Member(String name) {
             this.name = name;
         }
@@ -111,6 +114,7 @@ public final class SimCluster implements AutoCloseable {
                     .peers(identity ->
                             new GarblingPeers(network.open(identity), addresses, frame -> garbler.accept(frame)))
                     .clock(() -> nowNs)
+                    .cpuClock(() -> cpuNs)
                     .seed(1000L * life + name.hashCode())
                     .log(log -> log.segmentLength(64 * 1024)
                             .headerCount(256)

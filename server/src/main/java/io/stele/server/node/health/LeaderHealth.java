@@ -6,18 +6,19 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.IncarnationHandshake;
 import io.stele.server.node.state.StateView;
 import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
 
 /**
- * Whether this member is fit to lead: its forces return in time, its duty cycle comes round in time, its state can be
- * believed. All of it is measured by the node's thread with its own clock, so that the simulator sees the same.
+ * Decides this member's election priority, and whether it should give up leadership. The node's thread measures
+ * everything with the node's clocks, so the simulator sees the same.
  *
  * <pre>
- *   force    wait for the durable index to move while the log is ahead of it
- *   slow     a wait has passed {@link #FORCE_SLOW_NS}, and no shorter one has followed, for {@link #SLOW_FOR_NS}
- *   stalls   the duty cycle has stood still for half an election timeout, {@link #STALLS_MAX} times in a while
+ *   fsync    the wait for the durable index to advance while the log is ahead of it
+ *   slow     an fsync has exceeded {@link #FORCE_SLOW_NS}, and no faster one has followed, for {@link #SLOW_FOR_NS}
+ *   paused   the node's thread did not run for half an election timeout, {@link #STALLS_MAX} times in a while
  * </pre>
  *
- * Time in which the whole process stood still is no time of the disk's.
+ * <p>A pause of the whole process does not count against the disk, and a long duty cycle is not a pause.
  */
 public final class LeaderHealth {
     static final long FORCE_SLOW_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -41,7 +42,7 @@ public final class LeaderHealth {
     private final StateView state;
     private final Leadership raft;
     private final IncarnationHandshake handshake;
-    private final long stallNs;
+    private final PauseDetector pauses;
     private final long leaderlessMaxNs;
     private final long[] stalls = new long[STALLS_MAX];
     private long stallsCountFromNs;
@@ -52,20 +53,27 @@ public final class LeaderHealth {
     private long lastSlowNs = NEVER;
     private long lastDurable;
     private long ledNs;
+    private boolean isStopping;
 
     public LeaderHealth(
-            ReplicatedLog log, StateView state, IncarnationHandshake handshake, long electionTimeoutNs, long nowNs) {
+            ReplicatedLog log,
+            StateView state,
+            IncarnationHandshake handshake,
+            NanoClock cpuClock,
+            long electionTimeoutNs,
+            long nowNs) {
         this.log = log;
         this.state = state;
         raft = log.leadership();
         this.handshake = handshake;
-        stallNs = electionTimeoutNs / 2;
+        pauses = new PauseDetector(cpuClock, electionTimeoutNs / 2);
         leaderlessMaxNs = 3 * electionTimeoutNs;
         stallsCountFromNs = nowNs + WARM_UP_NS;
         ledNs = nowNs;
         lastDurable = log.fsyncMark();
     }
 
+    /** Called in every duty cycle, and whenever a long apply yields to heartbeats. */
     public int doWork(long nowNs) {
 
         if (lastNs != NEVER) {
@@ -83,6 +91,11 @@ public final class LeaderHealth {
         }
     }
 
+    /** A member that is shutting down should not be chosen as a successor. */
+    void onStopping() {
+        isStopping = true;
+    }
+
     private Fitness fitness(long nowNs) {
         if (raft.leaderId() != 0) {
             ledNs = nowNs;
@@ -94,7 +107,7 @@ public final class LeaderHealth {
             // It may be the only one within reach whose log has all: then it leads until another one has that too.
             return nowNs - ledNs < leaderlessMaxNs ? Fitness.UNFIT : Fitness.RELUCTANT;
         }
-        return reason() == null ? Fitness.FIT : Fitness.RELUCTANT;
+        return reason() == null && !isStopping ? Fitness.FIT : Fitness.RELUCTANT;
     }
 
     private void onCycle(long nowNs, long gapNs) {
@@ -102,7 +115,7 @@ public final class LeaderHealth {
             waitingSinceNs = later(waitingSinceNs, gapNs);
             slowSinceNs = later(slowSinceNs, gapNs);
         }
-        if (gapNs >= stallNs && nowNs - stallsCountFromNs >= 0) {
+        if (pauses.wasPaused(gapNs, nowNs) && nowNs - stallsCountFromNs >= 0) {
             stalls[stallCount++ % STALLS_MAX] = nowNs;
         }
     }

@@ -1,9 +1,9 @@
 package io.stele.server.node.health;
 
 import io.stele.consensus.Leadership;
-import io.stele.consensus.membership.Membership;
 import io.stele.server.node.diagnostics.LeadershipLog;
 import io.stele.server.node.member.Peers;
+import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.StateView;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -27,10 +27,12 @@ public final class LeadershipTransfer {
     private final LeaderHealth health;
     private final LeadershipLog changes;
     private final long patienceNs;
+    private final long lingerNs;
     private volatile boolean requested;
     private long backOffNs = BACK_OFF_MIN_NS;
     private long handedOverNs;
     private long nextNs;
+    private long lingerUntilNs;
     private long lostSinceNs;
     private long handOverCount;
     private boolean hasHandedOver;
@@ -41,14 +43,16 @@ public final class LeadershipTransfer {
             Peers peers,
             LeaderHealth health,
             LeadershipLog changes,
-            long electionTimeoutNs,
+            NodeConfig config,
             long nowNs) {
         this.raft = raft;
         this.state = state;
         this.peers = peers;
         this.health = health;
         this.changes = changes;
-        patienceNs = electionTimeoutNs;
+        patienceNs = config.electionTimeoutNs();
+        lingerNs = config.heartbeatNs();
+        lingerUntilNs = nowNs;
         nextNs = nowNs;
     }
 
@@ -57,9 +61,15 @@ public final class LeadershipTransfer {
         requested = true;
     }
 
-    /** Whether this leader has a possible successor, or has stepped down and sees no new leader yet. */
-    public boolean leadsOthers() {
-        return raft.isLeader() ? successor(false) != 0 : hasHandedOver && !peers.isConnected(raft.leaderId());
+    /**
+     * Whether this member should not stop yet: it leads and has a possible successor, it sees no new leader after its
+     * transfer, or followers may still be forwarding requests to it.
+     */
+    public boolean leadsOthers(long nowNs) {
+        if (raft.isLeader()) {
+            return successor() != 0;
+        }
+        return (hasHandedOver && !peers.isConnected(raft.leaderId())) || nowNs - lingerUntilNs < 0;
     }
 
     /** Times that it has handed over for its health. */
@@ -68,10 +78,14 @@ public final class LeadershipTransfer {
     }
 
     public int doWork(long nowNs) {
+        if (requested) {
+            health.onStopping();
+        }
         if (!raft.isLeader()) {
             lostSinceNs = 0;
             return 0;
         }
+        lingerUntilNs = nowNs + lingerNs;
         if (state.isFenced()) {
             changes.onTransfer("the leader is fenced", nowNs);
             return giveUp(nowNs);
@@ -82,7 +96,7 @@ public final class LeadershipTransfer {
         if (requested) {
             hasHandedOver = true;
             changes.onTransfer("the leader is shutting down", nowNs);
-            return transferTo(successor(false));
+            return transferTo(successor());
         }
         return handOverIfUnfit(nowNs);
     }
@@ -100,11 +114,11 @@ public final class LeadershipTransfer {
         if (lostSinceNs == 0) {
             lostSinceNs = nowNs;
         }
-        if (nowNs - lostSinceNs >= patienceNs || (raft.transferTarget() == 0 && successor(false) == 0)) {
+        if (nowNs - lostSinceNs >= patienceNs || (raft.transferTarget() == 0 && successor() == 0)) {
             raft.stepDown();
             return 1;
         }
-        return raft.transferTarget() == 0 ? transferTo(successor(false)) : 0;
+        return raft.transferTarget() == 0 ? transferTo(successor()) : 0;
     }
 
     private int handOverIfUnfit(long nowNs) {
@@ -112,8 +126,8 @@ public final class LeadershipTransfer {
         if (reason == null || nowNs - nextNs < 0) {
             return 0;
         }
-        long successor = successor(true);
-        if (successor == 0) {
+        long successor = successor();
+        if (successor == 0 || !raft.isFit(successor)) {
             nextNs = nowNs + RETRY_NS;
             return 0;
         }
@@ -127,24 +141,8 @@ public final class LeadershipTransfer {
         return transferTo(successor);
     }
 
-    /** The voter that is within reach and has got furthest, one that is fit before all others; 0 if there is none. */
-    private long successor(boolean mustBeFit) {
-        Membership membership = raft.membership();
-        long best = 0;
-        long bestMatch = -1;
-        boolean bestIsFit = false;
-        for (long memberId : membership.voters()) {
-            boolean isFit = raft.isFit(memberId);
-            if (memberId == raft.memberId() || !peers.isConnected(memberId) || (mustBeFit && !isFit)) {
-                continue;
-            }
-            long match = raft.matchIndex(memberId);
-            if ((isFit && !bestIsFit) || (isFit == bestIsFit && match > bestMatch)) {
-                best = memberId;
-                bestMatch = match;
-                bestIsFit = isFit;
-            }
-        }
-        return best;
+    private long successor() {
+        long memberId = raft.successor();
+        return peers.isConnected(memberId) ? memberId : 0;
     }
 }

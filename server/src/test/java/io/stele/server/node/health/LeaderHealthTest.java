@@ -73,6 +73,23 @@ final class LeaderHealthTest {
     }
 
     @Test
+    void shouldLeadOnWhenItsCyclesAreLongBecauseItWorks() {
+        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+            SimCluster.Member leader = cluster.leader();
+            while (cluster.nowNs < LeaderHealth.WARM_UP_NS) {
+                cluster.round();
+            }
+            for (int i = 0; i < 2 * LeaderHealth.STALLS_MAX; i++) {
+                leader.standsStillUntilNs = cluster.nowNs + TimeUnit.MILLISECONDS.toNanos(30);
+                leader.cpuNs += TimeUnit.MILLISECONDS.toNanos(25);
+                cluster.rounds(100);
+            }
+            assertEquals(0, leader.node.nodeAgent().handOverCount());
+            assertSame(leader, cluster.leader());
+        }
+    }
+
+    @Test
     void shouldLeaveTheElectionToOthersWhenItsDiskIsSlow() {
         try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
             SimCluster.Member leader = cluster.leader();
