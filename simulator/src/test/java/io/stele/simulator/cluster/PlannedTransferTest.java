@@ -1,0 +1,217 @@
+package io.stele.simulator.cluster;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.server.cli.LogSetup;
+import io.stele.server.node.request.MemberRequests;
+import io.stele.simulator.Decision;
+import io.stele.simulator.Dice;
+import io.stele.simulator.check.Answer;
+import io.stele.simulator.workload.Call;
+import io.stele.simulator.workload.RequestWriter;
+import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.codec.MemberChangeRequestEncoder;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.MoveLeaderRequestEncoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.agrona.ExpandableArrayBuffer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * On a healthy network, a planned leadership transfer fails no request at any member. The simulator's other checks run
+ * too, so a request that is applied twice or answered wrongly is found as well. {@code -Dtransfer.seeds=N} runs more.
+ */
+@Tag("slow")
+class PlannedTransferTest {
+    private static final int SEEDS = Integer.getInteger("transfer.seeds", 12);
+
+    /** With a shorter timeout, the simulated disks alone would cause elections. */
+    private static final int ELECTION_MS_MIN = 400;
+
+    private static final long PATIENCE_NS = 20 * SimTime.SECOND_NS;
+    private static final long LOAD_NS = 40 * SimTime.MS_NS;
+    private static final int CALLS_MIN = 30;
+
+    enum Cause {
+        SHUTDOWN,
+        MOVE_LEADER,
+        REMOVAL_VIA_LEADER,
+        REMOVAL_VIA_FOLLOWER
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldFailNoRequest(Cause cause) {
+        LogSetup.level("off");
+        long seed = ClusterSimulation.FIRST_SEED_WITH_ALL;
+        for (int runs = 0; runs < SEEDS; seed++) {
+            Dice dice = new Dice(seed);
+            ClusterOptions options = new ClusterOptions(dice);
+            if (options.memberCount > 1 && options.electionMs >= ELECTION_MS_MIN) {
+                runs++;
+                try {
+                    new Run(new ClusterWorld(dice, options, ClusterPorts.HONEST, null)).check(cause);
+                } catch (RuntimeException | AssertionError e) {
+                    throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+                }
+            }
+        }
+    }
+
+    private static final class Run {
+        private final ClusterWorld world;
+        private final SplittableRandom random;
+        private final List<ClusterClient> clients = new ArrayList<>();
+        private final List<Call> calls = new ArrayList<>();
+        private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+        private final MessageHeaderEncoder header = new MessageHeaderEncoder();
+
+        /** A removed member applies nothing more, so it can forward writes but cannot serve reads. */
+        private SimMember removed;
+
+        private SimMember stopping;
+
+        Run(ClusterWorld world) {
+            this.world = world;
+            random = world.dice.stream(Decision.ADMIN, 0, 0);
+        }
+
+        void check(Cause cause) {
+            start();
+            SimMember leader = world.leader();
+            List<SimMember> followers = world.up();
+            followers.remove(leader);
+            SimMember follower = followers.get(random.nextInt(followers.size()));
+            removed = cause == Cause.REMOVAL_VIA_LEADER || cause == Cause.REMOVAL_VIA_FOLLOWER ? leader : null;
+            load(1 + random.nextLong(LOAD_NS));
+
+            switch (cause) {
+                case SHUTDOWN -> shutDown(leader);
+                case MOVE_LEADER -> ask(leader, moveLeader(follower));
+                case REMOVAL_VIA_LEADER -> ask(leader, remove(leader));
+                case REMOVAL_VIA_FOLLOWER -> ask(follower, remove(leader));
+            }
+            long deadlineNs = world.time.nanoTime() + PATIENCE_NS;
+            while (world.leader() == null || world.leader() == leader) {
+                assertTrue(world.time.nanoTime() < deadlineNs, "no successor");
+                load(SimTime.MS_NS);
+            }
+            load(LOAD_NS);
+            world.runUntil("answers", PATIENCE_NS, () -> clients.stream().allMatch(ClusterClient::isQuiet));
+
+            assertNotSame(leader, world.leader());
+            assertTrue(calls.size() >= CALLS_MIN, "calls: " + calls.size());
+            for (Call call : calls) {
+                assertEquals(Call.Outcome.ANSWERED, call.outcome, call.toString());
+                assertNull(Answer.errorText(call.frames.get(0)), call.toString());
+            }
+            world.answers.checkHistories();
+        }
+
+        private void start() {
+            world.isPeaceful = true;
+            world.weather.clear();
+            world.clients.forEach(ClusterClient::stop);
+            world.watchers.forEach(WatchClient::settle);
+            world.holders.forEach(LeaseClient::settle);
+            world.writers.forEach(OnceClient::settle);
+            world.members.forEach(SimMember::boot);
+            world.runUntil(
+                    "readiness",
+                    PATIENCE_NS,
+                    () -> world.members.stream()
+                            .allMatch(member -> member.node().status().ready()));
+            world.runTo(
+                    world.time.nanoTime() + 6 * SimTime.SECOND_NS); // the strict reconfiguration check waits for 5 s
+            for (SimMember member : world.members) {
+                ClusterClient client = new ClusterClient(world, 100 + member.number);
+                client.stop();
+                client.connect(member);
+                clients.add(client);
+            }
+        }
+
+        /** Sends puts and linearizable reads to random members, without waiting for the replies. */
+        private void load(long durationNs) {
+            long endNs = world.time.nanoTime() + durationNs;
+            while (world.time.nanoTime() < endNs) {
+                ClusterClient client = clients.get(random.nextInt(clients.size()));
+                if (client.member() != null && client.member() != stopping && hasRoom(client)) {
+                    byte[] key = ("t" + random.nextInt(200)).getBytes(US_ASCII);
+                    byte[] value = new byte[random.nextInt(600)];
+                    random.nextBytes(value);
+                    boolean reads = client.member() != removed && random.nextInt(4) == 0;
+                    calls.add(client.send(id -> reads
+                            ? new Call(id, new RequestWriter().get(id, key).take(), "get at " + client.member())
+                            : new Call(
+                                    id,
+                                    new RequestWriter()
+                                            .put(id, key, value, 0, 0)
+                                            .take(),
+                                    "put at " + client.member())));
+                }
+                world.runTo(world.time.nanoTime() + ClusterOptions.around(random, SimTime.MS_NS / 2));
+            }
+        }
+
+        /** A simulated connection takes a limited number of unanswered requests. */
+        private boolean hasRoom(ClusterClient client) {
+            String suffix = " at " + client.member();
+            return calls.stream()
+                            .filter(call -> call.outcome == Call.Outcome.WAITING && call.text.endsWith(suffix))
+                            .count()
+                    < 32;
+        }
+
+        /** What the server does on SIGTERM: transfer leadership, let the clients leave, close. */
+        private void shutDown(SimMember leader) {
+            leader.node().handOver();
+            leader.wake(world.time.nanoTime());
+            long deadlineNs = world.time.nanoTime() + PATIENCE_NS;
+            while (leader.node().status().leads()) {
+                assertTrue(world.time.nanoTime() < deadlineNs, "the transfer does not end");
+                load(SimTime.MS_NS);
+            }
+            stopping = leader;
+            while (!clients.get(leader.number).isQuiet()) {
+                assertTrue(world.time.nanoTime() < deadlineNs, "the leader's own client gets no answer");
+                load(SimTime.MS_NS);
+            }
+            leader.close();
+        }
+
+        private int moveLeader(SimMember target) {
+            MoveLeaderRequestEncoder request = new MoveLeaderRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+            return request.correlationId(1L << 50).targetId(target.memberId()).limit();
+        }
+
+        private int remove(SimMember member) {
+            MemberChangeRequestEncoder request = new MemberChangeRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
+            request.correlationId(1L << 50).memberId(member.memberId()).operation((short) MemberRequests.REMOVE);
+            return request.name("").peerUrls("").clientUrls("").limit();
+        }
+
+        private void ask(SimMember member, int length) {
+            SimClient connection = member.connect();
+            connection.send(buffer, 0, length);
+            member.wake(world.time.nanoTime());
+            long deadlineNs = world.time.nanoTime() + PATIENCE_NS;
+            byte[] reply = null;
+            while (reply == null && world.time.nanoTime() < deadlineNs) {
+                load(SimTime.MS_NS);
+                reply = connection.receive();
+            }
+            assertNotNull(reply, "the administrator's request");
+            assertNull(Answer.errorText(reply), "the administrator's request");
+        }
+    }
+}
