@@ -107,15 +107,17 @@ final class ServerTls implements ReloadListener, AutoCloseable {
         TlsSettings settings = config.clientTls();
         return load(
                 "client",
+                TlsProvider.NATIVE,
                 settings.certFile() == null
                         ? selfSigned(config, "client", urls, settings).build()
                         : settings);
     }
 
+    /** Peer TLS carries no log entries, so it uses the provider that takes every kind of certificate. */
     private TlsContext openPeer(ServerConfig config) {
         TlsSettings settings = config.peerTls();
         if (settings.certFile() != null) {
-            return load("peer", settings);
+            return load("peer", TlsProvider.JDK, settings);
         }
         if (settings.requiresClientCertificate()) {
             LOG.warn("members are not authenticated: --peer-auto-tls overrides --peer-client-cert-auth and"
@@ -123,6 +125,7 @@ final class ServerTls implements ReloadListener, AutoCloseable {
         }
         return load(
                 "peer",
+                TlsProvider.JDK,
                 selfSigned(config, "peer", config.cluster().advertisePeerUrls(), settings)
                         .trustedCaFile(null)
                         .clientCertAuth(false)
@@ -140,8 +143,8 @@ final class ServerTls implements ReloadListener, AutoCloseable {
                 .certificate(certificate.files().certFile(), certificate.files().keyFile());
     }
 
-    private TlsContext load(String use, TlsSettings settings) {
-        TlsContext context = TlsContext.forServer(settings, this);
+    private TlsContext load(String use, TlsProvider provider, TlsSettings settings) {
+        TlsContext context = TlsContext.forServer(settings, provider, this);
         contexts.add(context);
         LOG.info(
                 "{} TLS: certificate {}, valid until {}; mutual TLS {}; provider {}",

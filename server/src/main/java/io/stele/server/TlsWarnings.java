@@ -36,7 +36,7 @@ final class TlsWarnings {
         }
         if (tls.clientCertAuth() && tls.trustedCaFile() == null) {
             warnings.add(prefix + "client-cert-auth is set without " + prefix
-                    + "trusted-ca-file: every CA in the JVM's trust store is accepted");
+                    + "trusted-ca-file: every CA that the system trusts is accepted");
         }
         if (tls.crlFile() != null && !tls.requiresClientCertificate()) {
             warnings.add(

@@ -150,7 +150,7 @@ final class TlsHandshake extends ChannelDuplexHandler {
         }
         state = State.NEGOTIATING;
         try {
-            SslHandler handler = point.security().tls().newServerHandler(channel.alloc());
+            SslHandler handler = point.security().tls().newServerHandler(channel.alloc(), address, queued.peek());
             handler.setHandshakeTimeoutMillis(0);
             channel.pipeline().addAfter(context.name(), null, new HeldReads()).addAfter(context.name(), null, handler);
         } catch (TlsException e) {

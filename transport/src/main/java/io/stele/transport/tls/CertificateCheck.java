@@ -4,7 +4,6 @@ import io.netty.handler.ssl.OpenSslCertificateException;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.ResumableX509ExtendedTrustManager;
 import java.net.Socket;
-import java.security.GeneralSecurityException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateException;
@@ -43,20 +42,11 @@ final class CertificateCheck extends X509ExtendedTrustManager implements Resumab
         Stream<X509Certificate> issuers =
                 authorities.get().certificates().stream().filter(ca -> isListed(lists, ca));
         return chain.stream().anyMatch(each -> isListed(lists, each))
-                || issuers.anyMatch(ca -> chain.stream().anyMatch(each -> isSignedBy(each, ca)));
+                || issuers.anyMatch(ca -> chain.stream().anyMatch(each -> Certificates.isSignedBy(each, ca)));
     }
 
     private static boolean isListed(List<X509CRL> lists, X509Certificate certificate) {
         return lists.stream().anyMatch(list -> list.isRevoked(certificate));
-    }
-
-    private static boolean isSignedBy(X509Certificate certificate, X509Certificate ca) {
-        try {
-            certificate.verify(ca.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException e) {
-            return false;
-        }
     }
 
     private void check(X509Certificate[] chain, boolean isClient) throws CertificateException {

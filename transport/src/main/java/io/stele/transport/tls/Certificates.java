@@ -1,14 +1,15 @@
 package io.stele.transport.tls;
 
 import io.netty.util.NetUtil;
+import io.stele.transport.tls.GeneralName.Kind;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.security.cert.CertificateParsingException;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
@@ -17,9 +18,6 @@ import javax.naming.ldap.Rdn;
 
 /** The names and dates in a certificate. As in etcd, only subject alternative names identify a host, never the CN. */
 public final class Certificates {
-    private static final int DNS_NAME = 2;
-    private static final int IP_ADDRESS = 7;
-
     private Certificates() {}
 
     /** The subject's most specific common name; empty if it has none. */
@@ -42,37 +40,45 @@ public final class Certificates {
     public static boolean isValidFor(X509Certificate certificate, String host) {
         InetAddress address = NetUtil.createInetAddressFromIpAddressString(host);
         if (address != null) {
-            return names(certificate, IP_ADDRESS).stream()
+            return names(certificate, Kind.IP).stream()
                     .map(NetUtil::createInetAddressFromIpAddressString)
                     .anyMatch(address::equals);
         }
         String name = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
         int dot = name.indexOf('.');
         String wildcard = dot > 0 ? "*" + name.substring(dot) : name;
-        return names(certificate, DNS_NAME).stream()
+        return names(certificate, Kind.DNS).stream()
                 .anyMatch(each -> each.equalsIgnoreCase(name) || each.equalsIgnoreCase(wildcard));
     }
 
     /**
      * etcd's check of a connecting peer: its certificate names no host at all, or the address that it connects from, or
-     * a DNS name of that address. May block on DNS.
+     * any DNS name of that address. May block on DNS.
      */
     public static boolean coversRemoteAddress(X509Certificate certificate, InetAddress remote) {
         if (hosts(certificate).isEmpty() || isValidFor(certificate, remote.getHostAddress())) {
             return true;
         }
-        List<String> names = names(certificate, DNS_NAME);
+        List<String> names = names(certificate, Kind.DNS);
         if (names.stream().anyMatch(name -> !name.startsWith("*.") && resolvesTo(name, remote))) {
             return true;
         }
+        return !names.isEmpty()
+                && (AddressNames.of(remote).stream().anyMatch(each -> covers(names, each))
+                        || covers(names, remote.getCanonicalHostName()));
+    }
+
+    /** As in etcd, a wildcard here stands for any number of labels. */
+    static boolean covers(List<String> names, String reverseName) {
+        String host = reverseName.replaceFirst("\\.$", "").toLowerCase(Locale.ROOT);
         return names.stream()
-                .filter(name -> name.startsWith("*."))
-                .anyMatch(name -> remote.getCanonicalHostName().endsWith(name.substring(1)));
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .anyMatch(name -> name.startsWith("*.") ? host.endsWith(name.substring(1)) : host.equals(name));
     }
 
     /** The DNS names and IP addresses that the certificate is valid for. */
     public static List<String> hosts(X509Certificate certificate) {
-        return Stream.concat(names(certificate, DNS_NAME).stream(), names(certificate, IP_ADDRESS).stream())
+        return Stream.concat(names(certificate, Kind.DNS).stream(), names(certificate, Kind.IP).stream())
                 .toList();
     }
 
@@ -100,17 +106,19 @@ public final class Certificates {
         }
     }
 
-    private static List<String> names(X509Certificate certificate, int type) {
+    static boolean isSignedBy(X509Certificate certificate, X509Certificate ca) {
         try {
-            Collection<List<?>> names = certificate.getSubjectAlternativeNames();
-            return names == null
-                    ? List.of()
-                    : names.stream()
-                            .filter(name -> name.get(0).equals(type))
-                            .map(name -> (String) name.get(1))
-                            .toList();
-        } catch (CertificateParsingException e) {
-            throw new TlsException("cannot read the subject alternative names of " + describe(certificate), e);
+            certificate.verify(ca.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
         }
+    }
+
+    private static List<String> names(X509Certificate certificate, Kind kind) {
+        return GeneralName.alternativeNames(certificate).stream()
+                .filter(name -> name.kind() == kind)
+                .map(GeneralName::text)
+                .toList();
     }
 }

@@ -9,10 +9,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
-import java.security.PublicKey;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.ECKey;
-import java.security.interfaces.RSAKey;
 import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
@@ -21,7 +18,6 @@ import javax.net.ssl.SSLException;
 final class NettyContexts {
     private static final int SESSIONS_MAX = 256;
     private static final int SESSION_SECONDS = 300;
-    private static final int NATIVE_CURVE_BITS_MAX = 384;
 
     private final TlsSettings settings;
     private final CipherPolicy policy;
@@ -30,6 +26,7 @@ final class NettyContexts {
     private final Identity clientIdentity;
     private final boolean isNative;
     private SslContext server;
+    private SslContext jdkServer;
     private SslContext client;
 
     /** The identities may be null. {@code known}: all own and CA certificates. */
@@ -46,7 +43,7 @@ final class NettyContexts {
         this.clientIdentity = clientIdentity;
         policy = CipherPolicy.of(settings);
         isNative = provider == TlsProvider.NATIVE
-                && known.stream().allMatch(NettyContexts::hasNativeKeyType)
+                && known.stream().allMatch(ProviderChoice::suitsNative)
                 && OpenSsl.isAvailable()
                 && !policy.configurableSuites().isEmpty()
                 && policy.configurableSuites().stream().allMatch(OpenSsl::isCipherSuiteAvailable);
@@ -59,37 +56,56 @@ final class NettyContexts {
     /** Prefers HTTP/1.1, which curl and browsers offer beside HTTP/2: the gateway serves only gRPC over HTTP/2. */
     synchronized SslContext server() {
         if (server == null) {
-            server = build(SslContextBuilder.forServer(keys(serverIdentity))
-                    .clientAuth(settings.requiresClientCertificate() ? ClientAuth.REQUIRE : ClientAuth.NONE)
-                    .applicationProtocolConfig(alpn("http/1.1", "h2")));
+            server = buildServer(isNative);
         }
         return server;
     }
 
+    /** For the clients that BoringSSL cannot serve. */
+    synchronized SslContext jdkServer() {
+        if (jdkServer == null) {
+            jdkServer = buildServer(false);
+        }
+        return jdkServer;
+    }
+
     synchronized SslContext client() {
         if (client == null) {
-            client = build(clientBuilder());
+            SslContextBuilder builder = clientBuilder();
+            if (clientIdentity != null
+                    && !ProviderChoice.suitsNative(clientIdentity.chain().get(0))) {
+                builder.applicationProtocolConfig(alpn(ProviderChoice.JDK_REQUEST));
+            }
+            client = build(builder, isNative);
         }
         return client;
     }
 
     SslContext http2Client() {
-        return build(clientBuilder().applicationProtocolConfig(alpn("h2")));
+        return build(clientBuilder().applicationProtocolConfig(alpn("h2")), isNative);
+    }
+
+    private SslContext buildServer(boolean useNative) {
+        return build(
+                SslContextBuilder.forServer(keys(serverIdentity, useNative))
+                        .clientAuth(settings.requiresClientCertificate() ? ClientAuth.REQUIRE : ClientAuth.NONE)
+                        .applicationProtocolConfig(alpn("http/1.1", "h2")),
+                useNative);
     }
 
     private SslContextBuilder clientBuilder() {
         SslContextBuilder builder = SslContextBuilder.forClient();
-        return clientIdentity == null ? builder : builder.keyManager(keys(clientIdentity));
+        return clientIdentity == null ? builder : builder.keyManager(keys(clientIdentity, isNative));
     }
 
-    private KeyManagerFactory keys(Identity identity) {
+    private static KeyManagerFactory keys(Identity identity, boolean useNative) {
         KeyManagerFactory keys = new KeyManagerFactoryWrapper(identity);
-        return isNative ? new OpenSslCachingX509KeyManagerFactory(keys) : keys;
+        return useNative ? new OpenSslCachingX509KeyManagerFactory(keys) : keys;
     }
 
-    private SslContext build(SslContextBuilder builder) {
+    private SslContext build(SslContextBuilder builder, boolean useNative) {
         try {
-            return builder.sslProvider(isNative ? SslProvider.OPENSSL : SslProvider.JDK)
+            return builder.sslProvider(useNative ? SslProvider.OPENSSL : SslProvider.JDK)
                     .trustManager(check)
                     .protocols(policy.protocols())
                     .ciphers(policy.suites(), SupportedCipherSuiteFilter.INSTANCE)
@@ -107,12 +123,5 @@ final class NettyContexts {
                 ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
                 ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                 protocols);
-    }
-
-    /** BoringSSL, as Netty configures it, verifies neither Ed25519 nor P-521 signatures. */
-    private static boolean hasNativeKeyType(X509Certificate certificate) {
-        PublicKey key = certificate.getPublicKey();
-        return key instanceof RSAKey
-                || (key instanceof ECKey ec && ec.getParams().getOrder().bitLength() <= NATIVE_CURVE_BITS_MAX);
     }
 }

@@ -61,6 +61,23 @@ public final class Pem {
                 .toList();
     }
 
+    /** Skips what cannot be read: the system's CA directories hold keys and other files, too. */
+    static List<X509Certificate> readableCertificates(Path file) {
+        List<X509Certificate> found = new ArrayList<>();
+        skipIfUnreadable(() -> blocks(file, read(file)).stream()
+                .filter(block -> block.type().equals("CERTIFICATE"))
+                .forEach(block -> skipIfUnreadable(() -> found.add(certificate(block)))));
+        return found;
+    }
+
+    private static void skipIfUnreadable(Runnable reading) {
+        try {
+            reading.run();
+        } catch (TlsException e) {
+            System.getLogger(Pem.class.getName()).log(System.Logger.Level.DEBUG, "skipping a system CA", e);
+        }
+    }
+
     /** The first private key of a file: RSA, ECDSA or Ed25519, in PKCS#1, SEC1 or PKCS#8. */
     public static PrivateKey privateKey(Path file) {
         Block block = select(file, blocks(file, read(file)), "private key", type -> type.endsWith("PRIVATE KEY"))

@@ -1,9 +1,11 @@
 package io.stele.transport.tls;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -35,18 +37,19 @@ public final class TlsContext {
     private final WatchedFiles<TrustedAuthorities> authorities;
     private final WatchedFiles<List<X509CRL>> revocations;
     private final CertificateCheck check;
+    private final ProviderChoice choice = new ProviderChoice();
     private final List<Runnable> revocationListeners = new CopyOnWriteArrayList<>();
     /** Null while the files are loaded for the first time. */
     private volatile NettyContexts contexts;
 
-    private TlsContext(TlsSettings settings, TlsProvider provider, ReloadListener listener) {
+    private TlsContext(TlsSettings settings, TlsProvider provider, boolean isMember, ReloadListener listener) {
         this.settings = settings;
         this.provider = provider;
         Path caFile = settings.trustedCaFile();
         Path crlFile = settings.crlFile();
         identity = watchIdentity(settings.certFile(), settings.keyFile(), listener);
         clientIdentity = watchIdentity(settings.clientCertFile(), settings.clientKeyFile(), listener);
-        authorities = new WatchedFiles<>(present(caFile), () -> loadAuthorities(caFile), listener);
+        authorities = new WatchedFiles<>(present(caFile), () -> loadAuthorities(caFile, isMember), listener);
         revocations = new WatchedFiles<>(
                 present(crlFile), () -> crlFile == null ? List.of() : Pem.revocationLists(crlFile), listener);
         check = new CertificateCheck(settings, authorities::value, revocations::value);
@@ -62,6 +65,7 @@ public final class TlsContext {
         return new TlsContext(
                 settings,
                 provider,
+                false,
                 (files, cause) -> System.getLogger(TlsContext.class.getName())
                         .log(System.Logger.Level.WARNING, "keeping the previous TLS files: " + cause));
     }
@@ -77,7 +81,7 @@ public final class TlsContext {
         }
         // Renegotiation would run a handshake on the node thread. BoringSSL refuses it; the JDK has only this switch.
         System.getProperties().putIfAbsent(REJECT_RENEGOTIATION, "true");
-        TlsContext context = new TlsContext(settings, provider, listener);
+        TlsContext context = new TlsContext(settings, provider, true, listener);
         context.contexts.server();
         return context;
     }
@@ -86,7 +90,7 @@ public final class TlsContext {
         return settings;
     }
 
-    /** The provider that new connections really use. */
+    /** The provider that new connections use, except those of clients that only the JDK can serve. */
     public TlsProvider provider() {
         return contexts.isNative() ? TlsProvider.NATIVE : TlsProvider.JDK;
     }
@@ -94,6 +98,34 @@ public final class TlsContext {
     public SslHandler newServerHandler(ByteBufAllocator allocator) {
         reload();
         return contexts.server().newHandler(allocator);
+    }
+
+    /** Takes every client certificate that etcd does. {@code hello}: the client's first bytes, which stay unread. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the caller handles the result of the handshake
+    public SslHandler newServerHandler(ByteBufAllocator allocator, InetAddress client, ByteBuf hello) {
+        reload();
+        NettyContexts current = contexts;
+        if (!current.isNative() || !settings.requiresClientCertificate()) {
+            return current.server().newHandler(allocator);
+        }
+        if (ProviderChoice.asksForJdk(hello)) {
+            return current.jdkServer().newHandler(allocator);
+        }
+        boolean isJdk = choice.needsJdk(client);
+        SslHandler handler = (isJdk ? current.jdkServer() : current.server()).newHandler(allocator);
+        handler.handshakeFuture().addListener(result -> {
+            if (isJdk) {
+                choice.onJdkHandshake(
+                        client,
+                        result.isSuccess()
+                                ? (X509Certificate)
+                                        handler.engine().getSession().getPeerCertificates()[0]
+                                : null);
+            } else if (!result.isSuccess()) {
+                choice.onNativeFailure(client);
+            }
+        });
+        return handler;
     }
 
     /** Verifies that the server's certificate is valid for {@code host}. */
@@ -205,8 +237,8 @@ public final class TlsContext {
         return loaded;
     }
 
-    private TrustedAuthorities loadAuthorities(Path file) {
-        TrustedAuthorities loaded = new TrustedAuthorities(file);
+    private TrustedAuthorities loadAuthorities(Path file, boolean isMember) {
+        TrustedAuthorities loaded = isMember ? TrustedAuthorities.ofMember(file) : new TrustedAuthorities(file);
         requireValidReplacement(file, loaded.certificates());
         return loaded;
     }

@@ -11,6 +11,7 @@ import javax.net.ssl.SSLException;
 public final class TlsFailures {
     private static final int TEXT_LENGTH_MAX = 600;
     private static final String NOT_TLS = "the remote end does not use TLS on this port: use an http:// URL";
+    private static final String NEXT_ATTEMPT = ", which BoringSSL cannot use; the JDK's TLS serves a client's retry";
 
     private record Cause(Pattern symptom, String text) {
         Cause(String symptom, String text) {
@@ -20,7 +21,11 @@ public final class TlsFailures {
 
     /** The first match counts. */
     private static final List<Cause> CAUSES = List.of(
-            new Cause("PEER_DID_NOT_RETURN_A_CERT|Empty client certificate", "the client sent no certificate"),
+            new Cause("Empty client certificate", "the client sent no certificate"),
+            new Cause(
+                    "PEER_DID_NOT_RETURN_A_CERT",
+                    "the client has no certificate, or one with an Ed25519 or P-521 key" + NEXT_ATTEMPT),
+            new Cause("KEY_USAGE_BIT_INCORRECT", "the certificate's keyUsage lacks digitalSignature" + NEXT_ATTEMPT),
             new Cause("alert.*certificate_required", "the server requires a client certificate"),
             new Cause(
                     "alert.*certificate_expired", "the remote end rejected our certificate: expired or not yet valid"),

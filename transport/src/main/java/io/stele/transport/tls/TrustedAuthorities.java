@@ -1,99 +1,74 @@
 package io.stele.transport.tls;
 
-import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.SignatureException;
 import java.security.cert.CertPathBuilderException;
-import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
-import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.Objects;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
+import java.util.function.Supplier;
 import javax.security.auth.x500.X500Principal;
 
-/** The CA certificates that chains are validated against. Unlike the JDK alone, it stops trusting an expired CA. */
+/** The CA certificates that chains are validated against. */
 final class TrustedAuthorities {
     private final List<X509Certificate> certificates;
     private final String source;
-    private List<X509Certificate> valid;
-    private X509TrustManager validator;
+    private final Supplier<List<X509Certificate>> loader;
+    private List<X509Certificate> trusted;
 
-    /** {@code file}: null for the JVM's trust store, which is loaded on first use. */
+    /** {@code file}: null for the JVM's trust store. */
     TrustedAuthorities(Path file) {
-        certificates = file == null ? List.of() : Pem.certificates(file);
-        source = file == null ? "the JVM's trust store (no CA file is set)" : file.toString();
+        this(file, "the JVM's trust store", DefaultAuthorities::ofJvm);
     }
 
-    /** Empty for the JVM's trust store. */
+    /** Without a file, the defaults are loaded on first use. */
+    private TrustedAuthorities(Path file, String defaultSource, Supplier<List<X509Certificate>> defaults) {
+        certificates = file == null ? List.of() : Pem.certificates(file);
+        source = file == null ? defaultSource + " (no CA file is set)" : file.toString();
+        loader = file == null ? defaults : this::certificates;
+    }
+
+    /** {@code file}: null for the host's CAs, as in etcd. */
+    static TrustedAuthorities ofMember(Path file) {
+        return new TrustedAuthorities(file, "the system's CAs", () -> DefaultAuthorities.ofHost(System.getenv()));
+    }
+
+    /** Empty without a CA file. */
     List<X509Certificate> certificates() {
         return certificates;
     }
 
-    /** Validates the path from a leaf to one of the CAs, and that the leaf is for clients or for servers. */
+    /** Validates the path from a leaf to one of the CAs, and that it is for clients or for servers. */
     void validate(X509Certificate[] chain, boolean isClient) throws CertificateException {
+        String name = Certificates.describe(chain[0]);
+        PathSearch search;
         try {
-            if (isClient) {
-                validator().checkClientTrusted(chain, "UNKNOWN");
-            } else {
-                validator().checkServerTrusted(chain, "UNKNOWN");
+            search = new PathSearch(trusted(), List.of(chain), isClient);
+            if (search.find()) {
+                return;
             }
-        } catch (GeneralSecurityException | IOException e) {
-            throw new CertificateException(Certificates.describe(chain[0]) + " " + explain(chain, e), e);
+        } catch (TlsException e) {
+            throw new CertificateException(name + " is not trusted: " + e.getMessage(), e);
         }
-    }
-
-    static boolean isUnknownAuthority(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof CertPathBuilderException
-                    || cause instanceof SignatureException
-                    || (cause instanceof CertPathValidatorException invalid
-                            && invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR)) {
-                return true;
-            }
+        if (search.problem() != null) {
+            throw new CertificateException(name + " is not trusted: " + search.problem());
         }
-        return false;
-    }
-
-    private String explain(X509Certificate[] chain, Exception failure) {
         X500Principal issuer = chain[chain.length - 1].getIssuerX500Principal();
-        List<X509Certificate> named = certificates.stream()
-                .filter(ca -> ca.getSubjectX500Principal().equals(issuer))
-                .toList();
-        if (!named.isEmpty()
-                && named.stream().map(Certificates::validityProblem).allMatch(Objects::nonNull)) {
-            return "is not trusted: CA " + Certificates.validityProblem(named.get(0));
-        }
-        if (isUnknownAuthority(failure)) {
-            return "is signed by an unknown authority: "
-                    + (named.isEmpty() ? "its issuer" : "the key of its issuer") + " \"" + issuer.getName()
-                    + "\" is not in " + source;
-        }
-        return "is not trusted: " + failure.getMessage();
+        boolean isNamed =
+                trusted().stream().anyMatch(ca -> ca.getSubjectX500Principal().equals(issuer));
+        throw new CertificateException(
+                name + " is signed by an unknown authority: " + (isNamed ? "the key of its issuer" : "its issuer")
+                        + " \"" + issuer.getName() + "\" is not in " + source,
+                new CertPathBuilderException("no path to a trusted CA"));
     }
 
-    private synchronized X509TrustManager validator() throws GeneralSecurityException, IOException {
-        List<X509Certificate> validNow = certificates.stream()
-                .filter(ca -> Certificates.validityProblem(ca) == null)
-                .toList();
-        if (validNow.isEmpty() && !certificates.isEmpty()) {
-            throw new CertificateException("no CA certificate in " + source + " is valid now");
+    static boolean isUnknownAuthority(CertificateException failure) {
+        return failure.getCause() instanceof CertPathBuilderException;
+    }
+
+    private synchronized List<X509Certificate> trusted() {
+        if (trusted == null) {
+            trusted = loader.get();
         }
-        if (!validNow.equals(valid)) {
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            store.load(null, null);
-            for (X509Certificate ca : validNow) {
-                store.setCertificateEntry("ca" + store.size(), ca);
-            }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-            factory.init(certificates.isEmpty() ? null : store);
-            validator = (X509TrustManager) factory.getTrustManagers()[0];
-            valid = validNow;
-        }
-        return validator;
+        return trusted;
     }
 }

@@ -119,8 +119,7 @@ class TlsListenerTest {
         assertRejected(as(expired), "expired", "expired at 2020-01-01");
         assertRejected(as(other.issue("alice")), "unknown authority", "unknown authority: its issuer \"CN=other");
         assertRejected(as(ca.issue("bob\nWARN")), "rejected our certificate", "CN=bob?WARN");
-        assertRejected(
-                client(TlsSettings.builder().trustedCaFile(ca.certFile())), "certificate", "sent no certificate");
+        assertRejected(client(TlsSettings.builder().trustedCaFile(ca.certFile())), "certificate", "no certificate");
         assertRejected(client(other.settings(alice)), "unknown authority", "rejected our certificate");
         assertRejected(client(ca.settings(alice).serverName("db")), "not valid for db", "rejected our certificate");
         assertRejected(null, "requires TLS", "plaintext to a TLS port");
