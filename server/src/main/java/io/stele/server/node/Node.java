@@ -87,7 +87,8 @@ public final class Node implements AutoCloseable {
         nodeAgent = new NodeAgent(
                 new Owners(config, time, log, state, peers, pipeline, diagnostics),
                 superblock,
-                new SnapshotReceiver(log, state, peers, checkpointAgent, spaceAgent, storage.exchange()),
+                new SnapshotReceiver(
+                        log, state, peers, checkpointAgent, spaceAgent, storage.exchange(), counters.snapshots()),
                 context.cpuClock);
     }
 

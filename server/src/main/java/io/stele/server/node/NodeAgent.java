@@ -86,7 +86,8 @@ public final class NodeAgent implements Agent {
         diagnostics = owners.diagnostics();
 
         long nowNs = time.advance();
-        SnapshotSenders snapshots = new SnapshotSenders(config, log, state, peers, nowNs);
+        SnapshotSenders snapshots = new SnapshotSenders(
+                config, log, state, peers, diagnostics.counters().snapshots(), nowNs);
         sender = new RaftSender(
                 log, state, peers, snapshots, diagnostics.counters().roundTrips());
         applier = new Applier(log, state, pipeline.completions(), time, diagnostics, this::yieldBetweenLongSteps);

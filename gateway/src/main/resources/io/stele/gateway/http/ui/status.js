@@ -126,6 +126,16 @@ function renderMembers(data) {
     [...data.members].sort((a, b) => a.name.localeCompare(b.name)).map(member => memberRow(data, member))));
 }
 
+function renderSnapshots(data) {
+  byId('snapshots-card').hidden = data.snapshots.length === 0;
+  fill('snapshots', table(['Transfer', 'Progress', 'Rate', 'Running for'], data.snapshots.map(snapshot => [
+    `${snapshot.outgoing ? 'to' : 'from'} ${snapshot.peer}`,
+    bytes(snapshot.bytes) + (snapshot.outgoing ? ` of at most ${bytes(snapshot.bytesMax)}` : ''),
+    `${bytes(snapshot.bytesPerSecond)}/s${snapshot.throttled ? ', slowed down to protect writes' : ''}`,
+    age(snapshot.ageMs),
+  ])));
+}
+
 function stageBar(stages) {
   const parts = Object.entries(stages);
   const describe = ([name, ns]) => `${name} ${duration(ns)}`;
@@ -164,6 +174,7 @@ function render(data) {
   renderHealth(data);
   renderTiles(data);
   renderMembers(data);
+  renderSnapshots(data);
   renderEvents(data);
   charts ??= new Charts(byId('throughput'), byId('latency'), byId('quantile'));
   charts.add(data);

@@ -136,10 +136,12 @@ public final class Diagnostics {
         stats.write(page);
         slowRequests.write(page);
         stalls.write(page);
+        SnapshotReport.write(page, counters.snapshots());
         page.gauge("stele_commit_stalled", "1 while writes cannot be committed.", quorum.problem() == null ? 0 : 1);
     }
 
     private String statusPageJson(long nowNs) {
-        return new StatusPageData(log, state, peers, peerMonitor, stats, leadership, slowRequests).json(nowNs);
+        return new StatusPageData(log, state, peers, peerMonitor, stats, leadership, slowRequests)
+                .json(counters.snapshots(), nowNs);
     }
 }

@@ -8,6 +8,7 @@ import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.PeerVersion;
 import io.stele.server.node.member.Peers;
+import io.stele.server.node.state.SnapshotTransfers;
 import io.stele.server.node.state.StateView;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -43,12 +44,13 @@ final class StatusPageData {
         this.slowRequests = slowRequests;
     }
 
-    String json(long nowNs) {
+    String json(SnapshotTransfers snapshots, long nowNs) {
         StringWriter text = new StringWriter();
         try (JsonGenerator out = JSON.createGenerator(text)) {
             out.writeStartObject();
             members(out, nowNs);
             traffic(out, nowNs);
+            SnapshotReport.write(out, snapshots, peers, nowNs);
             leaderChanges(out, nowNs);
             slowRequests(out, nowNs);
             out.writeEndObject();

@@ -3,108 +3,107 @@ package io.stele.server.node.snapshot;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How fast snapshots leave: as fast as they are acknowledged while nobody writes; at a pace while somebody does, which
- * begins slowly, for a member that has just started is slow, and takes much of its host until its code is warm. It
- * rises as long as chunks are acknowledged soon, and is halved when more than a few are not: whoever is short of
- * processor, disk or network then has too little left for the writes. A few are late on any host that has other work.
+ * Limits the rate of a leader's snapshots while they delay its writes, and only then.
  *
- * <p>What a chunk costs, here and where it is put in, goes by its bytes and by its entries. Nothing wakes the node's
- * thread when the next one is due: whoever writes does.
+ * <p>The leader times one entry at a time from proposal to commit, also when it sends no snapshot, which gives the
+ * usual latency. Writes suffer in an interval in which they take twice that plus {@link #TOLERANCE_NS} on average. The
+ * rate is cut after each such interval, and raised after each other one until it is unlimited again. Latency that stays
+ * high at the lowest rate has another cause, and becomes the usual one.
+ *
+ * <p>Writes that do not commit at all are not measured: they may be waiting for the member that gets the snapshot.
  */
 final class SnapshotPace {
-    /** Bytes per second while there are proposals: at first, and whatever happens. */
-    static final long SPEED_MIN = 2_000_000;
+    /** Bytes per second, however much writes suffer. */
+    static final long RATE_MIN = 2_000_000;
 
-    /** Likewise, at most. */
-    static final long SPEED_MAX = 32_000_000;
+    static final long TOLERANCE_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** To put an entry in takes as long as to send so many bytes. */
-    private static final int ENTRY_COST_BYTES = 256;
-
-    /** What may leave at once after a pause, roughly. */
-    private static final long CREDIT_MAX = 64 * 1024;
-
-    /** So long after the last proposal the next one is not waited for. */
-    private static final long IDLE_AFTER_NS = TimeUnit.MILLISECONDS.toNanos(20);
-
-    /** An acknowledgement that takes so much longer than the quickest means that somebody is short of something. */
-    private static final long SLOW_ACK_NS = TimeUnit.MILLISECONDS.toNanos(10);
-
-    private static final long RISE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long SPEED_RISE = 1_000_000;
-
-    /** One in so many chunks may be late. */
-    private static final int LATE_ONE_IN = 20;
-
+    private static final long UNLIMITED = Long.MAX_VALUE;
+    private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private long speed = SPEED_MIN;
-    private long nextChangeNs;
+    /** Nothing wakes the node's thread when the next chunk is due, so credit accrues for about its longest sleep. */
+    private static final long CREDIT_NS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** Acknowledgements since the last change, and how many of them were slow. */
-    private int acknowledged;
+    /** A limit that is so many times the rate that was reached is lifted. */
+    private static final int UNUSED_FACTOR = 4;
 
-    private int late;
-
-    private long lastIndex;
-    private long proposedNs;
-    private long countedNs;
+    private long rate = UNLIMITED;
     private long credit;
+    private long creditedNs;
+    private long usualNs;
+
+    /** The entry that is being timed, or 0. */
+    private long timedIndex;
+
+    private long timedSinceNs;
+
+    private long intervalBeganNs;
+    private long intervalBytes;
+    private long latencySumNs;
+    private int latencyCount;
 
     SnapshotPace(long nowNs) {
-        countedNs = nowNs;
-        nextChangeNs = nowNs;
-        proposedNs = nowNs - IDLE_AFTER_NS;
+        intervalBeganNs = nowNs;
+        creditedNs = nowNs;
     }
 
-    /** A transfer begins. */
-    void onBegin(long nowNs) {
-        speed = SPEED_MIN;
-        nextChangeNs = nowNs + RISE_INTERVAL_NS;
-    }
-
-    /** Once a cycle: where the log ends, and whether something of it is not committed. */
-    void onCycle(long logLastIndex, boolean isCommitting, long nowNs) {
-        if (logLastIndex != lastIndex || isCommitting) {
-            lastIndex = logLastIndex;
-            proposedNs = nowNs;
+    /** Once per duty cycle. A member that does not lead passes 0 for {@code lastIndex}. */
+    void onCycle(long lastIndex, long commitIndex, boolean isSending, long nowNs) {
+        if (timedIndex > lastIndex) {
+            timedIndex = 0;
+        } else if (timedIndex != 0 && timedIndex <= commitIndex) {
+            latencySumNs += nowNs - timedSinceNs;
+            latencyCount++;
+            timedIndex = 0;
         }
-        long sinceNs = Math.min(nowNs - countedNs, SECOND_NS);
-        credit = Math.min(CREDIT_MAX, credit + sinceNs * speed / SECOND_NS);
-        countedNs = nowNs;
-    }
-
-    /** Whether proposals are under way, which a chunk would delay. */
-    boolean isBusy(long nowNs) {
-        return nowNs - proposedNs < IDLE_AFTER_NS;
-    }
-
-    /** Whether another chunk may leave. */
-    boolean allows(long nowNs) {
-        return credit > 0 || !isBusy(nowNs);
-    }
-
-    /** Beside writes the next chunk waits until a long one is paid for. */
-    void onSent(int bytes, int entries, long nowNs) {
-        credit -= bytes + (long) ENTRY_COST_BYTES * entries;
-        if (!isBusy(nowNs)) {
-            credit = Math.max(credit, -CREDIT_MAX);
+        if (timedIndex == 0 && lastIndex > commitIndex) {
+            timedIndex = lastIndex;
+            timedSinceNs = nowNs;
         }
+        if (nowNs - intervalBeganNs >= INTERVAL_NS) {
+            endInterval(isSending, nowNs);
+        }
+        if (isLimited()) {
+            long earned = rate * Math.min(nowNs - creditedNs, CREDIT_NS_MAX) / SECOND_NS;
+            credit = Math.min(credit + earned, rate * CREDIT_NS_MAX / SECOND_NS);
+        }
+        creditedNs = nowNs;
     }
 
-    /** A chunk was acknowledged, so much later than the quickest one of its transfer. */
-    void onAcknowledged(long lateNs, long nowNs) {
-        if (!isBusy(nowNs)) {
-            return;
+    private void endInterval(boolean isSending, long nowNs) {
+        long latencyNs = latencyCount == 0 ? 0 : latencySumNs / latencyCount;
+        long reached =
+                intervalBytes * TimeUnit.SECONDS.toMillis(1) / TimeUnit.NANOSECONDS.toMillis(nowNs - intervalBeganNs);
+        if (!isSending) {
+            usualNs += latencyCount == 0 ? 0 : (latencyNs - usualNs) / 4;
+            rate = UNLIMITED;
+        } else if (latencyNs <= 2 * usualNs + TOLERANCE_NS) {
+            boolean isUnused = rate / UNUSED_FACTOR > Math.max(reached, RATE_MIN);
+            rate = isUnused ? UNLIMITED : rate + rate / 4;
+        } else if (rate == RATE_MIN) {
+            usualNs = latencyNs;
+        } else {
+            rate = Math.max(RATE_MIN, Math.min(rate, reached) * 2 / 3);
         }
-        acknowledged++;
-        late += lateNs > SLOW_ACK_NS ? 1 : 0;
-        if (nowNs - nextChangeNs >= 0) {
-            boolean isSlow = late * LATE_ONE_IN > acknowledged;
-            speed = isSlow ? Math.max(SPEED_MIN, speed / 2) : Math.min(SPEED_MAX, speed + SPEED_RISE);
-            acknowledged = 0;
-            late = 0;
-            nextChangeNs = nowNs + RISE_INTERVAL_NS;
-        }
+        credit = isLimited() ? credit : 0;
+        intervalBeganNs = nowNs;
+        intervalBytes = 0;
+        latencySumNs = 0;
+        latencyCount = 0;
+    }
+
+    boolean isLimited() {
+        return rate != UNLIMITED;
+    }
+
+    /** Whether another chunk may be sent. */
+    boolean allows() {
+        return !isLimited() || credit > 0;
+    }
+
+    void onSent(int bytes) {
+        intervalBytes += bytes;
+        credit -= isLimited() ? bytes : 0;
     }
 }

@@ -9,6 +9,7 @@ import io.stele.server.node.agent.CheckpointAgent;
 import io.stele.server.node.agent.SpaceAgent;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.Peers;
+import io.stele.server.node.state.SnapshotTransfers;
 import io.stele.server.node.state.StateExchange;
 import io.stele.server.node.state.StateStore;
 import io.stele.storage.file.StorageException;
@@ -52,6 +53,11 @@ public final class SnapshotReceiver {
     /** So much is made durable at a time: a file written as a whole in the end would keep the disk from others. */
     private static final long SAVED_AT_ONCE_BYTES = 16L * 1024 * 1024;
 
+    /** With so much unsynced, acknowledgements slow down to one per {@link #SLOW_ACK_NS} until the disk catches up. */
+    private static final long UNSAVED_BYTES_MAX = 256L * 1024 * 1024;
+
+    private static final long SLOW_ACK_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private static final long BYTES_PER_MB = 1_000_000;
     private static final int LENGTH_LENGTH = Integer.BYTES;
     // What it answers, as on the wire.
@@ -75,6 +81,7 @@ public final class SnapshotReceiver {
     private final SpaceAgent spaceAgent;
     private final RaftStatus raft;
     private final StateExchange exchange;
+    private final SnapshotTransfers transfers;
     private final SnapshotRoom room = new SnapshotRoom();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SnapshotChunkDecoder chunk = new SnapshotChunkDecoder();
@@ -96,7 +103,8 @@ public final class SnapshotReceiver {
     private long logIndex;
     private long logTerm;
     private long heardNs;
-    private long beganNs;
+    private long acknowledgedNs;
+    private SnapshotTransfers.Transfer progress;
 
     public SnapshotReceiver(
             ReplicatedLog log,
@@ -104,7 +112,8 @@ public final class SnapshotReceiver {
             Peers peers,
             CheckpointAgent checkpointAgent,
             SpaceAgent spaceAgent,
-            StateExchange exchange) {
+            StateExchange exchange,
+            SnapshotTransfers transfers) {
         this.log = log;
         this.state = state;
         this.peers = peers;
@@ -112,6 +121,7 @@ public final class SnapshotReceiver {
         this.spaceAgent = spaceAgent;
         raft = log.status();
         this.exchange = exchange;
+        this.transfers = transfers;
     }
 
     public void onChunk(long from, DirectBuffer source, int offset, int length, long nowNs) {
@@ -163,7 +173,7 @@ public final class SnapshotReceiver {
         wanted = 0;
         unsavedBytes = 0;
         savesLast = false;
-        beganNs = nowNs;
+        progress = transfers.beginReceiving(from, nowNs);
         phase = Phase.RECEIVING;
         try {
             incoming = exchange.openIncoming();
@@ -190,6 +200,7 @@ public final class SnapshotReceiver {
         if (chunk.last() == 0) {
             SnapshotEntries.load(source, offset, length, incoming, received);
             unsavedBytes += length;
+            progress.add(length);
             if (unsavedBytes >= SAVED_AT_ONCE_BYTES && saving == null) {
                 save();
             }
@@ -225,7 +236,8 @@ public final class SnapshotReceiver {
     }
 
     public int doWork(long nowNs) {
-        if (ackWanted) {
+        if (ackWanted && (unsavedBytes < UNSAVED_BYTES_MAX || nowNs - acknowledgedNs >= SLOW_ACK_NS)) {
+            acknowledgedNs = nowNs;
             ackWanted = false; // once a cycle, for all that has come in it
             acknowledge(sender, transferId, wanted, GO_ON);
         }
@@ -239,6 +251,8 @@ public final class SnapshotReceiver {
                     discard();
                 } else if (state.isDiskFull()) {
                     refuse("the remaining space is reserved for the WAL", nowNs);
+                } else if (progress.takeReport(nowNs)) {
+                    LOG.info("snapshot from member {}: received {}", peers.describe(sender), progress.describe(nowNs));
                 }
                 return phase == Phase.RECEIVING && hasSaved(nowNs) ? 1 : 0;
             }
@@ -307,13 +321,11 @@ public final class SnapshotReceiver {
         received = null;
         room.onComplete();
         if (installs) {
-            LOG.info(
-                    "received the snapshot at index {} in {} ms; installing it",
-                    logIndex,
-                    TimeUnit.NANOSECONDS.toMillis(nowNs - beganNs));
+            LOG.info("received the snapshot at index {}: {}; installing it", logIndex, progress.describe(nowNs));
         } else {
             spaceAgent.hold(false);
         }
+        progress.end(true);
         phase = Phase.IDLE;
         acknowledge(sender, transferId, wanted, DONE);
         return 1;
@@ -390,6 +402,9 @@ public final class SnapshotReceiver {
             incoming = null;
             received = null;
             saving = null;
+        }
+        if (phase != Phase.IDLE) {
+            progress.end(false);
         }
         ackWanted = false;
         phase = Phase.IDLE;

@@ -2,6 +2,7 @@ package io.stele.server.node.snapshot;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.server.node.member.Peers;
+import io.stele.server.node.state.SnapshotTransfers;
 import io.stele.server.node.state.StateView;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStoreContext;
@@ -16,23 +17,24 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Sends the state as of one log index to a member that needs it, while everything goes on: the state is pinned, and
- * read in slices between the node's other work.
- *
- * <p>The receiver sets the pace: only so many bytes are on the way unacknowledged; where proposals are under way,
- * {@link SnapshotPace} does, and a cycle sends one small chunk. Chunks are kept until they are acknowledged, so that a
- * transfer goes on where it was after frames were lost.
+ * Streams the state as of one log index to a follower. The state is pinned, and read in slices between the node's other
+ * work. The {@link SnapshotWindow} adapts the transfer to the network and the receiver, and the {@link SnapshotPace}
+ * slows it down if writes suffer. Chunks are kept until they are acknowledged, so a transfer resumes after lost frames.
  */
 final class SnapshotSender {
-    /** Bytes of a chunk, roughly: it ends with the entry that reaches it. */
-    private static final int CHUNK_BYTES = 16 * 1024;
+    /** A chunk is this part of the window, within the bounds below. It ends with the entry that reaches its size. */
+    private static final int CHUNKS_PER_WINDOW = 8;
 
-    /** Entries of a chunk: small ones cost the receiver more than their bytes. */
-    private static final int CHUNK_ENTRIES_MAX = 64;
+    private static final int CHUNK_BYTES_MIN = 16 * 1024;
+    private static final int CHUNK_BYTES_MAX = 128 * 1024;
 
-    private static final int UNACKNOWLEDGED_MAX = 32;
-    private static final int UNACKNOWLEDGED_BYTES_MAX = UNACKNOWLEDGED_MAX * CHUNK_BYTES;
-    private static final int CHUNKS_PER_CYCLE = 8;
+    /** An entry costs both sides at least as much time as so many bytes. */
+    private static final int ENTRY_COST_BYTES = 256;
+
+    /** Bounds how long requests wait for the node's thread. */
+    private static final int CYCLE_BYTES_MAX = 256 * 1024;
+
+    private static final int UNACKNOWLEDGED_MAX = 64;
     private static final int DATA_OFFSET =
             MessageHeaderEncoder.ENCODED_LENGTH + SnapshotChunkEncoder.BLOCK_LENGTH + Integer.BYTES;
     private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(1);
@@ -52,15 +54,15 @@ final class SnapshotSender {
     }
 
     private static final class Chunk {
-        private MutableDirectBuffer buffer = new ExpandableArrayBuffer(2 * CHUNK_BYTES);
+        private MutableDirectBuffer buffer = new ExpandableArrayBuffer(2 * CHUNK_BYTES_MIN);
         private int length;
-        private int entryCount;
+        private int cost;
         private long sentNs;
 
         /** A long entry leaves a long buffer, which is not kept. */
         void release() {
-            if (buffer.capacity() > 4 * CHUNK_BYTES) {
-                buffer = new ExpandableArrayBuffer(2 * CHUNK_BYTES);
+            if (buffer.capacity() > 2 * CHUNK_BYTES_MAX) {
+                buffer = new ExpandableArrayBuffer(2 * CHUNK_BYTES_MIN);
             }
         }
     }
@@ -76,6 +78,8 @@ final class SnapshotSender {
     private final long logTerm;
     private final int featureLevel;
     private final SnapshotPace pace;
+    private final SnapshotWindow window = new SnapshotWindow();
+    private final SnapshotTransfers.Transfer progress;
 
     /** Chunks that were made and not acknowledged, by sequence modulo length; used again and again. */
     private final Chunk[] chunks = new Chunk[UNACKNOWLEDGED_MAX];
@@ -92,7 +96,7 @@ final class SnapshotSender {
     private boolean madeLast;
     private long heardNs;
     private long sentNs;
-    private long quickestNs = Long.MAX_VALUE;
+
     private Outcome outcome = Outcome.UNDER_WAY;
 
     SnapshotSender(
@@ -100,6 +104,7 @@ final class SnapshotSender {
             StateView state,
             Peers peers,
             SnapshotPace pace,
+            SnapshotTransfers transfers,
             long memberId,
             long transferId,
             long nowNs) {
@@ -114,7 +119,7 @@ final class SnapshotSender {
         logTerm = state.machine().appliedTerm();
         featureLevel = state.machine().featureLevel();
         view = state.pin();
-        pace.onBegin(nowNs);
+        progress = transfers.beginSending(memberId, state.spaceUsed(), nowNs);
         heardNs = nowNs;
         sentNs = nowNs;
     }
@@ -129,6 +134,10 @@ final class SnapshotSender {
 
     Outcome outcome() {
         return outcome;
+    }
+
+    SnapshotTransfers.Transfer progress() {
+        return progress;
     }
 
     int doWork(long nowNs) {
@@ -146,13 +155,16 @@ final class SnapshotSender {
             outcome = Outcome.IN_THE_WAY;
             return 1;
         }
+        if (peers.isBackPressured(memberId)) {
+            sentNs = nowNs; // a long entry may still be on its way
+            return 0;
+        }
         if (nextToSend > firstUnacknowledged && nowNs - sentNs >= REPEAT_NS) {
             nextToSend = firstUnacknowledged;
         }
-        int sentMax = pace.isBusy(nowNs) ? 1 : CHUNKS_PER_CYCLE;
         int sent = 0;
-        while (sent < sentMax && pace.allows(nowNs) && hasChunk() && send(nowNs)) {
-            sent++;
+        for (int cost = 0; cost < CYCLE_BYTES_MAX && pace.allows() && hasChunk() && send(nowNs); sent++) {
+            cost += chunk(nextToSend - 1).cost;
         }
         return sent;
     }
@@ -161,7 +173,7 @@ final class SnapshotSender {
         if (nextToSend == nextSequence
                 && !madeLast
                 && nextSequence - firstUnacknowledged < UNACKNOWLEDGED_MAX
-                && unacknowledgedBytes < UNACKNOWLEDGED_BYTES_MAX) {
+                && window.admits(unacknowledgedBytes)) {
             make();
         }
         return nextToSend < nextSequence;
@@ -173,7 +185,7 @@ final class SnapshotSender {
         if (result != SendResult.QUEUED) {
             return false;
         }
-        pace.onSent(chunk.length, chunk.entryCount, nowNs);
+        pace.onSent(chunk.cost);
         nextToSend++;
         sentNs = nowNs;
         chunk.sentNs = sentNs;
@@ -192,7 +204,8 @@ final class SnapshotSender {
         Chunk chunk = chunks[slot];
         int at = DATA_OFFSET;
         int count = 0;
-        while (at - DATA_OFFSET < CHUNK_BYTES && count < CHUNK_ENTRIES_MAX && seekEntry()) {
+        int bytes = Math.max(CHUNK_BYTES_MIN, Math.min(CHUNK_BYTES_MAX, window.bytes() / CHUNKS_PER_WINDOW));
+        while (at - DATA_OFFSET < bytes && count < bytes / ENTRY_COST_BYTES && seekEntry()) {
             chunk.buffer = SnapshotEntries.withRoom(chunk.buffer, at, SnapshotEntries.length(cursor));
             at += SnapshotEntries.put(chunk.buffer, at, treeId, cursor);
             onEntry = cursor.next();
@@ -212,8 +225,8 @@ final class SnapshotSender {
                 .last((byte) (madeLast ? 1 : 0));
         chunk.buffer.putInt(DATA_OFFSET - Integer.BYTES, at - DATA_OFFSET, ByteOrder.LITTLE_ENDIAN);
         chunk.length = at;
-        chunk.entryCount = count;
-        unacknowledgedBytes += at;
+        chunk.cost = Math.max(at, count * ENTRY_COST_BYTES);
+        unacknowledgedBytes += chunk.cost;
     }
 
     /** Moves on to the next tree as long as there is no entry; false when there are no more. */
@@ -244,16 +257,16 @@ final class SnapshotSender {
         }
         while (firstUnacknowledged < sequence) {
             Chunk chunk = chunk(firstUnacknowledged++);
-            unacknowledgedBytes -= chunk.length;
-            long afterNs = nowNs - chunk.sentNs;
-            quickestNs = Math.min(quickestNs, afterNs);
-            pace.onAcknowledged(afterNs - quickestNs, nowNs);
+            unacknowledgedBytes -= chunk.cost;
+            window.onAcknowledged(chunk.cost, nowNs - chunk.sentNs);
+            progress.add(chunk.length - DATA_OFFSET);
             chunk.release();
         }
         nextToSend = Math.max(nextToSend, firstUnacknowledged);
     }
 
     void close() {
+        progress.end(outcome == Outcome.INSTALLED);
         view.close();
     }
 }

@@ -4,6 +4,7 @@ import io.stele.consensus.RaftStatus;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.state.SnapshotTransfers;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
@@ -39,6 +40,7 @@ public final class SnapshotSenders {
     private final ReplicatedLog log;
     private final StateView state;
     private final Peers peers;
+    private final SnapshotTransfers transfers;
     private final RaftStatus raft;
     private final SnapshotPace pace;
     private final CatchUpRetention retention;
@@ -49,11 +51,18 @@ public final class SnapshotSenders {
     private final SnapshotAckDecoder ack = new SnapshotAckDecoder();
     private long startedCount;
 
-    public SnapshotSenders(NodeConfig config, ReplicatedLog log, StateView state, Peers peers, long nowNs) {
+    public SnapshotSenders(
+            NodeConfig config,
+            ReplicatedLog log,
+            StateView state,
+            Peers peers,
+            SnapshotTransfers transfers,
+            long nowNs) {
         this.config = config;
         this.log = log;
         this.state = state;
         this.peers = peers;
+        this.transfers = transfers;
         raft = log.status();
         pace = new SnapshotPace(nowNs);
         retention = new CatchUpRetention(raft);
@@ -75,15 +84,19 @@ public final class SnapshotSenders {
             rest(memberId, nowNs);
             return;
         }
-        SnapshotSender sender =
-                new SnapshotSender(raft, state, peers, pace, memberId, config.bootId() + ++startedCount, nowNs);
+        SnapshotSender sender = new SnapshotSender(
+                raft, state, peers, pace, transfers, memberId, config.bootId() + ++startedCount, nowNs);
         senders.add(sender);
         Refusal refusal = refusal(memberId);
         if (refusal != null) {
             refusal.rests = false;
             return;
         }
-        LOG.info("sending member {} a snapshot at index {}", peers.describe(memberId), sender.logIndex());
+        LOG.info(
+                "sending member {} a snapshot at index {}, of at most {} MiB",
+                peers.describe(memberId),
+                sender.logIndex(),
+                (sender.progress().bytesMax() >> 20) + 1);
     }
 
     /** Likewise while it is left alone after it has refused one. */
@@ -101,15 +114,21 @@ public final class SnapshotSenders {
             begin(wanted.getLong(i), nowNs);
         }
         wanted.clear();
-        if (!senders.isEmpty()) {
-            pace.onCycle(raft.lastIndex(), raft.uncommittedBytes() > 0, nowNs);
-        }
+        pace.onCycle(raft.isLeader() ? raft.lastIndex() : 0, raft.commitIndex(), !senders.isEmpty(), nowNs);
+        transfers.throttled(pace.isLimited());
         for (int i = senders.size() - 1; i >= 0; i--) {
             SnapshotSender sender = senders.get(i);
             workCount += sender.doWork(nowNs);
             if (sender.outcome() != SnapshotSender.Outcome.UNDER_WAY) {
                 remove(sender);
                 onEnd(sender, nowNs);
+            } else if (sender.progress().takeReport(nowNs)) {
+                LOG.info(
+                        "snapshot for member {}: sent {} of at most {} MiB{}",
+                        peers.describe(sender.memberId()),
+                        sender.progress().describe(nowNs),
+                        (sender.progress().bytesMax() >> 20) + 1,
+                        pace.isLimited() ? "; slowed down to protect writes" : "");
             }
         }
         return workCount;
@@ -120,7 +139,11 @@ public final class SnapshotSenders {
         switch (sender.outcome()) {
             case UNDER_WAY -> throw new IllegalStateException("it goes on");
             case INSTALLED -> {
-                LOG.info("member {} installed the snapshot at index {}", peers.describe(memberId), sender.logIndex());
+                LOG.info(
+                        "member {} installed the snapshot at index {}: {}",
+                        peers.describe(memberId),
+                        sender.logIndex(),
+                        sender.progress().describe(nowNs));
                 refusals.remove(refusal(memberId));
                 retention.add(memberId, sender.logIndex(), nowNs);
                 log.onSnapshotDone(memberId, true);

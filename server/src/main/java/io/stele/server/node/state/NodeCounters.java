@@ -16,6 +16,7 @@ public final class NodeCounters {
     private final Histogram proposals = new Histogram(1_000, LATENCY_NS_MAX, DIGITS);
     private final Durations checkpoints = Durations.ofDisk();
     private final RoundTrips roundTrips = new RoundTrips();
+    private final SnapshotTransfers snapshots = new SnapshotTransfers();
     private long connectionCount;
     private long rangeCount;
     private long leaderChangeCount;
@@ -74,6 +75,10 @@ public final class NodeCounters {
 
     public RoundTrips roundTrips() {
         return roundTrips;
+    }
+
+    public SnapshotTransfers snapshots() {
+        return snapshots;
     }
 
     public long rangeCount() {

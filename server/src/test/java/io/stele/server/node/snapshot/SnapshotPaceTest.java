@@ -1,114 +1,90 @@
 package io.stele.server.node.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class SnapshotPaceTest {
     private static final long CYCLE_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final int CYCLES_PER_SECOND = 1_000;
-    private static final int CHUNK_BYTES = 16 * 1024;
-    private static final long LATE_NS = TimeUnit.MILLISECONDS.toNanos(30);
+    private static final int CHUNK_BYTES = 20_000;
+    private static final int CHUNKS_PER_CYCLE = 10;
+    private static final long FULL_RATE = 1000L * CHUNKS_PER_CYCLE * CHUNK_BYTES;
+    private static final long NEVER = 1_000_000;
 
     private final SnapshotPace pace = new SnapshotPace(0);
     private long nowNs;
-    private long logIndex;
+    private long committed;
+    private long waitedMs;
+    private double recentRate;
 
-    @BeforeEach
-    void begin() {
-        pace.onBegin(nowNs);
+    @Test
+    void shouldNotSlowDownBesideWritesThatStayFast() {
+        run(2, false, rate -> 2);
+
+        assertEquals(FULL_RATE, run(3, true, rate -> 8));
+        assertFalse(pace.isLimited());
     }
 
     @Test
-    void shouldNotHoldBackWhatNobodyIsDisturbedBy() {
-        pace.onCycle(logIndex, false, nowNs);
-        nowNs += TimeUnit.SECONDS.toNanos(1);
-        for (int i = 0; i < 10_000; i++) {
-            assertTrue(pace.allows(nowNs));
-            pace.onSent(CHUNK_BYTES, 1, nowNs);
+    void shouldNotSlowDownBesideWritesThatWereSlowBefore() {
+        run(5, false, rate -> 60);
+
+        assertEquals(FULL_RATE, run(3, true, rate -> 80));
+    }
+
+    @Test
+    void shouldNotSlowDownWhileWritesWaitForTheReceiver() {
+        run(2, false, rate -> 2);
+
+        assertEquals(FULL_RATE, run(3, true, rate -> NEVER));
+    }
+
+    @Test
+    void shouldFindTheRateThatWritesTolerateAndSpeedUpAfterwards() {
+        long tolerated = 30_000_000;
+        LongUnaryOperator latencyMs = rate -> rate > tolerated ? 50 : 2;
+        run(2, false, latencyMs);
+        run(3, true, latencyMs);
+
+        long rate = run(10, true, latencyMs);
+        assertTrue(rate > tolerated / 2 && rate < tolerated * 5 / 4, "bytes per second: " + rate);
+        assertTrue(pace.isLimited());
+
+        run(6, true, any -> 2);
+        assertFalse(pace.isLimited());
+    }
+
+    @Test
+    void shouldSpeedUpAgainIfSlowingDownDoesNotHelp() {
+        run(2, false, rate -> 2);
+
+        for (int second = 0; second < 15; second++) {
+            assertTrue(run(1, true, rate -> 50) >= SnapshotPace.RATE_MIN * 9 / 10);
         }
+        assertEquals(FULL_RATE, run(1, true, rate -> 50));
     }
 
-    @Test
-    void shouldBeginSlowlyBesideWritesAndGoFasterWhileAcknowledgementsComeSoon() {
-        assertTrue(secondOfWrites(0, 0) < 2 * SnapshotPace.SPEED_MIN);
-        for (int i = 0; i < 30; i++) {
-            secondOfWrites(0, 0);
-        }
-        assertNear(SnapshotPace.SPEED_MAX, secondOfWrites(0, 0));
-    }
-
-    @Test
-    void shouldSlowDownWhenAcknowledgementsAreLate() {
-        for (int i = 0; i < 31; i++) {
-            secondOfWrites(0, 0);
-        }
-        long before = secondOfWrites(0, 0);
-        secondOfWrites(0, LATE_NS);
-        assertTrue(secondOfWrites(0, LATE_NS) < before / 2);
-        for (int i = 0; i < 5; i++) {
-            secondOfWrites(0, LATE_NS);
-        }
-        assertNear(SnapshotPace.SPEED_MIN, secondOfWrites(0, LATE_NS));
-    }
-
-    @Test
-    void shouldGoOnFasterWhereAFewAcknowledgementsAreLate() {
-        long first = secondOfWrites(0, 0);
-        for (int i = 0; i < 10; i++) {
-            secondOfWrites(0, 0);
-            pace.onAcknowledged(LATE_NS, nowNs);
-        }
-        assertTrue(secondOfWrites(0, 0) > 4 * first);
-    }
-
-    @Test
-    void shouldCountSmallEntriesForMoreThanTheirBytes() {
-        long large = secondOfWrites(0, LATE_NS);
-        assertTrue(secondOfWrites(64, LATE_NS) < large * 2 / 3);
-    }
-
-    @Test
-    void shouldWaitUntilALongEntryIsPaidFor() {
-        secondOfWrites(0, LATE_NS);
-        pace.onSent((int) (2 * SnapshotPace.SPEED_MIN), 1, nowNs);
-        assertEquals(0, secondOfWrites(0, LATE_NS));
-        secondOfWrites(0, LATE_NS);
-        assertNear(SnapshotPace.SPEED_MIN, secondOfWrites(0, LATE_NS));
-    }
-
-    @Test
-    void shouldNotMakeUpForLongCycles() {
-        secondOfWrites(0, LATE_NS);
-        nowNs += TimeUnit.SECONDS.toNanos(10);
-        pace.onCycle(++logIndex, false, nowNs);
-        int chunks = 0;
-        while (pace.allows(nowNs)) {
-            pace.onSent(CHUNK_BYTES, 0, nowNs);
-            chunks++;
-        }
-        assertEquals(4, chunks);
-    }
-
-    /** Bytes that left in a second in which every cycle had a write. */
-    private long secondOfWrites(int entries, long lateNs) {
+    /** One write at a time, whose latency depends on the snapshot's recent rate. Returns bytes per second. */
+    private long run(int seconds, boolean isSending, LongUnaryOperator latencyMs) {
         long bytes = 0;
-        for (int i = 0; i < CYCLES_PER_SECOND; i++) {
+        for (int cycle = 0; cycle < seconds * 1000; cycle++) {
             nowNs += CYCLE_NS;
-            pace.onCycle(++logIndex, false, nowNs);
-            while (pace.allows(nowNs)) {
-                pace.onSent(CHUNK_BYTES, entries, nowNs);
-                bytes += CHUNK_BYTES;
-                pace.onAcknowledged(lateNs, nowNs);
+            if (++waitedMs >= latencyMs.applyAsLong((long) recentRate)) {
+                waitedMs = 0;
+                committed++;
             }
+            pace.onCycle(committed + 1, committed, isSending, nowNs);
+            int chunks = 0;
+            for (; isSending && chunks < CHUNKS_PER_CYCLE && pace.allows(); chunks++) {
+                pace.onSent(CHUNK_BYTES);
+            }
+            bytes += (long) chunks * CHUNK_BYTES;
+            recentRate += (1000.0 * chunks * CHUNK_BYTES - recentRate) / 20;
         }
-        return bytes;
-    }
-
-    private static void assertNear(long wanted, long bytes) {
-        assertTrue(Math.abs(wanted - bytes) < wanted / 4, bytes + " bytes, and not about " + wanted);
+        return bytes / seconds;
     }
 }
