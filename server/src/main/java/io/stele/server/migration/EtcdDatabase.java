@@ -129,7 +129,9 @@ final class EtcdDatabase {
     /** etcd can hold several permissions for one range, and allows their union. Stele holds one. */
     private void grant(AuthRecord.Role role, ProtoFields permission) {
         long type = permission.number(1);
-        file.require(type >= 0 && type <= PermissionType.READWRITE.value(), "invalid permission type");
+        if (type < 0 || type > PermissionType.READWRITE.value()) {
+            return; // etcd stores any number, and an unknown one grants nothing
+        }
         byte[] key = permission.bytes(2);
         byte[] end = permission.bytes(3);
         for (AuthRecord.Permission other : role.permissions) {
