@@ -25,7 +25,10 @@ final class SystemdNotifier {
             return;
         }
         try {
-            Epoll.ensureAvailability();
+            if (!Epoll.isAvailable()) {
+                sendByProgram(state);
+                return;
+            }
             Socket socket = Socket.newSocketDomainDgram();
             try {
                 socket.connect(new DomainSocketAddress(address.replaceFirst("^@", "\0")));
@@ -36,8 +39,18 @@ final class SystemdNotifier {
             } finally {
                 socket.close();
             }
-        } catch (IOException | ChannelException | UnsatisfiedLinkError e) {
+        } catch (IOException | ChannelException e) {
             LOG.warn("cannot send {} to systemd at {}: {}", state, address, e.toString());
+        }
+    }
+
+    /** For hosts where Netty's native library cannot load. The unit must have {@code NotifyAccess=all}. */
+    private static void sendByProgram(String state) throws IOException {
+        Process process =
+                new ProcessBuilder("systemd-notify", state).inheritIO().start();
+        int code = process.onExit().join().exitValue();
+        if (code != 0) {
+            throw new IOException("systemd-notify exited with code " + code);
         }
     }
 }
