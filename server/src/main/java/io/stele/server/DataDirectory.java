@@ -5,17 +5,19 @@ import io.stele.storage.file.Ballast;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.wal.Superblock;
+import io.stele.transport.tls.TlsFailures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The directory of everything durable: ours already, or empty. A path mistaken for it gets no file of ours. */
+/** Opens a data or WAL directory. As in etcd, it may hold unrelated files. */
 final class DataDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
@@ -25,7 +27,7 @@ final class DataDirectory {
     /** Opens it, making it where it is not there. */
     static DiskFileStore open(Path directory) {
         if (Files.isDirectory(directory) && !Files.exists(directory.resolve(Superblock.NAME))) {
-            requireNothingForeign(directory);
+            checkOtherFiles(directory);
         }
         if (Files.isDirectory(directory)) {
             restrictAccess(directory);
@@ -54,21 +56,29 @@ final class DataDirectory {
         }
     }
 
-    private static void requireNothingForeign(Path directory) {
-        if (EtcdData.isIn(directory)) {
+    private static void checkOtherFiles(Path directory) {
+        if (EtcdData.isIn(directory) || EtcdData.isWal(directory)) {
             throw new StorageException(StorageException.Kind.FOREIGN, EtcdData.refusal(directory));
         }
         try (Stream<Path> entries = Files.list(directory)) {
-            String foreign = entries.map(entry -> entry.getFileName().toString())
-                    .filter(name -> !mayBeThere(name))
+            List<String> others = entries.map(entry -> entry.getFileName().toString())
+                    .filter(name -> !isExpected(name))
                     .sorted()
-                    .findFirst()
-                    .orElse(null);
-            if (foreign != null) {
-                throw new StorageException(
-                        StorageException.Kind.FOREIGN,
-                        "data directory " + directory + " holds '" + foreign
-                                + "', which is not a Stele file; choose an empty or a new --data-dir");
+                    .toList();
+            for (String name : others) {
+                if (DiskFileStore.isOwn(name)) {
+                    throw new StorageException(
+                            StorageException.Kind.FOREIGN,
+                            "data directory " + directory + " holds '" + name
+                                    + "', which Stele would delete as a temporary file; move it elsewhere");
+                }
+            }
+            if (!others.isEmpty()) {
+                LOG.warn(
+                        "ignoring {} unrelated files in {}, such as '{}'",
+                        others.size(),
+                        directory,
+                        TlsFailures.printable(others.get(0)));
             }
         } catch (IOException e) {
             throw new StorageException(
@@ -77,8 +87,10 @@ final class DataDirectory {
     }
 
     /** What an interrupted first start leaves, what file systems put there, and what the node itself judges. */
-    private static boolean mayBeThere(String name) {
-        return DiskFileStore.isOwn(name)
+    private static boolean isExpected(String name) {
+        return name.equals("lock")
+                || name.startsWith(WalDirectory.LINK)
+                || name.startsWith(WalDirectory.OWNER)
                 || name.startsWith(".")
                 || name.equals(SelfSignedCertificate.DIRECTORY)
                 || DiskFileStore.isFileSystems(name)
@@ -88,7 +100,7 @@ final class DataDirectory {
     private static boolean isLogOrPages(String name) {
         return name.startsWith("wal")
                 || name.startsWith("pages")
-                || name.equals(Ballast.NAME)
+                || name.startsWith(Ballast.NAME)
                 || name.startsWith(Superblock.NAME);
     }
 }

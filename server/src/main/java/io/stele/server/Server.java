@@ -36,6 +36,9 @@ public final class Server implements AutoCloseable {
     /** Log kept for followers that are behind: so much they catch up from it, else from a snapshot. */
     private static final long WAL_RETAINED_BYTES = 256L * 1024 * 1024;
 
+    /** A separate WAL volume is low below this many space reserves; the space guard needs at most three. */
+    private static final int WAL_LOW_RESERVES = 3;
+
     /** Of the heap, one part in so many may be watches: who makes too many is refused before others suffer. */
     private static final int WATCH_HEAP_SHARE = 3;
 
@@ -165,7 +168,11 @@ public final class Server implements AutoCloseable {
         }
 
         private Node openNode(boolean dedicated) {
-            FileStore files = DataDirectory.open(config.dataDirectory());
+            FileStore files = WalDirectory.attach(
+                    DataDirectory.open(config.dataDirectory()),
+                    config.dataDirectory(),
+                    config.optional().walDirectory(),
+                    WAL_LOW_RESERVES * (config.walSegmentBytes() + 4L * config.maxRequestBytes()));
             try {
                 tls = ServerTls.open(config);
             } catch (RuntimeException e) {

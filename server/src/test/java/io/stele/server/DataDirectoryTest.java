@@ -39,12 +39,19 @@ final class DataDirectoryTest {
     }
 
     @Test
-    void shouldRefuseTheDirectoryOfSomethingElseAndLeaveNothingThere() throws IOException {
-        Files.createDirectory(parent.resolve("member"));
+    void shouldRefuseADirectoryWhoseFilesItWouldDelete() throws IOException {
+        Files.createFile(parent.resolve("notes.tmp"));
         StorageException refused = assertThrows(StorageException.class, () -> DataDirectory.open(parent));
         assertEquals(StorageException.Kind.FOREIGN, refused.kind());
-        assertTrue(refused.getMessage().contains("'member'"), refused.getMessage());
+        assertTrue(refused.getMessage().contains("'notes.tmp'"), refused.getMessage());
         assertFalse(Files.exists(parent.resolve("lock")));
+    }
+
+    @Test
+    void shouldKeepUnrelatedFilesInANewDirectory() throws IOException {
+        Path file = Files.createFile(parent.resolve("new_member_envs"));
+        DataDirectory.open(parent).close();
+        assertTrue(Files.exists(file));
     }
 
     @Test

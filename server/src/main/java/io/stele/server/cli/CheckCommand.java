@@ -1,7 +1,9 @@
 package io.stele.server.cli;
 
+import io.stele.server.WalDirectory;
 import io.stele.server.check.DirectoryCheck;
 import io.stele.storage.file.DiskFileStore;
+import io.stele.storage.file.FileStore;
 import io.stele.storage.wal.Superblock;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
@@ -20,6 +23,9 @@ import picocli.CommandLine.Spec;
 final class CheckCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIR", description = "The data directory of a stopped member.")
     private Path directory;
+
+    @Option(names = "--wal-dir", paramLabel = "DIR", description = "The WAL directory (default: the one last used).")
+    private Path walDirectory;
 
     @Spec
     private CommandSpec spec;
@@ -33,7 +39,7 @@ final class CheckCommand implements Callable<Integer> {
             return Main.FAILED;
         }
         List<String> problems;
-        try (DiskFileStore files = DiskFileStore.openExisting(directory)) {
+        try (FileStore files = WalDirectory.attach(DiskFileStore.openExisting(directory), directory, walDirectory, 0)) {
             problems = new DirectoryCheck(files, line -> {
                         out.println(line);
                         out.flush();

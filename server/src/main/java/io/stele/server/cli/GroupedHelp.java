@@ -15,8 +15,10 @@ final class GroupedHelp {
 
     /** A flag belongs to the first topic that matches it. */
     private static final List<Topic> TOPICS = List.of(
-            new Topic("Member", "name|data-dir|config-file"),
-            new Topic("Client listeners", "listen-client-.*|advertise-client-urls|cors|host-whitelist|enable-.*"),
+            new Topic("Member", "name|data-dir|wal-dir|config-file"),
+            new Topic(
+                    "Client listeners",
+                    "listen-client-.*|advertise-client-urls|cors|host-whitelist|enable-(v2|grpc.*)"),
             new Topic("Cluster", "listen-peer-urls|initial-.*|discovery-.*|max-learners|strict-reconfig-check"),
             new Topic("Elections and peer network", "heartbeat-interval|election-timeout|peer-(mtu|congestion.*)"),
             new Topic("Client TLS", "cert-file|key-file|trusted-ca-file|auto-tls|client-.*"),
@@ -26,7 +28,7 @@ final class GroupedHelp {
             new Topic(
                     "Storage and compaction", "quota-.*|auto-compaction-.*|checkpoint-.*|wal-.*|key-index-.*|scrub-.*"),
             new Topic("Limits and tuning", "max-.*|grpc-.*|watch-.*|io-threads|threading-mode"),
-            new Topic("Logs and metrics", "log-.*|warning-.*|metrics|listen-metrics-urls"),
+            new Topic("Logs and metrics", "(enable-)?log-.*|warning-.*|metrics|listen-metrics-urls"),
             new Topic("Upgrade and recovery", "feature-level-max|force-new-cluster"),
             new Topic("Other", ".*"));
 

@@ -10,13 +10,18 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stele.server.config.ConfigException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.logging.Handler;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +42,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         }
         var root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.INFO);
-        root.addAppender(appender(context, "default", false));
+        root.addAppender(appender(context, "default", false, null));
         context.getLogger("io.netty").setLevel(Level.WARN);
         // All that it warns of, with a stack trace, is connections that have left before they were served.
         context.getLogger("io.netty.bootstrap.ServerBootstrap").setLevel(Level.ERROR);
@@ -63,17 +68,19 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     /**
-     * From here on the log goes there: {@code stderr}, {@code stdout} or files, comma-separated. As JSON it is all that
+     * From here on the log goes there: {@code stderr}, {@code stdout} or files. As JSON it is all that
      * comes on the console, whoever prints there.
      *
      * <p>A thread of its own writes it, for whoever reads it may stand still: a terminal, a pipe, a full journal. The
      * node goes on meanwhile. {@link #close} sees to the last lines.
+     *
+     * @param rotation null if files are not rotated
      */
-    static void to(String outputs, boolean isJson) {
+    static void to(List<String> outputs, boolean isJson, LogRotation rotation) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         List<AsyncAppender> appenders = new ArrayList<>();
-        for (String output : outputs.split(",", -1)) {
-            appenders.add(withoutWaiting(context, appender(context, output.trim(), isJson), isJson));
+        for (String output : outputs) {
+            appenders.add(withoutWaiting(context, appender(context, output, isJson, rotation), isJson));
         }
         var root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.detachAndStopAllAppenders();
@@ -103,7 +110,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
     }
 
-    private static OutputStreamAppender<ILoggingEvent> appender(LoggerContext context, String output, boolean isJson) {
+    private static OutputStreamAppender<ILoggingEvent> appender(
+            LoggerContext context, String output, boolean isJson, LogRotation rotation) {
         Encoder<ILoggingEvent> encoder = isJson ? new JsonLogEncoder() : lines();
         encoder.setContext(context);
         encoder.start();
@@ -111,7 +119,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             case "default", "stderr", "systemd/journal" -> // systemd reads it there
                 console("System.err", FileDescriptor.err, isJson);
             case "stdout" -> console("System.out", FileDescriptor.out, isJson);
-            default -> to(file(output));
+            default -> to(file(Path.of(output), rotation));
         };
         appender.setContext(context);
         appender.setEncoder(encoder);
@@ -135,11 +143,19 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         return appender;
     }
 
-    private static OutputStream file(String path) {
+    private static OutputStream file(Path path, LogRotation rotation) {
         try {
-            return new FileOutputStream(path, true);
+            boolean isDevice =
+                    path.toString().startsWith("/dev/std") || (Files.exists(path) && !Files.isRegularFile(path));
+            return rotation == null || isDevice
+                    ? RotatingFile.append(path)
+                    : new RotatingFile(
+                            path,
+                            rotation,
+                            InstantSource.system(),
+                            Executors.newSingleThreadExecutor(new DefaultThreadFactory("stele-log-backups", true)));
         } catch (IOException e) {
-            throw new ConfigException("--log-outputs: cannot write " + e.getMessage());
+            throw new ConfigException("--log-outputs: cannot write " + path + ": " + e);
         }
     }
 

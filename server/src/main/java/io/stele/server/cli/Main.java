@@ -6,6 +6,7 @@ import io.stele.server.config.ConfigException;
 import io.stele.server.config.EtcdFlags;
 import io.stele.server.config.FlagDefaults;
 import io.stele.server.config.GoBoolean;
+import io.stele.server.config.GoInteger;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
 import io.stele.server.config.Version;
@@ -95,20 +96,8 @@ public final class Main implements Callable<Integer> {
     @CommandLine.Spec
     private CommandLine.Model.CommandSpec command;
 
-    @CommandLine.Option(
-            names = "--log-format",
-            defaultValue = "console",
-            paramLabel = "FORMAT",
-            description =
-                    "console, or json for one object per line as etcd writes them (default:" + " ${DEFAULT-VALUE}).")
-    private String logFormat;
-
-    @CommandLine.Option(
-            names = "--log-outputs",
-            defaultValue = "default",
-            paramLabel = "TARGETS",
-            description = "Where to log: stderr, stdout or file paths (default: stderr).")
-    private String logOutputs;
+    @Mixin
+    private LogOptions logOptions;
 
     @CommandLine.Option(
             names = {"-h", "--help"},
@@ -137,6 +126,9 @@ public final class Main implements Callable<Integer> {
         CommandLine.ITypeConverter<Boolean> booleans = GoBoolean::parse;
         commandLine.registerConverter(Boolean.class, booleans);
         commandLine.registerConverter(Boolean.TYPE, booleans);
+        commandLine.registerConverter(Integer.class, GoInteger::parseInt);
+        commandLine.registerConverter(Integer.TYPE, GoInteger::parseInt);
+        commandLine.registerConverter(Long.TYPE, GoInteger::parseLong);
         commandLine.setOverwrittenOptionsAllowed(true); // the last one counts, as etcd has it: wrappers append theirs
         commandLine.setAllowSubcommandsAsOptionParameters(true); // a member may be called local
         CommandLine.tracer().setLevel(CommandLine.TraceLevel.OFF); // or it would warn about each
@@ -231,12 +223,10 @@ public final class Main implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         ServerConfig config = options.toConfig();
-        if (!logFormat.matches("console|json")) {
-            throw new ConfigException("--log-format must be console or json, got '" + logFormat + "'");
-        }
         List<String> ignored = EtcdFlags.ignored(command.commandLine().getParseResult());
-        LogSetup.to(logOutputs, logFormat.equals("json"));
+        logOptions.apply();
         LogSetup.level(config.logLevel());
+        NativeLibraries.chooseDirectory(config.dataDirectory());
         logStart(config);
         options.warnings().forEach(LOG::warn);
         if (command.commandLine().getDefaultValueProvider() instanceof FlagDefaults defaults) {

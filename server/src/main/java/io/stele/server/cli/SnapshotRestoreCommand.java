@@ -1,5 +1,6 @@
 package io.stele.server.cli;
 
+import io.stele.server.WalDirectory;
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.InitialMember;
@@ -7,6 +8,7 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.migration.EtcdSnapshot;
 import io.stele.server.node.snapshot.SnapshotRestore;
 import io.stele.transport.snapshot.SnapshotReader;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -74,16 +76,18 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                     "Compact at the increased revision, so that watchers must list again." + " Needs --bump-revision.")
     private boolean markCompacted;
 
-    @Option(
-            names = {"--wal-dir", "--initial-memory-map-size"},
-            hidden = true)
-    private String etcdOnly;
+    @Option(names = "--wal-dir", description = "Directory for the WAL (default: --data-dir).")
+    private Path walDirectory;
+
+    @Option(names = "--initial-memory-map-size", hidden = true)
+    @SuppressWarnings("UnusedVariable") // tunes etcd's bbolt
+    private String memoryMapSize;
 
     @Spec
     private CommandSpec spec;
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         if (bumpRevision < 0 || (bumpRevision > 0) != markCompacted) {
             throw new ConfigException("--mark-compacted and a positive --bump-revision must be used together");
         }
@@ -93,10 +97,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                 : InitialMember.parseList("--initial-cluster", initialCluster);
         ClusterConfig cluster = new ClusterConfig(token, urls, urls, members, false);
         cluster.checkFor(name);
-        if (etcdOnly != null) {
-            spec.commandLine()
-                    .getErr()
-                    .println("ignoring --wal-dir and --initial-memory-map-size; the WAL is kept in --data-dir");
+        if (hasWalDirectory()) {
+            WalDirectory.requireUnused(walDirectory);
         }
         if (EtcdSnapshot.recognizes(file)) {
             try (EtcdSnapshot snapshot = EtcdSnapshot.open(file, !skipHashCheck, this::print)) {
@@ -110,11 +112,18 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void run(SnapshotRestore restore) {
+    private void run(SnapshotRestore restore) throws IOException {
         SnapshotRestore.Result result = restore.into(dataDirectory);
+        if (hasWalDirectory()) {
+            WalDirectory.moveTo(walDirectory, dataDirectory);
+        }
         print("restored " + result.keyCount() + " keys as of revision " + result.revision() + " into " + dataDirectory
                 + ": member " + Long.toHexString(result.identity().memberId())
                 + " of cluster " + Long.toHexString(result.identity().clusterId()));
+    }
+
+    private boolean hasWalDirectory() {
+        return walDirectory != null && !walDirectory.toString().isEmpty();
     }
 
     private void print(String line) {

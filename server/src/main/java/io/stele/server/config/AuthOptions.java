@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** The flags for authentication tokens and the audit log. */
@@ -55,6 +56,15 @@ final class AuthOptions {
         return new AuthConfig(jwt(), ttlNs, path(auditLog), auditLogBytesMax);
     }
 
+    List<String> warnings() {
+        return Stream.of(token.split(",", -1))
+                .skip(1)
+                .map(part -> part.replaceFirst("=.*", ""))
+                .filter(name -> !JWT_OPTIONS.contains(name))
+                .map(name -> "--auth-token: ignoring the unknown option '" + name + "'")
+                .toList();
+    }
+
     private AuthConfig.Jwt jwt() {
         List<String> parts = List.of(token.split(",", -1));
         if (token.isEmpty() || parts.get(0).equals("simple")) {
@@ -66,7 +76,7 @@ final class AuthOptions {
         Map<String, String> options = new HashMap<>();
         for (String part : parts.subList(1, parts.size())) {
             String[] pair = part.split("=", 2);
-            if (pair.length != 2 || !JWT_OPTIONS.contains(pair[0])) {
+            if (pair.length != 2) {
                 throw new ConfigException("--auth-token: expected NAME=VALUE with one of "
                         + String.join(", ", JWT_OPTIONS) + ", got '" + part + "'");
             }

@@ -26,18 +26,16 @@ public record AutoCompaction(Mode mode, long retention) {
             default ->
                 throw new ConfigException("--auto-compaction-mode must be periodic or revision, got '" + mode + "'");
         };
-        if (retention.matches("\\+?[0-9]{1,9}")) {
+        if (retention.matches("\\+?[0-9]{1,18}")) {
             long number = Long.parseLong(retention);
             return new AutoCompaction(parsed, parsed == Mode.PERIODIC ? TimeUnit.HOURS.toNanos(number) : number);
         }
-        if (parsed == Mode.REVISION) {
-            throw new ConfigException("--auto-compaction-retention must be a number of revisions with"
-                    + " --auto-compaction-mode=revision, got '" + retention + "'");
-        }
-        long periodNs = GoDuration.parseNs(retention);
+        // As in etcd, a duration counts as that many nanoseconds of revisions, which in effect keeps them all.
+        long periodNs = GoDuration.parseNsOrZero(retention);
         if (periodNs < 0) {
             throw new ConfigException(
-                    "--auto-compaction-retention must be hours or a time like 30m or 1h30m, got '" + retention + "'");
+                    "--auto-compaction-retention must be hours, revisions or a time like 30m or 1h30m, got '"
+                            + retention + "'");
         }
         return new AutoCompaction(parsed, periodNs);
     }

@@ -2,10 +2,14 @@ package io.stele.server.config;
 
 import io.stele.transport.peer.PeerLinkContext;
 import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Option;
 
 /** The flags that say who the members are. */
 final class ClusterOptions {
+    /** etcd's default, which its sample files spell out. etcd takes it as unset. */
+    private static final String INITIAL_CLUSTER_OF_ETCD = "default=http://localhost:2380";
+
     @Option(
             names = "--listen-peer-urls",
             paramLabel = "URLS",
@@ -98,22 +102,31 @@ final class ClusterOptions {
                     "--initial-cluster-state must be new or existing, got '" + initialClusterState + "'");
         }
         var listen = ListenUrl.parseList("--listen-peer-urls", listenPeerUrls);
-        var advertise = advertisePeerUrls == null
-                ? listen
-                : ListenUrl.parseList("--initial-advertise-peer-urls", advertisePeerUrls);
-        boolean isByDns = discoverySrv != null && !discoverySrv.isEmpty();
-        if (isByDns && initialCluster != null) {
+        boolean isByDns = isSet(discoverySrv);
+        boolean isSample = INITIAL_CLUSTER_OF_ETCD.equals(initialCluster) && (isByDns || !name.equals("default"));
+        boolean isListed = isSet(initialCluster) && !isSample;
+        if (isByDns && isListed) {
             throw new ConfigException("--discovery-srv and --initial-cluster cannot be used together: choose one");
         }
+        boolean joins = initialClusterState.equals("existing");
+        var advertise = isSet(advertisePeerUrls)
+                ? ListenUrl.parseList("--initial-advertise-peer-urls", advertisePeerUrls)
+                : listen;
         List<InitialMember> members = List.of(new InitialMember(name, advertise));
-        if (initialCluster != null) {
+        if (isListed && !isFounded) {
             members = InitialMember.parseList("--initial-cluster", initialCluster);
+        } else if (isListed) {
+            List<InitialMember> listed = membersIfUsable(name);
+            joins |= listed.isEmpty();
+            members = listed.isEmpty() ? members : listed;
         } else if (isByDns && !isFounded) {
-            members = new DnsCluster("dns:").find(discoverySrv, discoverySrvName, name, advertise);
+            members = new DnsCluster("dns:", SearchList.ofHost()).find(discoverySrv, discoverySrvName, name, advertise);
         }
         for (InitialMember member : members) {
-            if (isFounded && member.name().equals(name)) {
-                advertise = member.peerUrls(); // as in etcd, the --initial flags need not agree after the first start
+            // As in etcd, the two flags must agree only when a cluster is bootstrapped.
+            if (member.name().equals(name)
+                    && (isFounded || joins || (!isSet(advertisePeerUrls) && isWildcard(listen)))) {
+                advertise = member.peerUrls();
             }
         }
         return new ClusterConfig(
@@ -121,9 +134,32 @@ final class ClusterOptions {
                 listen,
                 advertise,
                 members,
-                initialClusterState.equals("existing") || (isByDns && isFounded),
+                joins || (isByDns && isFounded),
                 new MemberRules(maxLearners, strictReconfigCheck),
                 forceNewCluster,
                 peerMtu);
+    }
+
+    /** etcd does not read the flag after the first start, and scripts leave anything in it. Empty if unusable. */
+    private List<InitialMember> membersIfUsable(String name) {
+        try {
+            List<InitialMember> members = InitialMember.parseList("--initial-cluster", initialCluster);
+            List<ListenUrl> urls = members.stream()
+                    .flatMap(member -> member.peerUrls().stream())
+                    .toList();
+            boolean hasSelf = members.stream().anyMatch(member -> member.name().equals(name));
+            return hasSelf && Set.copyOf(urls).size() == urls.size() ? members : List.of();
+        } catch (ConfigException e) {
+            return List.of(); // the member list in the data directory counts
+        }
+    }
+
+    private static boolean isWildcard(List<ListenUrl> urls) {
+        return urls.stream()
+                .anyMatch(url -> url.host().equals("0.0.0.0") || url.host().equals("::"));
+    }
+
+    private static boolean isSet(String value) {
+        return value != null && !value.isEmpty();
     }
 }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,6 +27,7 @@ import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.reader.UnicodeReader;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
@@ -52,7 +54,8 @@ final class ConfigFile {
             Map.of("allowed-cn", "cert-allowed-cn", "allowed-hostname", "cert-allowed-hostname");
 
     /** Flags of the command, not of the node. */
-    private static final Set<String> LOG = Set.of("log-format", "log-outputs");
+    private static final Set<String> LOG =
+            Set.of("log-format", "log-outputs", "enable-log-rotation", "log-rotation-config-json");
 
     private static final int NO_BREAK_SPACE = 0xA0;
 
@@ -91,7 +94,8 @@ final class ConfigFile {
     static ConfigFile read(String path) {
         ConfigFile file = new ConfigFile(path);
         try (Reader reader = new UnicodeReader(Files.newInputStream(Path.of(path)))) {
-            file.take(new Yaml().compose(reader));
+            Iterator<Node> documents = new Yaml().composeAll(reader).iterator(); // as in etcd, the first counts
+            file.take(documents.hasNext() ? documents.next() : null);
         } catch (IOException e) {
             String cause = e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
             throw new ConfigException("--config-file: cannot read '" + path + "': "
@@ -138,7 +142,7 @@ final class ConfigFile {
     }
 
     private void take(Node root) {
-        if (root == null) {
+        if (root == null || root.getTag().equals(Tag.NULL)) {
             return; // empty, or only comments
         }
         if (!(new Values().of(root) instanceof Map<?, ?> map)) {
@@ -245,6 +249,7 @@ final class ConfigFile {
     private static final class Values extends SafeConstructor {
         Values() {
             super(new LoaderOptions());
+            yamlConstructors.put(Tag.TIMESTAMP, new ConstructYamlStr()); // a token such as 2026-01-31
         }
 
         Object of(Node root) {

@@ -15,8 +15,9 @@ import javax.naming.directory.InitialDirContext;
  * {@code _etcd-server._tcp.DOMAIN SRV 0 0 PORT HOST}, or {@code _etcd-server-ssl} for an https peer URL.
  *
  * @param server which name server to ask, as in {@code dns://10.0.0.1}; {@code dns:} for the host's own
+ * @param search completes a relative domain
  */
-record DnsCluster(String server) {
+record DnsCluster(String server, SearchList search) {
     /** Milliseconds until a question is asked again, and how often it is asked. */
     private static final String TIMEOUT_MS = "1000";
 
@@ -37,12 +38,15 @@ record DnsCluster(String server) {
         for (String question : List.of(secure, plain)) {
             ListenUrl.Scheme scheme = question.equals(secure) ? ListenUrl.Scheme.HTTPS : ListenUrl.Scheme.HTTP;
             try {
-                for (String record : records(question)) {
+                for (String record : firstRecords(question)) {
                     String[] fields = record.split(" ", -1); // priority weight port host.
                     ListenUrl url =
                             new ListenUrl(fields[3].replaceFirst("\\.$", ""), Integer.parseInt(fields[2]), scheme);
-                    members.add(new InitialMember(
-                            PeerUrls.contains(own, url) ? name : "dns" + members.size(), List.of(url)));
+                    boolean isOwn = PeerUrls.contains(own, url);
+                    // As in etcd, a record of this member under the scheme that it does not use is no other member.
+                    if (isOwn || !PeerUrls.contains(own, withOtherScheme(url))) {
+                        members.add(new InitialMember(isOwn ? name : "dns" + members.size(), List.of(url)));
+                    }
                 }
             } catch (NamingException e) { // as in etcd, one successful lookup is enough
                 cause = ": " + e.getMessage();
@@ -52,6 +56,29 @@ record DnsCluster(String server) {
             throw new ConfigException("--discovery-srv: found no " + secure + " or " + plain + " SRV records" + cause);
         }
         return members;
+    }
+
+    private static ListenUrl withOtherScheme(ListenUrl url) {
+        return new ListenUrl(url.host(), url.port(), url.isTls() ? ListenUrl.Scheme.HTTP : ListenUrl.Scheme.HTTPS);
+    }
+
+    /** Those of the first name on the search list that has any. */
+    private List<String> firstRecords(String question) throws NamingException {
+        NamingException failure = null;
+        for (String candidate : search.candidates(question)) {
+            try {
+                List<String> records = records(candidate);
+                if (!records.isEmpty()) {
+                    return records;
+                }
+            } catch (NamingException e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+        return List.of();
     }
 
     /** JNDI is dangerous where it makes objects of what it finds: DNS, the only one that is asked here, has none. */

@@ -12,6 +12,12 @@ public final class EtcdData {
                 || Files.isDirectory(directory.resolve("member/wal"));
     }
 
+    /** Whether it is the {@code --wal-dir} of an etcd member. */
+    public static boolean isWal(Path directory) {
+        String[] segments = directory.toFile().list((parent, name) -> name.matches("[0-9a-f]{16}-[0-9a-f]{16}\\.wal"));
+        return segments != null && segments.length > 0;
+    }
+
     public static String refusal(Path directory) {
         return "data directory " + directory + " belongs to etcd; migrate it with 'etcdctl snapshot save' and"
                 + " 'stele snapshot restore' (docs/migration.md)";

@@ -1,11 +1,13 @@
 package io.stele.server.config;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -24,7 +26,6 @@ public final class EtcdFlags {
             "socket-reuse-address",
             "pre-vote",
             "enable-pprof",
-            "enable-log-rotation",
             "enable-distributed-tracing",
             "unsafe-no-fsync",
             "debug",
@@ -52,7 +53,6 @@ public final class EtcdFlags {
             "vv");
 
     private static final Set<String> VALUES = Set.of(
-            "wal-dir",
             "snapshot-count",
             "max-snapshots",
             "max-wals",
@@ -77,7 +77,6 @@ public final class EtcdFlags {
             "log-package-levels",
             "log-output",
             "experimental-enable-v2v3",
-            "log-rotation-config-json",
             "distributed-tracing-address",
             "distributed-tracing-service-name",
             "distributed-tracing-instance-id",
@@ -109,6 +108,16 @@ public final class EtcdFlags {
             "client-cert-allowed-hostname",
             "peer-cert-allowed-cn",
             "peer-cert-allowed-hostname");
+
+    /** An unset variable in a script leaves these empty, which etcd takes as their default. */
+    private static final Set<String> DEFAULT_IF_EMPTY = Set.of(
+            "--name",
+            "--listen-client-urls",
+            "--listen-peer-urls",
+            "--log-level",
+            "--log-format",
+            "--log-outputs",
+            "--auto-compaction-retention");
 
     private static final String ENVIRONMENT_PREFIX = "ETCD_";
     private static final String EXPERIMENTAL = "experimental-";
@@ -142,7 +151,7 @@ public final class EtcdFlags {
 
     /** Whether an operator will miss what this ignored flag does. The others tune parts of etcd that Stele lacks. */
     public static boolean changesBehaviour(String flag) {
-        return flag.matches("--(wal-dir|unsafe-no-fsync|proxy|enable-log-rotation|memory-mlock)");
+        return flag.matches("--(unsafe-no-fsync|proxy|memory-mlock|socket-reuse-port|enable-distributed-tracing)");
     }
 
     static boolean isList(String name) {
@@ -184,21 +193,32 @@ public final class EtcdFlags {
     }
 
     /**
-     * The arguments as etcd would understand them: one dash does for two, and experiments have their later names. What
-     * is no flag of the command stays as it is, to be refused by the name that it was given.
+     * The arguments as Go's flag package reads them: one dash does for two, and whatever follows a flag is its value,
+     * even if it starts with a dash. Experimental flags get their later names. What is no flag of the command stays as
+     * it is.
      */
     public static String[] today(CommandSpec command, String[] arguments) {
-        String[] result = arguments.clone();
-        for (int i = 0; i < result.length; i++) {
-            String argument = result[i];
-            int equals = argument.indexOf('=');
-            String name = equals < 0 ? argument : argument.substring(0, equals);
-            if (name.matches("--?[a-z][a-z0-9-]+")) {
-                String flag = "--" + today(name.replaceFirst("^--?", ""));
-                result[i] = command.findOption(flag) == null ? argument : flag + argument.substring(name.length());
+        List<String> result = new ArrayList<>();
+        ArrayDeque<String> rest = new ArrayDeque<>(List.of(arguments));
+        CommandSpec current = command;
+        while (!rest.isEmpty()) {
+            String argument = rest.remove();
+            String[] parts = argument.split("=", 2);
+            String flag = "--" + today(parts[0].replaceFirst("^--?", ""));
+            OptionSpec option = argument.startsWith("-") ? current.findOption(flag) : null;
+            if (option == null) {
+                CommandLine subcommand = current.subcommands().get(argument);
+                current = subcommand == null ? current : subcommand.getCommandSpec();
+                result.add(argument);
+                continue;
             }
+            String value = parts.length == 2 ? parts[1] : option.arity().min() > 0 ? rest.poll() : null;
+            if ("".equals(value) && DEFAULT_IF_EMPTY.contains(flag) && option.defaultValue() != null) {
+                value = option.defaultValue();
+            }
+            result.add(value == null ? flag : flag + "=" + value);
         }
-        return result;
+        return result.toArray(String[]::new);
     }
 
     /** Those that are set and do nothing. Throws {@link ConfigException} for one that is not to be done without. */

@@ -13,8 +13,8 @@ import java.util.List;
 public record FaceConfig(FaceSettings settings, List<ListenUrl> listenHttpUrls, List<ListenUrl> listenMetricsUrls) {
     public static final FaceConfig DEFAULT = new FaceConfig(FaceSettings.DEFAULT, List.of(), List.of());
 
-    private static final int BCRYPT_COST_MIN = 4;
-    private static final int BCRYPT_COST_MAX = 31;
+    static final int BCRYPT_COST_MIN = 4;
+    static final int BCRYPT_COST_MAX = 31;
 
     public FaceConfig {
         listenHttpUrls = List.copyOf(listenHttpUrls);

@@ -102,8 +102,8 @@ final class FaceOptions {
     private String metrics;
 
     FaceConfig toConfig() {
-        if (maxConcurrentStreams < 1) {
-            throw new ConfigException("--max-concurrent-streams must be positive, got " + maxConcurrentStreams);
+        if (maxConcurrentStreams < 0) {
+            throw new ConfigException("--max-concurrent-streams must not be negative, got " + maxConcurrentStreams);
         }
         long minMs = millis("--grpc-keepalive-min-time", keepaliveMinTime);
         long intervalMs = millis("--grpc-keepalive-interval", keepaliveInterval);
@@ -111,9 +111,9 @@ final class FaceOptions {
         boolean isLeftAlone = intervalMs == 0 || timeoutMs == 0;
         FaceSettings usual = FaceSettings.DEFAULT;
         FaceSettings settings = new FaceSettings(
-                bcryptCost,
+                hasValidCost() ? bcryptCost : usual.bcryptCost(),
                 enableV2,
-                (int) Math.min(maxConcurrentStreams, Integer.MAX_VALUE),
+                maxConcurrentStreams == 0 ? Integer.MAX_VALUE : (int) Math.min(maxConcurrentStreams, Integer.MAX_VALUE),
                 minMs == 0 ? GRPC_KEEPALIVE_MIN_MS : minMs,
                 isLeftAlone ? usual.keepaliveIntervalMs() : intervalMs,
                 isLeftAlone ? usual.keepaliveTimeoutMs() : timeoutMs,
@@ -123,6 +123,17 @@ final class FaceOptions {
                 settings,
                 urls("--listen-client-http-urls", listenHttpUrls),
                 urls("--listen-metrics-urls", listenMetricsUrls));
+    }
+
+    List<String> warnings() {
+        return hasValidCost()
+                ? List.of()
+                : List.of(
+                        "--bcrypt-cost " + bcryptCost + " is out of range: using " + FaceSettings.DEFAULT.bcryptCost());
+    }
+
+    private boolean hasValidCost() {
+        return bcryptCost >= FaceConfig.BCRYPT_COST_MIN && bcryptCost <= FaceConfig.BCRYPT_COST_MAX;
     }
 
     /** The items of a comma-separated list. */
@@ -139,7 +150,7 @@ final class FaceOptions {
 
     /** Rounded up, so that what is not 0 stays that. */
     private static long millis(String flag, String text) {
-        long ns = GoDuration.parseNs(text);
+        long ns = GoDuration.parseNsOrZero(text);
         if (ns < 0) {
             throw new ConfigException(flag + " must be a time such as 2h or 20s, got '" + text + "'");
         }

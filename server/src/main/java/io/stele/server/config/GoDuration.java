@@ -36,4 +36,9 @@ final class GoDuration {
         boolean isWhole = at == unsigned.length() && at > 0;
         return isWhole && sum.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) <= 0 ? sum.longValue() : -1;
     }
+
+    /** Like {@link #parseNs}, but 0 for a negative duration, with which etcd's flags turn something off. */
+    static long parseNsOrZero(String text) {
+        return text.matches("-[^+].*") ? Math.min(0, parseNs(text.substring(1))) : parseNs(text);
+    }
 }

@@ -14,6 +14,9 @@ public record InitialMember(String name, List<ListenUrl> peerUrls) {
         List<String> names = new ArrayList<>();
         List<List<ListenUrl>> urls = new ArrayList<>();
         for (String part : text.split(",", -1)) {
+            if (part.isEmpty()) {
+                continue; // a loop in a template leaves a comma at the end
+            }
             int equals = part.indexOf('=');
             if (equals <= 0) {
                 throw new ConfigException(

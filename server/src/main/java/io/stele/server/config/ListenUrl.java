@@ -9,7 +9,6 @@ import java.net.SocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnixDomainSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -62,11 +61,10 @@ public record ListenUrl(String host, int port, Scheme scheme) {
 
     /** Parses a comma-separated list. */
     public static List<ListenUrl> parseList(String flag, String text) {
-        List<ListenUrl> urls = new ArrayList<>();
-        for (String part : text.split(",", -1)) {
-            urls.add(parse(flag, part.trim()));
-        }
-        return urls;
+        return Stream.of(text.split(",", -1))
+                .map(part -> parse(flag, part.trim()))
+                .distinct()
+                .toList();
     }
 
     /** Parses a comma-separated list that may also name Unix domain sockets, by absolute or relative path. */
@@ -76,6 +74,7 @@ public record ListenUrl(String host, int port, Scheme scheme) {
                 .map(part -> part.startsWith("unix:") || part.startsWith("unixs:")
                         ? parseUnix(flag, part)
                         : parse(flag, part))
+                .distinct()
                 .toList();
     }
 

@@ -11,8 +11,8 @@ public record MemberRules(int learnersMax, boolean isStrict) {
     public static final MemberRules DEFAULT = new MemberRules(1, true);
 
     public MemberRules {
-        if (learnersMax < 1) {
-            throw new ConfigException("--max-learners must be positive, got " + learnersMax);
+        if (learnersMax < 0) {
+            throw new ConfigException("--max-learners must not be negative, got " + learnersMax);
         }
     }
 }

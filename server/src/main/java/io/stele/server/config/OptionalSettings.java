@@ -2,6 +2,7 @@ package io.stele.server.config;
 
 import io.stele.index.IndexContext;
 import io.stele.transport.tls.TlsSettings;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -15,6 +16,7 @@ import java.util.concurrent.TimeUnit;
  * @param warningApplyDurationNs applying a request for longer than this logs a warning
  * @param warningUnaryRequestDurationNs a request that takes longer than this in total logs a warning
  * @param keyIndexBytes the memory budget of the key index; 0 disables it
+ * @param walDirectory where the WAL is kept; null for the data directory
  */
 public record OptionalSettings(
         TlsSettings clientTls,
@@ -23,7 +25,8 @@ public record OptionalSettings(
         int featureLevelMax,
         long warningApplyDurationNs,
         long warningUnaryRequestDurationNs,
-        long keyIndexBytes) {
+        long keyIndexBytes,
+        Path walDirectory) {
     public static final int FEATURE_LEVEL_UNCAPPED = Integer.MAX_VALUE;
     public static final OptionalSettings DEFAULT = new OptionalSettings(
             TlsSettings.NONE,
@@ -43,6 +46,26 @@ public record OptionalSettings(
         }
     }
 
+    /** With the WAL in the data directory. */
+    public OptionalSettings(
+            TlsSettings clientTls,
+            TlsSettings peerTls,
+            AuthConfig auth,
+            int featureLevelMax,
+            long warningApplyDurationNs,
+            long warningUnaryRequestDurationNs,
+            long keyIndexBytes) {
+        this(
+                clientTls,
+                peerTls,
+                auth,
+                featureLevelMax,
+                warningApplyDurationNs,
+                warningUnaryRequestDurationNs,
+                keyIndexBytes,
+                null);
+    }
+
     public Builder toBuilder() {
         return new Builder(this);
     }
@@ -56,6 +79,7 @@ public record OptionalSettings(
         private long warningApplyDurationNs;
         private long warningUnaryRequestDurationNs;
         private long keyIndexBytes;
+        private Path walDirectory;
 
         private Builder(OptionalSettings from) {
             clientTls = from.clientTls();
@@ -65,6 +89,7 @@ public record OptionalSettings(
             warningApplyDurationNs = from.warningApplyDurationNs();
             warningUnaryRequestDurationNs = from.warningUnaryRequestDurationNs();
             keyIndexBytes = from.keyIndexBytes();
+            walDirectory = from.walDirectory();
         }
 
         public Builder clientTls(TlsSettings value) {
@@ -102,6 +127,11 @@ public record OptionalSettings(
             return this;
         }
 
+        public Builder walDirectory(Path value) {
+            walDirectory = value;
+            return this;
+        }
+
         public OptionalSettings build() {
             return new OptionalSettings(
                     clientTls,
@@ -110,7 +140,8 @@ public record OptionalSettings(
                     featureLevelMax,
                     warningApplyDurationNs,
                     warningUnaryRequestDurationNs,
-                    keyIndexBytes);
+                    keyIndexBytes,
+                    walDirectory);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.stele.server.config;
 import io.stele.server.machine.RequestLevel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,6 +32,13 @@ public final class ServerOptions {
             paramLabel = "DIR",
             description = "Directory for the WAL and the page store (default: stele.data).")
     private Path givenDataDirectory;
+
+    @Option(
+            names = "--wal-dir",
+            paramLabel = "DIR",
+            description = "Directory for the WAL, for example on a disk of its own. An existing WAL is not moved"
+                    + " (default: --data-dir).")
+    private Path walDirectory;
 
     @Option(
             names = "--listen-client-urls",
@@ -78,14 +86,15 @@ public final class ServerOptions {
             defaultValue = "1572864",
             paramLabel = "BYTES",
             description = "Maximum size of a request. Values over 32 MiB count as 32 MiB (default: ${DEFAULT-VALUE}).")
-    private int maxRequestBytes;
+    private long maxRequestBytes;
 
     @Option(
             names = "--max-txn-ops",
             defaultValue = "128",
             paramLabel = "N",
-            description = "Maximum number of operations in one branch of a transaction (default: ${DEFAULT-VALUE}).")
-    private int maxTxnOps;
+            description = "Maximum number of operations in one branch of a transaction. Values over 16384 count as"
+                    + " 16384 (default: ${DEFAULT-VALUE}).")
+    private long maxTxnOps;
 
     @Option(
             names = "--auto-compaction-mode",
@@ -203,7 +212,7 @@ public final class ServerOptions {
         }
         Path dataDirectory = dataDirectory();
         var listen = ListenUrl.parseClientList("--listen-client-urls", listenClientUrls);
-        var advertise = advertiseClientUrls == null
+        var advertise = advertiseClientUrls == null || advertiseClientUrls.isEmpty()
                 ? listen
                 : ListenUrl.parseClientList("--advertise-client-urls", advertiseClientUrls);
         ServerConfig config = new ServerConfig(
@@ -214,8 +223,8 @@ public final class ServerOptions {
                 cluster.toConfig(name, Files.exists(dataDirectory.resolve("superblock"))),
                 heartbeatIntervalMs,
                 electionTimeoutMs(),
-                Math.min(maxRequestBytes, ServerConfig.MAX_REQUEST_BYTES_MAX),
-                maxTxnOps,
+                atMost(ServerConfig.MAX_REQUEST_BYTES_MAX, maxRequestBytes),
+                atMost(ServerConfig.MAX_TXN_OPS_MAX, maxTxnOps),
                 checkpointBytes,
                 walSegmentBytes,
                 quotaBackendBytes == 0 ? ServerConfig.QUOTA_BACKEND_BYTES_OF_ZERO : quotaBackendBytes,
@@ -232,16 +241,30 @@ public final class ServerOptions {
 
     /** The values that etcd accepts, and that {@link #toConfig} had to change. */
     public List<String> warnings() {
-        return maxRequestBytes <= ServerConfig.MAX_REQUEST_BYTES_MAX
-                ? List.of()
-                : List.of("--max-request-bytes " + maxRequestBytes
-                        + " is more than Stele supports: requests over " + ServerConfig.MAX_REQUEST_BYTES_MAX
-                        + " bytes are rejected");
+        List<String> warnings = new ArrayList<>(faces.warnings());
+        warnings.addAll(auth.warnings());
+        if (maxRequestBytes > ServerConfig.MAX_REQUEST_BYTES_MAX) {
+            warnings.add("--max-request-bytes " + maxRequestBytes + " is more than Stele supports: requests over "
+                    + ServerConfig.MAX_REQUEST_BYTES_MAX + " bytes are rejected");
+        }
+        if (maxTxnOps > ServerConfig.MAX_TXN_OPS_MAX) {
+            warnings.add("--max-txn-ops " + maxTxnOps + " is more than Stele supports: using "
+                    + ServerConfig.MAX_TXN_OPS_MAX);
+        }
+        return warnings;
+    }
+
+    private static int atMost(int limit, long value) {
+        return (int) Math.max(Integer.MIN_VALUE, Math.min(limit, value));
+    }
+
+    private static boolean isSet(Path path) {
+        return path != null && !path.toString().isEmpty();
     }
 
     /** Refuses to start empty where the same command line opens etcd's default directory. */
     private Path dataDirectory() {
-        if (givenDataDirectory != null) {
+        if (isSet(givenDataDirectory)) {
             return givenDataDirectory;
         }
         Path etcdDefault = Path.of(name + ".etcd");
@@ -274,6 +297,7 @@ public final class ServerOptions {
                 .peerTls(tls.peer())
                 .auth(auth.toConfig())
                 .keyIndexBytes(keyIndexBytes)
+                .walDirectory(isSet(walDirectory) ? walDirectory : null)
                 .featureLevelMax(featureLevelMax == null ? defaults.featureLevelMax() : featureLevelMax)
                 .warningApplyDurationNs(
                         durationNs("--warning-apply-duration", warningApplyDuration, defaults.warningApplyDurationNs()))
@@ -284,9 +308,9 @@ public final class ServerOptions {
                 .build();
     }
 
-    /** As in etcd, 0 selects the default. */
+    /** As in etcd, 0 or less selects the default. */
     private static long durationNs(String flag, String text, long defaultNs) {
-        long ns = GoDuration.parseNs(text);
+        long ns = GoDuration.parseNsOrZero(text);
         if (ns < 0) {
             throw new ConfigException(flag + " must be a time such as 10m or 5s, got '" + text + "'");
         }

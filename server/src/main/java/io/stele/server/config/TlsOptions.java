@@ -240,7 +240,7 @@ final class TlsOptions {
             throw new ConfigException(
                     "--tls-min-version " + tlsMinVersion + " is greater than --tls-max-version " + tlsMaxVersion);
         }
-        if ((autoTls || peerAutoTls) && (selfSignedCertValidity < 1 || selfSignedCertValidity > VALIDITY_YEARS_MAX)) {
+        if ((autoTls || peerAutoTls) && (selfSignedCertValidity < 0 || selfSignedCertValidity > VALIDITY_YEARS_MAX)) {
             throw new ConfigException("--self-signed-cert-validity must be between 1 and " + VALIDITY_YEARS_MAX
                     + " years, got " + selfSignedCertValidity);
         }
@@ -248,7 +248,7 @@ final class TlsOptions {
                 .versionMin(min)
                 .versionMax(max)
                 .cipherSuites(FaceOptions.names(cipherSuites))
-                .selfSignedValidityYears(selfSignedCertValidity);
+                .selfSignedValidityYears(Math.max(1, selfSignedCertValidity));
     }
 
     private static TlsVersion version(String flag, String text, TlsVersion unset) {

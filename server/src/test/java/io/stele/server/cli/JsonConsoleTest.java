@@ -24,7 +24,7 @@ class JsonConsoleTest {
         private Talker() {}
 
         public static void main(String[] args) throws InterruptedException {
-            LogSetup.to("default," + args[0], true);
+            LogSetup.to(List.of("default", args[0]), true, null);
             RuntimeException cause = new IllegalStateException("a \"cause\"\nof two lines");
             LoggerFactory.getLogger("io.netty.channel.AbstractChannel").warn("from Netty", cause);
             LoggerFactory.getLogger("io.netty.bootstrap.ServerBootstrap").warn("of no interest", cause);

@@ -25,7 +25,9 @@ class DnsClusterTest {
     @BeforeEach
     void serve() throws IOException {
         socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-        dns = new DnsCluster("dns://127.0.0.1:" + socket.getLocalPort());
+        dns = new DnsCluster(
+                "dns://127.0.0.1:" + socket.getLocalPort(),
+                SearchList.parse(List.of("search other example", "options ndots:5")));
         Thread server = new Thread(() -> {
             try {
                 while (true) {
@@ -111,5 +113,17 @@ class DnsClusterTest {
         String message = assertThrows(ConfigException.class, () -> dns.find("stele.example", "", "n1", List.of()))
                 .getMessage();
         assertTrue(message.contains("_etcd-server._tcp.stele.example SRV"), message);
+    }
+
+    @Test
+    void shouldUseTheSearchList() {
+        assertEquals(2, dns.find("stele", "blue", "n1", List.of()).size());
+        assertEquals(
+                List.of("a.b.c", "a.b"),
+                SearchList.parse(List.of("domain x", "search c # d", "options rotate ndots:2"))
+                        .candidates("a.b"));
+        assertEquals(
+                List.of("a.b", "a.b.c"), SearchList.parse(List.of("search c")).candidates("a.b"));
+        assertEquals(List.of("a."), SearchList.parse(List.of("search c")).candidates("a."));
     }
 }

@@ -34,7 +34,7 @@ class EtcdFlagsTest {
     void shouldUnderstandArgumentsAsEtcdDoes() {
         CommandSpec command = command().getCommandSpec();
         assertArrayEquals(
-                new String[] {"--name=n1", "--quota-backend-bytes", "-1", "--watch-progress-notify-interval=5s"},
+                new String[] {"--name=n1", "--quota-backend-bytes=-1", "--watch-progress-notify-interval=5s"},
                 EtcdFlags.today(command, new String[] {
                     "-name=n1", "-quota-backend-bytes", "-1", "--experimental-watch-progress-notify-interval=5s"
                 }));
