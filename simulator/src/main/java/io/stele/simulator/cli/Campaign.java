@@ -4,11 +4,13 @@ import io.stele.simulator.Coverage;
 import io.stele.simulator.Verdict;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Many runs, on several threads, until one violates a check, the last is done or the time is over. */
+/** Runs many seeds on several threads, until the last one or the time limit. A violation does not end it. */
 final class Campaign {
     private static final long REPORT_S_MAX = 60;
     private static final long PROGRESS_NS = 1_000_000_000L;
@@ -19,9 +21,10 @@ final class Campaign {
     private final Coverage total = new Coverage();
     private final AtomicLong next = new AtomicLong();
     private final CountDownLatch reported = new CountDownLatch(1);
-    private volatile Verdict bad;
-    private volatile long badNumber;
-    private volatile int badCount;
+
+    /** How to replay each run that violated a check, by its number. Guarded by {@code total}. */
+    private final SortedMap<Long, String> violations = new TreeMap<>();
+
     private volatile RuntimeException failure;
     private volatile boolean isStopped;
 
@@ -30,7 +33,7 @@ final class Campaign {
         this.durationNsMax = durationNsMax;
     }
 
-    /** Runs the numbers from {@code first} to {@code last}; returns the exit code. Who interrupts it gets a report. */
+    /** Runs the numbers from {@code first} to {@code last}; returns the exit code. It also reports after a signal. */
     int run(Series series, long first, long last, boolean ledger) throws InterruptedException {
         Report report = new Report(series.what() + "s " + first + "..", series.options(), series.scope());
         Thread hook = new Thread(this::stopEarly, "runs-stop");
@@ -49,9 +52,13 @@ final class Campaign {
             long done = Math.min(next.get(), last == Long.MAX_VALUE ? last : last + 1) - 1;
             Report.met(total);
             report.neverMet(total);
-            System.out.println(report.ledgerLine(total, done, badCount, seconds));
+            System.out.println(report.ledgerLine(total, done, violations.size(), seconds));
             if (ledger) {
-                report.appendToLedger(total, done, badCount, seconds);
+                report.appendToLedger(total, done, violations.size(), seconds);
+            }
+            if (!violations.isEmpty()) {
+                System.out.println(violations.size() + " of " + total.runCount() + " runs violated a check:");
+                violations.values().forEach(line -> System.out.println("  " + line));
             }
         } finally {
             reported.countDown();
@@ -59,11 +66,7 @@ final class Campaign {
         if (failure != null) {
             throw new IllegalStateException("the simulator itself failed", failure);
         }
-        if (bad == null) {
-            return 0;
-        }
-        Report.violation(bad, series.replay().apply(badNumber));
-        return 1;
+        return violations.isEmpty() ? 0 : 1;
     }
 
     /** On SIGINT and SIGTERM: the runs under way are the last. */
@@ -77,7 +80,7 @@ final class Campaign {
     }
 
     private void work(long last, Series series, long startNs) {
-        while (bad == null && failure == null && !isStopped && System.nanoTime() - startNs < durationNsMax) {
+        while (failure == null && !isStopped && System.nanoTime() - startNs < durationNsMax) {
             long number = next.getAndIncrement();
             if (number > last) {
                 return;
@@ -92,11 +95,9 @@ final class Campaign {
             synchronized (total) {
                 total.add(verdict.coverage());
                 if (!verdict.isGood()) {
-                    badCount++;
-                    if (bad == null) {
-                        badNumber = number;
-                        bad = verdict;
-                    }
+                    String replay = series.replay().apply(number);
+                    Report.violation(verdict, replay);
+                    violations.put(number, verdict.violation().check() + ": " + replay);
                 }
             }
         }
@@ -126,7 +127,8 @@ final class Campaign {
         synchronized (total) {
             String of = last == Long.MAX_VALUE ? "" : " of " + (last - first + 1);
             line = String.format(
-                    "%,d%s %ss  %.0f s  %.2f h simulated  %,d entries, %,d answers, %,d events checked  %,d crashes",
+                    "%,d%s %ss  %.0f s  %.2f h simulated  %,d entries, %,d answers, %,d events checked"
+                            + "  %,d crashes  %d violations",
                     total.runCount(),
                     of,
                     what,
@@ -135,7 +137,8 @@ final class Campaign {
                     total.entryCount(),
                     total.answerCount(),
                     total.eventCount(),
-                    total.crashCount());
+                    total.crashCount(),
+                    violations.size());
         }
         System.err.print(hasTerminal ? "\r\033[K" + line : line + System.lineSeparator());
         System.err.flush();

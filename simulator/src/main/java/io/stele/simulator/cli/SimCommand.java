@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
             "Runs whole clusters, their network and their disks in one thread, from seeds, with faults and checks.",
             "One seed is one run, always the same. Without options: two hundred seeds.",
             "",
-            "Exit code 0: nothing was violated. 1: a check was violated; what and how to replay it is printed.",
+            "A run continues after a violation, and prints each one with the command that replays it.",
+            "Exit code 0: nothing was violated. 1: a check was violated.",
             ""
         })
 public final class SimCommand implements Callable<Integer> {
