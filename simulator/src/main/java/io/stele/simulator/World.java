@@ -63,6 +63,7 @@ public final class World {
     private long stepCount;
 
     public World(NodeSettings settings, Ports ports, int clientCount, Consumer<String> listener) {
+        NodeLogs.silence();
         this.settings = settings;
         this.ports = ports;
         timeline = new Timeline(clock, listener);

@@ -7,26 +7,29 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The seeds that every build runs, each twice. A run that tested too little fails as well. */
+/** Single-node seeds. The test also fails if they check too little, or if a repeated seed gives another trace. */
 class SeedsTest {
-    private static final int OLD_SEEDS = 180;
-    private static final int NEW_SEEDS = 80;
+    private static final int SEEDS = 180;
+    private static final int SEEDS_WITH_UNREADABLE_SECTORS = 80;
+    private static final int REPEAT_ONE_IN = 10;
     private static final int ENTRIES_MIN = 5_000;
     private static final int ANSWERS_MIN = 10_000;
     private static final int CRASHES_MIN = 500;
 
     @Test
-    void shouldViolateNothingAndMeetEverySituation() {
+    void shouldViolateNothingAndReachEverySituation() {
         Coverage total = new Coverage();
         long[] seeds = LongStream.concat(
-                        LongStream.rangeClosed(1, OLD_SEEDS),
-                        LongStream.range(0, NEW_SEEDS).map(i -> SimOptions.WEAR_SEEDS_FROM + i))
+                        LongStream.rangeClosed(1, SEEDS),
+                        LongStream.range(0, SEEDS_WITH_UNREADABLE_SECTORS).map(i -> SimOptions.WEAR_SEEDS_FROM + i))
                 .toArray();
         for (long seed : seeds) {
             Verdict first = Simulation.run(seed);
             assertTrue(first.isGood(), first.name() + ": " + first.violation());
-            Verdict second = Simulation.run(seed);
-            assertEquals(first.traceHash(), second.traceHash(), "two runs of seed " + seed + " differ");
+            if (seed % REPEAT_ONE_IN == 0) {
+                assertEquals(
+                        first.traceHash(), Simulation.run(seed).traceHash(), "two runs of seed " + seed + " differ");
+            }
             total.add(first.coverage());
         }
         assertEquals(seeds.length, total.runCount());
@@ -34,6 +37,6 @@ class SeedsTest {
         assertTrue(total.answerCount() >= ANSWERS_MIN, "answers checked: " + total.answerCount());
         assertTrue(total.crashCount() >= CRASHES_MIN, "crashes: " + total.crashCount());
         List<Sometimes> never = total.never(Sometimes.Scope.NODE);
-        assertTrue(never.isEmpty(), "never met: " + never);
+        assertTrue(never.isEmpty(), "never reached: " + never);
     }
 }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.server.machine.StateCheck;
 import io.stele.server.machine.model.Reply;
 import io.stele.server.machine.model.Request;
+import io.stele.server.node.request.MemberRequests;
 import io.stele.storage.file.StorageException;
 import io.stele.transport.peer.sim.SimPeerWeather;
 import java.nio.charset.StandardCharsets;
@@ -69,6 +70,23 @@ final class LiveDamageTest {
             damage(victim);
             cluster.until("fenced", victim.node::isFenced);
             assertRepaired(cluster, victim);
+        }
+    }
+
+    @Test
+    void shouldNotFinishASnapshotThatMeetsDamage() {
+        try (SimCluster cluster = filled(3)) {
+            SimCluster.Member victim = cluster.leader();
+            assertEquals("ok", victim.change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
+            long learnerId = victim.idOf("m4");
+            damage(victim);
+            SimCluster.Member learner = cluster.join("m4", learnerId);
+            cluster.until("fenced", victim.node::isFenced);
+            assertEquals(0, learner.node.machine().appliedIndex());
+
+            cluster.until("a state", () -> learner.node.machine().appliedIndex() > 0 && !victim.node.isFenced());
+            assertEquals(VALUE, learner.getNow(KEY, true));
+            assertEquals(List.of(), StateCheck.run(learner.node.machine()));
         }
     }
 

@@ -58,6 +58,9 @@ final class Administrator {
     }
 
     void end() {
+        if (asked != null && success != Sometimes.LEADER_MOVED) {
+            world.coverage.note(Sometimes.FAULTS_ENDED_DURING_MEMBERSHIP_CHANGE);
+        }
         world.agenda.set(place, Agenda.NEVER);
         hangUp();
     }

@@ -126,6 +126,9 @@ final class ClusterClient implements Guest {
         Call call = maker.apply(world.nextCorrelationId());
         call.invokedNs = world.time.nanoTime();
         world.answers.onInvoked(call, member.applied());
+        if (call.mayWrite()) {
+            world.situations.onWrite(member);
+        }
         world.timeline.fold(call.correlationId);
         if (world.timeline.isRead()) {
             world.say("client " + number + " sends " + member + " " + call);

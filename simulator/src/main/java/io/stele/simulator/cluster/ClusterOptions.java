@@ -245,6 +245,10 @@ final class ClusterOptions {
                 .restNs(Dice.logUniform(random, 1, SimTime.MS_NS), 2 * SimTime.MS_NS);
     }
 
+    boolean injects(ClusterFault fault) {
+        return faultWeights.get(fault) > 0;
+    }
+
     ClusterFault fault(SplittableRandom random) {
         int sum = 0;
         for (int weight : faultWeights.values()) {

@@ -1,8 +1,8 @@
 package io.stele.simulator.cluster;
 
-import io.stele.server.cli.LogSetup;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Dice;
+import io.stele.simulator.NodeLogs;
 import io.stele.simulator.Verdict;
 import io.stele.simulator.Violation;
 import java.util.function.Consumer;
@@ -34,20 +34,32 @@ public final class ClusterSimulation {
 
     /** Runs a seed; {@code listener} takes a readable timeline and may be null. */
     public static Verdict run(long seed, ClusterPorts ports, Consumer<String> listener) {
-        silenceLogs();
+        return run(seed, ports, listener, ClusterSimulation::injectFaults);
+    }
+
+    /** Runs a seed's cluster and clients with a script in place of the random faults, and then recovers as usual. */
+    static Verdict runScript(long seed, ClusterPorts ports, Consumer<ClusterWorld> script) {
+        return run(seed, ports, null, simulation -> {
+            simulation.nemesis.end();
+            script.accept(simulation.world);
+        });
+    }
+
+    private static Verdict run(
+            long seed, ClusterPorts ports, Consumer<String> listener, Consumer<ClusterSimulation> faultPhase) {
+        NodeLogs.silence();
         ClusterSimulation simulation = new ClusterSimulation(seed, ports, listener);
-        Violation violation = simulation.run();
+        Violation violation = simulation.run(faultPhase);
         simulation.world.noteRun();
         return new Verdict(
                 "cluster seed " + seed, violation, simulation.world.timeline.hash(), simulation.world.coverage);
     }
 
-    /** Runs on several threads may begin at once, and logging cannot be set up by two of them. */
-    private static synchronized void silenceLogs() {
-        LogSetup.level("off");
+    private void injectFaults() {
+        world.runTo(world.time.nanoTime() + world.options.chaosNs);
     }
 
-    private Violation run() {
+    private Violation run(Consumer<ClusterSimulation> faultPhase) {
         try {
             world.say("cluster of " + world.options);
             for (SimMember member : world.members) {
@@ -60,7 +72,7 @@ public final class ClusterSimulation {
                 }
             }
             Administrator administrator = world.options.reformNs == 0 ? null : new Administrator(world);
-            world.runTo(world.time.nanoTime() + world.options.chaosNs);
+            faultPhase.accept(this);
             nemesis.end();
             world.rollout.finish();
             new Recovery(world, administrator, world.random(Decision.FAULT, 11)).run();

@@ -68,6 +68,7 @@ public final class ClusterWorld {
     final Rollout rollout;
     final LevelCheck levels = new LevelCheck(coverage);
     final LockCheck locks = new LockCheck();
+    final BugSituations situations = new BugSituations(this);
     private final Divergence divergence = new Divergence();
     private final List<InitialMember> initial = new ArrayList<>();
     private int leasePlace;
@@ -233,6 +234,7 @@ public final class ClusterWorld {
                     member + " has the state of entry " + member.applied() + ", the last one applied was "
                             + prefix.lastIndex());
         }
+        situations.onOpened(member);
         member.rot.onOpened();
         raft.onOpened(member);
         levels.onOpened(member);
@@ -295,6 +297,7 @@ public final class ClusterWorld {
         raft.onMoved(member);
         onApplied(member, from, to);
         checkTrust(member);
+        situations.onCycle(member, to > from);
         if (to != from && !member.node().isFenced()) { // else it may have met a damaged page in the midst of the next
             levels.check(member);
             divergence.check(member);
@@ -334,6 +337,7 @@ public final class ClusterWorld {
 
     void onEnding(SimMember member) {
         if (member.isUp()) {
+            situations.onEnding(member);
             raft.onEnding(member);
             if (member.node().machine().indexes().queries().indexedCount() > 0) {
                 coverage.note(Sometimes.SELECT_USED_POSTINGS);

@@ -49,6 +49,12 @@ final class MemberRot {
         wasOpened = false;
         isAllLost = false;
         world.say(member + ": rot, " + harm);
+        if (harm.contains("wal.headers")) {
+            world.coverage.note(Sometimes.ROT_IN_WAL_HEADERS);
+        }
+        if (harm.contains(".log unreadable")) {
+            world.coverage.note(Sometimes.UNREADABLE_WAL_SECTOR);
+        }
         world.ports.afterRot(disk, new ClusterPorts.Place(member.number, member.life()));
         if (isClean()) {
             world.coverage.note(Sometimes.ROT_WITHOUT_EFFECT_IN_CLUSTER);
@@ -142,6 +148,9 @@ final class MemberRot {
 
     /** It has recovered with this log: what is gone it must owe. */
     void onOpened() {
+        if (isHarmed() && isAllLost && wasOpened) {
+            world.coverage.note(Sometimes.RESTARTED_BEFORE_LOST_DISK_WAS_REPAIRED);
+        }
         wasOpened = true;
         long kept = member.log.keptOf(member.node().log());
         if (isHarmed() && !isAllLost && kept < member.log.acknowledgedTo() && !owes()) {

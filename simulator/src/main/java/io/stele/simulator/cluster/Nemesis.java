@@ -32,6 +32,7 @@ final class Nemesis {
 
     /** All is undone but the processes that have ended; nothing happens any more. */
     void end() {
+        world.situations.onFaultsEnding();
         isOver = true;
         world.isPeaceful = true;
         world.agenda.set(place, Agenda.NEVER);

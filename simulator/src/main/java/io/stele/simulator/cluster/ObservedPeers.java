@@ -2,7 +2,6 @@ package io.stele.simulator.cluster;
 
 import io.stele.consensus.Message;
 import io.stele.server.peer.MessageReader;
-import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.cluster.check.Promises;
 import io.stele.transport.peer.PeerHandler;
@@ -15,20 +14,22 @@ import org.agrona.DirectBuffer;
 /** Reads what a member really says to others, at the last instant before it leaves. */
 final class ObservedPeers extends ForwardingPeerLink {
     private final Promises promises;
-    private final Coverage coverage;
+    private final SimMember member;
+    private final ClusterWorld world;
     private final MessageReader reader = new MessageReader();
 
-    ObservedPeers(PeerLink link, Promises promises, Coverage coverage) {
+    ObservedPeers(PeerLink link, Promises promises, SimMember member, ClusterWorld world) {
         super(link);
         this.promises = promises;
-        this.coverage = coverage;
+        this.member = member;
+        this.world = world;
     }
 
     @Override
     public int pollUrgent(PeerHandler handler, int frames) {
         int count = super.pollUrgent(handler, frames);
         if (count > 0) {
-            coverage.note(Sometimes.HEARD_WHILE_APPLYING);
+            world.coverage.note(Sometimes.HEARD_WHILE_APPLYING);
         }
         return count;
     }
@@ -39,6 +40,7 @@ final class ObservedPeers extends ForwardingPeerLink {
             Message message = reader.read(0, memberId, buffer, offset, length);
             promises.onSend(message);
         }
+        world.situations.onSend(member, memberId, buffer, offset);
         return link.send(memberId, lane, buffer, offset, length);
     }
 }

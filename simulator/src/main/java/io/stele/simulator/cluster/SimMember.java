@@ -191,7 +191,8 @@ public final class SimMember {
         return new ObservedPeers(
                 world.network.open(identity),
                 new Promises(this, world.raft, () -> trouble.takeVoteForced()),
-                world.coverage);
+                this,
+                world);
     }
 
     SimClient connect() {
@@ -316,6 +317,10 @@ public final class SimMember {
         return sleptNs + gapNs();
     }
 
+    boolean isStalled() {
+        return stalledUntilNs > world.time.nanoTime();
+    }
+
     boolean isPaused() {
         return pausedUntilNs > world.time.nanoTime();
     }
@@ -338,6 +343,9 @@ public final class SimMember {
         if (node != null && node.machine() == machineSeen) {
             long from = applied;
             applied = Math.max(from, node.machine().appliedIndex());
+            if (applied > from) {
+                world.coverage.note(Sometimes.STOPPED_IN_CYCLE_THAT_APPLIED);
+            }
             world.onApplied(this, from, applied);
         }
     }

@@ -6,20 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The clusters that every build runs, some of them twice. A run that tested too little fails as well. */
+/** Unfiltered cluster seeds. They also fail if they check too little, or if a repeated seed gives another trace. */
 class ClusterSeedsTest {
+    private static final int QUICK_SEEDS = 10;
     private static final int SEEDS = 200;
-    /** These change their members, watch, hold leases and number writes; the others do nothing of that. */
-    private static final int SEEDS_WITH_LEVELS = 155;
-    /** These also use label indexes. */
-    private static final int SEEDS_WITH_ALL = 25;
+
+    /** A change in the node can move a rare situation to other seeds, so more run until each has been reached. */
+    private static final int SEEDS_MAX = 1000;
+
+    /** One in so many seeds runs a cluster that stays at feature level 1. */
+    private static final int OLD_RELEASE_ONE_IN = 10;
 
     private static final int TWICE_ONE_IN = 10;
     private static final int ENTRIES_MIN = 50_000;
@@ -29,46 +29,41 @@ class ClusterSeedsTest {
     private static final int SIMULATED_MINUTES_MIN = 50;
 
     @Test
-    void shouldViolateNothingAndMeetEverySituation() throws Exception {
-        ExecutorService threads = Executors.newFixedThreadPool(2);
-        try {
-            List<Future<Verdict>> verdicts = new ArrayList<>();
-            for (int i = 1; i <= SEEDS; i++) {
-                long number = seed(i);
-                verdicts.add(threads.submit(() -> run(number)));
-            }
-            Coverage total = new Coverage();
-            for (Future<Verdict> verdict : verdicts) {
-                assertTrue(
-                        verdict.get().isGood(),
-                        verdict.get().name() + ": " + verdict.get().violation());
-                total.add(verdict.get().coverage());
-            }
-            check(total);
-        } finally {
-            threads.shutdownNow();
+    void shouldViolateNothingInAFewSeeds() {
+        Coverage total = new Coverage();
+        for (int i = 0; i < QUICK_SEEDS; i++) {
+            total.add(run(seed(i)));
         }
+        assertTrue(total.entryCount() > 0 && total.answerCount() > 0 && total.crashCount() > 0);
     }
 
-    private static long seed(int i) {
-        if (i <= SEEDS_WITH_LEVELS) {
-            return ClusterSimulation.FIRST_SEED_WITH_LEVELS + i - 1;
+    @Test
+    @Tag("slow")
+    void shouldViolateNothingAndReachEverySituation() {
+        Coverage total = new Coverage();
+        while (total.runCount() < SEEDS
+                || (total.runCount() < SEEDS_MAX
+                        && !total.never(Sometimes.Scope.CLUSTER).isEmpty())) {
+            total.add(run(seed(QUICK_SEEDS + total.runCount())));
         }
-        int rest = i - SEEDS_WITH_LEVELS;
-        return rest <= SEEDS_WITH_ALL ? ClusterSimulation.FIRST_SEED_WITH_ALL + rest - 1 : i;
+        check(total);
     }
 
-    private static Verdict run(long seed) {
+    private static long seed(long number) {
+        return number % OLD_RELEASE_ONE_IN == 1 ? number : ClusterSimulation.FIRST_SEED_WITH_ALL + number;
+    }
+
+    private static Coverage run(long seed) {
         Verdict first = ClusterSimulation.run(seed);
+        assertTrue(first.isGood(), first.name() + ": " + first.violation());
         if (seed % TWICE_ONE_IN == 0) {
             assertEquals(
                     first.traceHash(), ClusterSimulation.run(seed).traceHash(), "two runs of seed " + seed + " differ");
         }
-        return first;
+        return first.coverage();
     }
 
     private static void check(Coverage total) {
-        assertEquals(SEEDS, total.runCount());
         assertTrue(total.entryCount() >= ENTRIES_MIN, "entries checked: " + total.entryCount());
         assertTrue(total.answerCount() >= ANSWERS_MIN, "answers checked: " + total.answerCount());
         assertTrue(total.eventCount() >= EVENTS_MIN, "events checked: " + total.eventCount());
@@ -76,6 +71,6 @@ class ClusterSeedsTest {
         double minutes = total.simulatedNs() / 60e9;
         assertTrue(minutes >= SIMULATED_MINUTES_MIN, "minutes simulated: " + minutes);
         List<Sometimes> never = total.never(Sometimes.Scope.CLUSTER);
-        assertTrue(never.isEmpty(), "never met: " + never);
+        assertTrue(never.isEmpty(), "never reached: " + never);
     }
 }

@@ -1,13 +1,18 @@
 package io.stele.simulator.planted;
 
 import io.stele.simulator.Ports;
+import java.util.List;
 
 /**
- * A bug that the simulator has to find.
+ * A bug in a single node that the simulator has to find.
  *
- * @param seedsMax seeds within which it is found
+ * @param checks the checks that are meant to find it
  */
-record Bug(String name, int seedsMax, Ports ports) {
+record Bug(String name, Ports ports, List<String> checks) {
+    Bug(String name, Ports ports, String... checks) {
+        this(name, ports, List.of(checks));
+    }
+
     @Override
     public String toString() {
         return name;

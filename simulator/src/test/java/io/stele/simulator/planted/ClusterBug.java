@@ -3,24 +3,41 @@ package io.stele.simulator.planted;
 import io.stele.index.KeyIndex;
 import io.stele.simulator.Ports;
 import io.stele.simulator.cluster.ClusterPorts;
+import io.stele.simulator.cluster.ClusterSimulation;
+import io.stele.simulator.cluster.Profile;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.transport.client.ClientLink;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A bug of members that the simulator of clusters has to find.
+ * A bug in cluster members that the simulator has to find.
  *
- * @param seedsMax seeds within which it is found
- * @param ports made anew for each seed
+ * @param profile selects the seeds to search
+ * @param ports creates the bug anew for each seed
+ * @param checks the checks that are meant to find it
  */
-record ClusterBug(String name, int seedsMax, Supplier<ClusterPorts> ports) {
-    /** One member has what a single node can have. */
+record ClusterBug(String name, Profile profile, Supplier<ClusterPorts> ports, List<String> checks) {
+    private static final int SEEDS_MAX = 400;
+
+    ClusterBug(String name, Profile profile, Supplier<ClusterPorts> ports, String... checks) {
+        this(name, profile, ports, List.of(checks));
+    }
+
+    void assertFound() {
+        Search.assertFound(
+                name,
+                checks,
+                profile.seeds().limit(SEEDS_MAX).mapToObj(seed -> ClusterSimulation.run(seed, ports.get(), null)));
+    }
+
+    /** Plants a single-node bug in the first member. */
     static ClusterPorts inOneMember(Ports ports) {
         return in(1, ports);
     }
 
-    /** All members have it. */
+    /** Plants a single-node bug in every member. */
     static ClusterPorts inAll(Ports ports) {
         return in(Integer.MAX_VALUE, ports);
     }

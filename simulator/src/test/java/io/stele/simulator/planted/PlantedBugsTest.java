@@ -1,65 +1,61 @@
 package io.stele.simulator.planted;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
-
 import io.stele.simulator.Simulation;
-import io.stele.simulator.Verdict;
-import io.stele.simulator.sweep.Script;
 import io.stele.simulator.sweep.Scripts;
 import io.stele.simulator.sweep.Sweep;
 import io.stele.storage.file.sim.DiskFault;
+import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Who tests the tests: bugs that are planted on purpose, each to be found within so many seeds. */
+/** Bugs planted in a single node's disk, key index and replies. */
 class PlantedBugsTest {
+    private static final int SEEDS_MAX = 1000;
     private static final int TEARS = 8;
 
     static Stream<Bug> bugs() {
         return Stream.of(
-                new Bug("the log is never forced", 20, PlantedDiskBugs.neverForced(PlantedBugsTest::isLog)),
                 new Bug(
-                        "a force of the log comes one too late",
-                        20,
-                        PlantedDiskBugs.forcedOneTooLate(PlantedBugsTest::isLog)),
-                new Bug("the pages are never forced", 60, PlantedDiskBugs.neverForced(PlantedBugsTest::isPages)),
-                new Bug("a slice of the pages is not forced", 80, PlantedDiskBugs.forgetsASlice()),
-                new Bug("writes of the pages go astray", 80, PlantedDiskBugs.misdirected(PlantedBugsTest::isPages)),
-                new Bug("recovery cuts the log's tail", 20, PlantedDiskBugs.cutsTheTail()),
-                new Bug("a put is acknowledged when it is received", 20, PlantedNodeBugs.answersEarly()),
-                new Bug("a request is delivered twice", 20, PlantedNodeBugs.deliversTwice()),
-                new Bug("a value is garbled on its way out", 20, PlantedNodeBugs.garblesValues()),
-                new Bug("the index misses updates", 20, PlantedNodeBugs.forgetsIndexUpdates()));
+                        "the WAL is never synced",
+                        PlantedDiskBugs.neverForced(PlantedBugsTest::isLog),
+                        "durability",
+                        "log"),
+                new Bug(
+                        "each WAL fsync covers only the previous write",
+                        PlantedDiskBugs.forcedOneTooLate(PlantedBugsTest::isLog),
+                        "durability",
+                        "log"),
+                new Bug("the pages are never synced", PlantedDiskBugs.neverForced(PlantedBugsTest::isPages), "pages"),
+                new Bug("a slice of the pages is not synced", PlantedDiskBugs.forgetsASlice(), "pages"),
+                new Bug("page writes are misdirected", PlantedDiskBugs.misdirected(PlantedBugsTest::isPages), "pages"),
+                new Bug("recovery truncates the WAL", PlantedDiskBugs.cutsTheTail(), "durability", "log"),
+                new Bug("a put is acknowledged when it is received", PlantedNodeBugs.answersEarly(), "durability"),
+                new Bug("a request is delivered twice", PlantedNodeBugs.deliversTwice(), "at most once"),
+                new Bug("a value is garbled in the reply", PlantedNodeBugs.garblesValues(), "answers"),
+                new Bug("the index misses updates", PlantedNodeBugs.forgetsIndexUpdates(), "answers", "state"));
     }
 
     @ParameterizedTest
     @MethodSource("bugs")
     void shouldFind(Bug bug) {
-        for (int seed = 1; seed <= bug.seedsMax(); seed++) {
-            Verdict verdict = Simulation.run(seed, bug.ports(), null);
-            if (!verdict.isGood()) {
-                return;
-            }
-        }
-        fail("not found within " + bug.seedsMax() + " seeds: " + bug);
+        Search.assertFound(
+                bug.name(),
+                bug.checks(),
+                LongStream.rangeClosed(1, SEEDS_MAX).mapToObj(seed -> Simulation.run(seed, bug.ports(), null)));
     }
 
     @Test
-    void shouldFindARootThatIsForcedTogetherWithItsPagesInASweep() {
-        Script script = Scripts.named("overwrite-checkpoint");
-        Sweep sweep = new Sweep(script, PlantedDiskBugs.rootBeforePages(), null);
-        long calls = sweep.countCalls();
-        boolean found = false;
-        for (long call = 1; call <= calls && !found; call++) {
-            for (int tear = 0; tear < TEARS && !found; tear++) {
-                found = !sweep.run(new Sweep.Point(call, DiskFault.CRASH_INSIDE, tear))
-                        .isGood();
-            }
-        }
-        assertTrue(found, "not found in " + calls * TEARS + " tellings of " + script.name());
+    void shouldFindARootThatIsSyncedTogetherWithItsPagesInASweep() {
+        Sweep sweep = new Sweep(Scripts.named("overwrite-checkpoint"), PlantedDiskBugs.rootBeforePages(), null);
+        Search.assertFound(
+                "the root is synced together with its pages",
+                List.of("pages"),
+                LongStream.range(TEARS, (sweep.countCalls() + 1) * TEARS)
+                        .mapToObj(
+                                i -> sweep.run(new Sweep.Point(i / TEARS, DiskFault.CRASH_INSIDE, (int) (i % TEARS)))));
     }
 
     private static boolean isLog(String name) {

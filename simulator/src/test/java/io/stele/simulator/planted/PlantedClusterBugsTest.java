@@ -1,75 +1,151 @@
 package io.stele.simulator.planted;
 
-import static org.junit.jupiter.api.Assertions.fail;
-
-import io.stele.simulator.Verdict;
-import io.stele.simulator.cluster.ClusterSimulation;
+import io.stele.simulator.cluster.Profile;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Who tests the tests: bugs that are planted in members on purpose, each to be found within so many seeds. */
+/** Bugs planted in the disks, replies and Raft messages of cluster members. */
+@Tag("slow")
 class PlantedClusterBugsTest {
     static Stream<ClusterBug> bugs() {
+        return Stream.of(nodeBugs(), raftBugs(), livenessBugs()).flatMap(bugs -> bugs);
+    }
+
+    private static Stream<ClusterBug> nodeBugs() {
         return Stream.of(
                 new ClusterBug(
-                        "the log is never forced",
-                        3,
-                        () -> ClusterBug.inAll(PlantedDiskBugs.neverForced(name -> name.startsWith("wal")))),
+                        "the WAL is never synced",
+                        Profile.FAULTS,
+                        () -> ClusterBug.inAll(PlantedDiskBugs.neverForced(name -> name.startsWith("wal"))),
+                        "acknowledged is durable",
+                        "committed is durable"),
                 new ClusterBug(
-                        "one member's log is never forced",
-                        10,
-                        () -> ClusterBug.inOneMember(PlantedDiskBugs.neverForced(name -> name.startsWith("wal")))),
+                        "one member's WAL is never synced",
+                        Profile.FAULTS,
+                        () -> ClusterBug.inOneMember(PlantedDiskBugs.neverForced(name -> name.startsWith("wal"))),
+                        "acknowledged is durable"),
                 new ClusterBug(
-                        "votes are not forced",
-                        3,
-                        () -> ClusterBug.inAll(PlantedDiskBugs.neverForced(name -> name.startsWith("superblock")))),
+                        "votes are not synced",
+                        Profile.FAULTS,
+                        () -> ClusterBug.inAll(PlantedDiskBugs.neverForced(name -> name.startsWith("superblock"))),
+                        "term durable",
+                        "vote durable"),
                 new ClusterBug(
-                        "recovery cuts one member's log",
-                        10,
-                        () -> ClusterBug.inOneMember(PlantedDiskBugs.cutsTheTail())),
+                        "recovery truncates one member's WAL",
+                        Profile.CRASHES,
+                        () -> ClusterBug.inOneMember(PlantedDiskBugs.cutsTheTail()),
+                        "durability",
+                        "log"),
                 new ClusterBug(
                         "one member's index misses updates",
-                        10,
-                        () -> ClusterBug.inOneMember(PlantedNodeBugs.forgetsIndexUpdates())),
+                        Profile.FEW_KEYS,
+                        () -> ClusterBug.inOneMember(PlantedNodeBugs.forgetsIndexUpdates()),
+                        "answers",
+                        "divergence",
+                        "state"),
                 new ClusterBug(
                         "a put is acknowledged when it is received",
-                        10,
-                        () -> ClusterBug.inOneMember(PlantedNodeBugs.answersEarly())),
+                        Profile.FAULTS,
+                        () -> ClusterBug.inOneMember(PlantedNodeBugs.answersEarly()),
+                        "durability"),
                 new ClusterBug(
                         "physical compactions are never answered",
-                        30,
-                        () -> ClusterBug.inAll(PlantedNodeBugs.neverAnswersPhysicalCompactions())),
-                new ClusterBug("votes are forgotten", 20, PlantedPeerBugs::forgetsVotes),
-                new ClusterBug("one entry too much is acknowledged", 3, PlantedPeerBugs::acknowledgesTooMuch),
-                new ClusterBug("a refused append is acknowledged", 20, PlantedPeerBugs::acknowledgesWhatItRefuses),
-                new ClusterBug("everybody gets a vote", 20, PlantedPeerBugs::votesForEverybody),
-                new ClusterBug("heartbeats commit too much", 3, PlantedPeerBugs::heartbeatsCommitTooMuch),
-                new ClusterBug("appends commit too much", 3, PlantedPeerBugs::appendsCommitTooMuch),
-                new ClusterBug("entries are sent under new terms", 20, PlantedPeerBugs::sendsEntriesUnderNewTerms),
-                new ClusterBug("reads do not wait for their index", 20, PlantedPeerBugs::readsWithoutWaiting),
-                new ClusterBug("reads do not ask a quorum", 60, PlantedPeerBugs::readsWithoutQuorum),
+                        Profile.FAULTS,
+                        () -> ClusterBug.inAll(PlantedNodeBugs.neverAnswersPhysicalCompactions()),
+                        "liveness"),
                 new ClusterBug(
-                        "a repeated forwarded request is done twice", 20, PlantedPeerBugs::forgetsForwardedRequests),
-                new ClusterBug("what was done is denied", 10, PlantedPeerBugs::deniesWhatItHasDone),
-                new ClusterBug("forwarded answers are mixed up", 10, PlantedPeerBugs::mixesAnswersUp),
-                new ClusterBug("snapshots are garbled", 20, PlantedPeerBugs::garblesSnapshots),
-                new ClusterBug("snapshots cover too much", 20, PlantedPeerBugs::snapshotsCoverTooMuch),
-                new ClusterBug("refused appends are not answered", 20, PlantedPeerBugs::keepsRefusalsToItself),
-                new ClusterBug("heartbeats are not answered", 10, PlantedPeerBugs::doesNotAnswerHeartbeats),
-                new ClusterBug("votes get lost", 10, PlantedPeerBugs::losesVotes),
-                new ClusterBug("elections begin much too late", 10, PlantedPeerBugs::isSlowToElect));
+                        "a crash rolls back the superblock",
+                        Profile.CRASHES,
+                        PlantedPeerBugs::rollsBackTheSuperblock,
+                        "trust"));
+    }
+
+    private static Stream<ClusterBug> raftBugs() {
+        return Stream.of(
+                new ClusterBug(
+                        "one entry too many is acknowledged",
+                        Profile.FAULTS,
+                        PlantedPeerBugs::acknowledgesTooMuch,
+                        "acknowledged is durable"),
+                new ClusterBug(
+                        "a rejected append is acknowledged",
+                        Profile.ELECTIONS,
+                        PlantedPeerBugs::acknowledgesWhatItRefuses,
+                        "acknowledged is durable",
+                        "committed is durable"),
+                new ClusterBug(
+                        "every candidate gets a vote",
+                        Profile.ELECTIONS,
+                        PlantedPeerBugs::votesForEverybody,
+                        "vote durable",
+                        "one vote"),
+                new ClusterBug(
+                        "heartbeats commit too much",
+                        Profile.FAULTS,
+                        PlantedPeerBugs::heartbeatsCommitTooMuch,
+                        "commit:"),
+                new ClusterBug(
+                        "appends commit too much", Profile.FAULTS, PlantedPeerBugs::appendsCommitTooMuch, "commit:"),
+                new ClusterBug(
+                        "entries are sent under new terms",
+                        Profile.ELECTIONS,
+                        PlantedPeerBugs::sendsEntriesUnderNewTerms,
+                        "log matching",
+                        "commit:"),
+                new ClusterBug(
+                        "reads do not wait for their index",
+                        Profile.FAULTS,
+                        PlantedPeerBugs::readsWithoutWaiting,
+                        "real time"),
+                new ClusterBug(
+                        "reads do not ask a quorum",
+                        Profile.ELECTIONS,
+                        PlantedPeerBugs::readsWithoutQuorum,
+                        "real time"),
+                new ClusterBug(
+                        "a repeated forwarded request is applied twice",
+                        Profile.REPEATED_FRAMES,
+                        PlantedPeerBugs::forgetsForwardedRequests,
+                        "exactly once"),
+                new ClusterBug(
+                        "an applied request is reported as refused",
+                        Profile.FAULTS,
+                        PlantedPeerBugs::deniesWhatItHasDone,
+                        "unknown outcome",
+                        "exactly once"),
+                new ClusterBug(
+                        "forwarded replies are mixed up", Profile.FAULTS, PlantedPeerBugs::mixesAnswersUp, "answers"));
+    }
+
+    private static Stream<ClusterBug> livenessBugs() {
+        return Stream.of(
+                new ClusterBug(
+                        "snapshots are garbled", Profile.SNAPSHOTS, PlantedPeerBugs::garblesSnapshots, "liveness"),
+                new ClusterBug(
+                        "snapshots cover too much",
+                        Profile.SNAPSHOTS,
+                        PlantedPeerBugs::snapshotsCoverTooMuch,
+                        "liveness"),
+                new ClusterBug(
+                        "rejected appends are not answered",
+                        Profile.ELECTIONS,
+                        PlantedPeerBugs::keepsRefusalsToItself,
+                        "liveness"),
+                new ClusterBug(
+                        "heartbeats are not answered",
+                        Profile.FAULTS,
+                        PlantedPeerBugs::doesNotAnswerHeartbeats,
+                        "liveness"),
+                new ClusterBug("votes are lost", Profile.FAULTS, PlantedPeerBugs::losesVotes, "liveness"),
+                new ClusterBug(
+                        "elections begin much too late", Profile.FAULTS, PlantedPeerBugs::isSlowToElect, "liveness"));
     }
 
     @ParameterizedTest
     @MethodSource("bugs")
     void shouldFind(ClusterBug bug) {
-        for (int seed = 1; seed <= bug.seedsMax(); seed++) {
-            Verdict verdict = ClusterSimulation.run(seed, bug.ports().get(), null);
-            if (!verdict.isGood()) {
-                return;
-            }
-        }
-        fail("not found within " + bug.seedsMax() + " seeds: " + bug);
+        bug.assertFound();
     }
 }

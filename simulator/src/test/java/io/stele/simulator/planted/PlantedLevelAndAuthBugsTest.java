@@ -1,46 +1,66 @@
 package io.stele.simulator.planted;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
-
 import io.stele.server.machine.FeatureLevel;
-import io.stele.simulator.Verdict;
 import io.stele.simulator.cluster.ClusterPorts;
-import io.stele.simulator.cluster.ClusterSimulation;
+import io.stele.simulator.cluster.Profile;
 import io.stele.simulator.workload.Identity;
 import io.stele.storage.file.FileStore;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientLink;
-import org.junit.jupiter.api.Test;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The checks of feature levels and of access must each find the bugs that they are for. */
+/** Bugs planted in feature levels and access control. */
+@Tag("slow")
 class PlantedLevelAndAuthBugsTest {
-    private static final int SEEDS_MAX = 100;
+    static Stream<ClusterBug> bugs() {
+        return Stream.of(
+                new ClusterBug(
+                        "a member reports too high a level",
+                        Profile.UPGRADES,
+                        PlantedLevelAndAuthBugsTest::reportsTooHighALevel,
+                        "feature level"),
+                new ClusterBug(
+                        "a member writes before it checks versions",
+                        Profile.UPGRADES,
+                        PlantedLevelAndAuthBugsTest::writesBeforeTheVersionCheck,
+                        "feature level"),
+                new ClusterBug(
+                        "every caller is root",
+                        Profile.AUTH,
+                        PlantedLevelAndAuthBugsTest::takesEveryCallerForRoot,
+                        "access"));
+    }
 
-    @Test
-    void shouldFindAMemberThatReportsTooHighALevel() {
-        find("has never reported support", new ClusterPorts() {
+    @ParameterizedTest
+    @MethodSource("bugs")
+    void shouldFind(ClusterBug bug) {
+        bug.assertFound();
+    }
+
+    private static ClusterPorts reportsTooHighALevel() {
+        return new ClusterPorts() {
             @Override
             public int featureLevelMax(int level) {
                 return FeatureLevel.CURRENT;
             }
-        });
+        };
     }
 
-    @Test
-    void shouldFindAWriteBeforeTheVersionCheck() {
-        find("changed a data directory that it refused", new ClusterPorts() {
+    private static ClusterPorts writesBeforeTheVersionCheck() {
+        return new ClusterPorts() {
             @Override
             public FileStore files(FileStore files, Place place) {
                 files.create("start" + place.life(), 1).close();
                 return files;
             }
-        });
+        };
     }
 
-    @Test
-    void shouldFindAMemberThatTakesEveryCallerForRoot() {
-        find("access", new ClusterPorts() {
+    private static ClusterPorts takesEveryCallerForRoot() {
+        return new ClusterPorts() {
             @Override
             public ClientLink clients(ClientLink clients, Place place) {
                 return new PlantedNodeBugs.PassingLink(clients) {
@@ -50,19 +70,6 @@ class PlantedLevelAndAuthBugsTest {
                     }
                 };
             }
-        });
-    }
-
-    private static void find(String violation, ClusterPorts ports) {
-        for (int i = 0; i < SEEDS_MAX; i++) {
-            Verdict verdict = ClusterSimulation.run(ClusterSimulation.FIRST_SEED_WITH_LEVELS + i, ports, null);
-            if (!verdict.isGood()) {
-                assertTrue(
-                        verdict.violation().getMessage().contains(violation),
-                        verdict.name() + ": " + verdict.violation());
-                return;
-            }
-        }
-        fail("not found within " + SEEDS_MAX + " seeds: " + violation);
+        };
     }
 }

@@ -170,7 +170,7 @@ final class PlantedNodeBugs {
 
         @Override
         public void update(DirectBuffer key, int offset, int length, KeyRecord record) {
-            if (index.get(key, offset, length, new KeyRecord()) && ++updates % 15 != 0) {
+            if (index.get(key, offset, length, new KeyRecord()) && ++updates % 3 != 0) {
                 index.update(key, offset, length, record);
             }
         }

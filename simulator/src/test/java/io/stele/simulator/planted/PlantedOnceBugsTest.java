@@ -1,13 +1,10 @@
 package io.stele.simulator.planted;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import io.stele.simulator.Ports;
-import io.stele.simulator.Verdict;
 import io.stele.simulator.cluster.ClusterPorts;
-import io.stele.simulator.cluster.ClusterSimulation;
+import io.stele.simulator.cluster.Profile;
 import io.stele.simulator.planted.PlantedNodeBugs.PassingHandler;
 import io.stele.simulator.planted.PlantedNodeBugs.PassingLink;
 import io.stele.transport.ReplySplitter;
@@ -19,40 +16,46 @@ import io.stele.transport.codec.OpenSessionReplyDecoder;
 import io.stele.transport.codec.PutReplyDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What can go wrong with writes that are to be done exactly once, and is to be found by the check that is for it. */
+/** Bugs planted in exactly-once writes. */
+@Tag("slow")
 class PlantedOnceBugsTest {
-    /** From here on some clients of most clusters number their writes. */
-    private static final long FIRST_SEED = 3_000_001;
-
     private static final int BODY = MessageHeaderDecoder.ENCODED_LENGTH;
     private static final int SESSION_AT = BODY + PutRequestDecoder.sessionIdEncodingOffset();
     private static final int SEQUENCE_AT = BODY + PutRequestDecoder.sequenceEncodingOffset();
     private static final int REVISION_AT = BODY + PutReplyDecoder.revisionEncodingOffset();
     private static final int OPENED_AT = BODY + OpenSessionReplyDecoder.sessionIdEncodingOffset();
 
-    static Stream<Arguments> bugs() {
+    static Stream<ClusterBug> bugs() {
         return Stream.of(
-                bug("writes that are sent again have no numbers", 10, PlantedOnceBugsTest::tellsNoNumbers),
-                bug(
+                new ClusterBug(
+                        "retried writes have no sequence numbers",
+                        Profile.SESSIONS,
+                        PlantedOnceBugsTest::tellsNoNumbers,
+                        "exactly once"),
+                new ClusterBug(
                         "a repeated put shows another revision",
-                        10,
+                        Profile.SESSIONS,
                         PlantedOnceBugsTest::answersRepetitionsAnew,
                         "answers"),
-                bug("sessions have the same id", 10, PlantedOnceBugsTest::givesIdsTwice));
+                new ClusterBug(
+                        "sessions have the same ID",
+                        Profile.SESSIONS,
+                        PlantedOnceBugsTest::givesIdsTwice,
+                        "exactly once"));
     }
 
-    private static Arguments bug(String name, int seedsMax, Supplier<ClusterPorts> ports, String... checks) {
-        return Arguments.of(name, seedsMax, ports, checks.length == 0 ? List.of("exactly once") : List.of(checks));
+    @ParameterizedTest
+    @MethodSource("bugs")
+    void shouldFind(ClusterBug bug) {
+        bug.assertFound();
     }
 
     /** As it would be without sessions: this is what they are for. */
@@ -154,19 +157,5 @@ class PlantedOnceBugsTest {
         byte[] bytes = new byte[length];
         buffer.getBytes(offset, bytes);
         return new UnsafeBuffer(bytes);
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("bugs")
-    void shouldFind(String name, int seedsMax, Supplier<ClusterPorts> ports, List<String> checks) {
-        for (int i = 0; i < seedsMax; i++) {
-            Verdict verdict = ClusterSimulation.run(FIRST_SEED + i, ports.get(), null);
-            if (!verdict.isGood()) {
-                String check = verdict.violation().check();
-                assertTrue(checks.contains(check), verdict.name() + ": " + verdict.violation());
-                return;
-            }
-        }
-        fail("not found within " + seedsMax + " seeds: " + name);
     }
 }

@@ -268,7 +268,7 @@ final class PlantedPeerBugs {
     }
 
     /** A start finds the superblock as it was a crash ago. */
-    static ClusterPorts forgetsVotes() {
+    static ClusterPorts rollsBackTheSuperblock() {
         return new ClusterPorts() {
             private final Map<Integer, byte[]> before = new HashMap<>();
 

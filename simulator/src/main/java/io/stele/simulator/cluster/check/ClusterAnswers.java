@@ -10,6 +10,7 @@ import io.stele.simulator.check.Reference.Moment;
 import io.stele.simulator.workload.Call;
 import io.stele.transport.ApiError;
 import io.stele.transport.ReplySplitter;
+import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.AuthenticateRequestDecoder;
 import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
@@ -127,7 +128,11 @@ public final class ClusterAnswers {
         byte[] payload = applied.request();
         Call call = calls.get(ReplySplitter.correlationId(new UnsafeBuffer(payload), 0));
         if (call == null || !Arrays.equals(call.request, payload)) {
-            throw new Violation("no phantom", "entry " + logIndex + " is a request that no client made");
+            throw new Violation(
+                    "no phantom",
+                    "entry " + logIndex + " is a request that no client made: template "
+                            + RequestFrame.templateId(new UnsafeBuffer(payload), 0)
+                            + (call == null ? "" : ", with the ID of " + call));
         }
         if (call.logIndex != 0) {
             throw new Violation(
@@ -253,6 +258,7 @@ public final class ClusterAnswers {
             if (isCandidate) {
                 tried++;
                 if (Arrays.equals(answer, model.readAt(call.request, moment))) {
+                    coverage.note(Sometimes.READ_MATCHED_EARLIER_STATE);
                     return;
                 }
             }

@@ -98,10 +98,15 @@ public final class LogWatch {
      * @param keptTo    what is durable of the log, less what is cut
      */
     void onEnding(long lastEpoch, long keptTo) {
-        if (lastEpoch != epoch) {
+        if (isTruncating(lastEpoch)) {
             durableTo = Math.min(durableTo, Math.max(keptTo, first - 1));
             acknowledgedTo = Math.min(acknowledgedTo, durableTo);
         }
+    }
+
+    /** Whether Raft, now at this log epoch, has truncated the log in the current duty cycle. */
+    public boolean isTruncating(long raftEpoch) {
+        return raftEpoch != epoch;
     }
 
     /** The node is gone: what was not on the disk need not be there any more. */

@@ -5,6 +5,7 @@ import io.stele.consensus.MessageType;
 import io.stele.simulator.Violation;
 import io.stele.simulator.cluster.SimMember;
 import io.stele.storage.file.FileStore;
+import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.Superblock;
 import java.util.function.BooleanSupplier;
@@ -64,6 +65,8 @@ public final class Promises {
                 Superblock superblock = Superblock.open(files)) {
             durableTerm = superblock.term();
             durableVote = superblock.vote();
+        } catch (StorageException e) { // the node would take it for damage to its own state
+            throw new Violation("term durable", member + " sends a message, but has no valid superblock on disk", e);
         }
     }
 

@@ -97,6 +97,9 @@ public final class RaftChecks {
         while (committedAtElection > 0 && commitTerms[(int) committedAtElection] >= term) {
             committedAtElection--;
         }
+        if (committedAtElection < committed) {
+            coverage.note(Sometimes.ELECTED_IN_SUPERSEDED_TERM);
+        }
     }
 
     void onVote(SimMember member, long term, long candidate) {

@@ -1,0 +1,93 @@
+package io.stele.simulator.cluster;
+
+import io.stele.simulator.Dice;
+import io.stele.simulator.workload.WorkloadOptions.Kind;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+
+/**
+ * Selects the seeds whose configuration makes a situation likely. A seed's configuration does not depend on the node's
+ * code, so a profile stays useful when a change alters every trace, and {@code stele-sim --seed} replays its runs.
+ */
+public enum Profile {
+    /** Frequent faults of any kind. */
+    FAULTS(options -> true),
+    /** Three members that stay the same, for scripts that choose the faults themselves. */
+    SCRIPTED(options ->
+            options.memberCount == 3 && options.leases != null && options.reformNs == 0 && options.rolloutNs == 0),
+    FEW_KEYS(options -> options.workload.keyCount < 10 && options.workload.clientCount > 3),
+    CRASHES(options -> options.injects(ClusterFault.POWER_CUT)
+            && options.injects(ClusterFault.CRASH_AT_CALL)
+            && options.downNs < SimTime.SECOND_NS / 2),
+    ELECTIONS(options -> options.injects(ClusterFault.ISOLATE_LEADER)
+            && options.injects(ClusterFault.PAUSE_LEADER)
+            && options.troubleNs > 2L * options.electionMs * SimTime.MS_NS
+            && options.electionMs < 300),
+    /** Slow fsyncs keep forwarded requests pending while their senders restart. */
+    QUICK_RESTARTS(options -> options.injects(ClusterFault.KILL)
+            && options.injects(ClusterFault.DISK_STALL)
+            && options.troubleNs > SimTime.SECOND_NS
+            && options.downNs < SimTime.SECOND_NS / 5),
+    REPEATED_FRAMES(options -> options.weather.repeated > WeatherOptions.MILLION / 20),
+    SNAPSHOTS(options -> options.walRetainedBytes == 0
+            && options.injects(ClusterFault.POWER_CUT)
+            && options.injects(ClusterFault.CLEAN_STOP)
+            && options.thinkNs < 60 * SimTime.MS_NS),
+    MEMBERSHIP(options -> options.reformNs > 0 && options.reformNs < 2 * SimTime.SECOND_NS),
+    WATCHES(options -> options.watches != null && options.watches.clientCount > 1 && options.watches.deafOneIn > 0),
+    WATCHED_COMPACTIONS(options -> options.watches != null
+            && options.watches.leaveOneIn > 0
+            && options.watches.watchesMax > 3
+            && options.workload.weight(Kind.COMPACT) > 4
+            && options.workload.weight(Kind.DELETE) > 8),
+    LOCKS(options -> options.leases != null
+            && options.leases.clientCount == 4
+            && options.leases.revokeOneIn > 0
+            && options.leases.revokeOneIn < 30
+            && options.leases.thinkNs < 70 * SimTime.MS_NS),
+    LEASES(options -> options.leases != null && options.leases.clientCount > 2),
+    LEASES_ON_STALLED_DISKS(options -> options.leases != null
+            && options.injects(ClusterFault.DISK_STALL)
+            && options.injects(ClusterFault.PAUSE_LEADER)
+            && options.troubleNs > SimTime.SECOND_NS),
+    LEASE_CHECKPOINTS(options -> options.leases != null && options.leaseCheckpointMs < 1500),
+    SESSIONS(options -> options.once != null && options.once.secondOneIn > 0 && options.once.giveUpOneIn > 0),
+    ROT(options -> options.injects(ClusterFault.ROT)
+            && !options.injects(ClusterFault.LOST_DISK)
+            && options.watches != null
+            && options.downNs < SimTime.SECOND_NS / 2),
+    LOST_DISKS(options -> options.memberCount == 3
+            && options.injects(ClusterFault.LOST_DISK)
+            && options.downNs < SimTime.SECOND_NS / 2),
+    UPGRADES(options -> options.memberCount == 3
+            && options.rolloutNs > 600 * SimTime.MS_NS
+            && options.downNs < SimTime.SECOND_NS / 2),
+    AUTH(options -> options.authChangeNs > 0 && options.rolloutNs == 0);
+
+    /** Moves every search to other seeds, to check that no test depends on a particular one. */
+    private static final long SEED_OFFSET = Long.getLong("stele.sim.seedOffset", 0);
+
+    @SuppressWarnings("ImmutableEnumChecker") // the predicates have no state
+    private final Predicate<ClusterOptions> condition;
+
+    Profile(Predicate<ClusterOptions> condition) {
+        this.condition = condition;
+    }
+
+    /** All matching seeds, in ascending order. */
+    public LongStream seeds() {
+        return LongStream.iterate(ClusterSimulation.FIRST_SEED_WITH_ALL + SEED_OFFSET, seed -> seed + 1)
+                .filter(seed -> {
+                    ClusterOptions options = new ClusterOptions(new Dice(seed));
+                    return isShortWithManyFaults(options) && condition.test(options);
+                });
+    }
+
+    private static boolean isShortWithManyFaults(ClusterOptions options) {
+        return options.memberCount >= 3
+                && options.chaosNs > 6 * SimTime.SECOND_NS
+                && options.chaosNs < 20 * SimTime.SECOND_NS
+                && options.calmNs < SimTime.SECOND_NS
+                && options.thinkNs > 25 * SimTime.MS_NS;
+    }
+}

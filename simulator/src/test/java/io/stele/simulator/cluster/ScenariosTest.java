@@ -1,0 +1,143 @@
+package io.stele.simulator.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.consensus.Role;
+import io.stele.server.node.Node;
+import io.stele.simulator.Sometimes;
+import io.stele.simulator.Verdict;
+import io.stele.simulator.workload.Call;
+import io.stele.simulator.workload.RequestWriter;
+import io.stele.storage.file.sim.DiskFault;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.Test;
+
+/** Scripts for situations that random faults reach too rarely. Every check of a seeded run applies to them. */
+class ScenariosTest {
+    private static final int SEEDS_MAX = 40;
+    private static final long PATIENCE_NS = 60 * SimTime.SECOND_NS;
+
+    /** Such a leader lacks entries that later terms have committed, which does not violate leader completeness. */
+    @Test
+    void shouldAllowAPausedCandidateToWinATermThatIsOver() {
+        assertReaches(
+                Sometimes.ELECTED_IN_SUPERSEDED_TERM,
+                seed -> ClusterSimulation.runScript(seed, ClusterPorts.HONEST, world -> {
+                    SimMember first = awaitLeader(world, 0);
+                    first.pause(Long.MAX_VALUE);
+                    await(world, "a candidate", () -> candidate(world) != null);
+                    SimMember candidate = candidate(world);
+                    long term = candidate.node().raft().term();
+                    candidate.pause(Long.MAX_VALUE);
+                    first.goOn();
+                    awaitLeader(world, term);
+                }));
+    }
+
+    /** The entries that it was truncating may or may not be there after the restart. */
+    @Test
+    void shouldAllowAMemberToCrashWhileItTruncatesItsLog() {
+        assertReaches(
+                Sometimes.STOPPED_WHILE_TRUNCATING_LOG,
+                seed -> ClusterSimulation.runScript(seed, ClusterPorts.HONEST, world -> {
+                    SimMember first = awaitLeader(world, 0);
+                    long term = first.node().raft().term();
+                    world.members.stream()
+                            .filter(member -> member != first)
+                            .forEach(member -> world.weather.cutBothWays(first, member));
+                    ClusterClient client = new ClusterClient(world, 200);
+                    client.stop();
+                    client.connect(first);
+                    client.send(id -> new Call(
+                            id,
+                            new RequestWriter()
+                                    .put(id, new byte[] {'k'}, new byte[1], 0, 0)
+                                    .take(),
+                            "uncommitted put"));
+                    long newTerm = awaitLeader(world, term).node().raft().term();
+                    client.cut();
+                    world.weather.calm();
+                    await(world, "the new term", () -> first.node().raft().term() >= newTerm);
+                    first.trouble.arm(seed % 3, DiskFault.CRASH_INSIDE);
+                    world.runTo(world.time.nanoTime() + SimTime.SECOND_NS);
+                }));
+    }
+
+    /** The checks must see those entries, because clients may have received their replies. */
+    @Test
+    void shouldCheckTheEntriesThatALeaderAppliedInItsLastCycle() {
+        assertReaches(Sometimes.STOPPED_IN_CYCLE_THAT_APPLIED, seed -> {
+            CrashAfterApply crash = new CrashAfterApply();
+            return ClusterSimulation.runScript(seed, crash, world -> {
+                SimMember leader = awaitLeader(world, 0);
+                crash.victim = leader;
+                await(world, "the crash", () -> !leader.isUp());
+            });
+        });
+    }
+
+    /** Its lease clock stops, so a lease may outlive its TTL by the length of the pauses. */
+    @Test
+    void shouldAllowLeasesToExpireLateOnALeaderThatPauses() {
+        assertReaches(
+                Sometimes.LEASE_SLEPT,
+                seed -> ClusterSimulation.runScript(seed, ClusterPorts.HONEST, world -> {
+                    long tooShortForAnElectionNs = world.options.electionMs * SimTime.MS_NS * 2 / 3;
+                    for (int i = 0; i < 10; i++) {
+                        awaitLeader(world, 0).pause(world.time.nanoTime() + tooShortForAnElectionNs);
+                        world.runTo(world.time.nanoTime() + tooShortForAnElectionNs + SimTime.SECOND_NS);
+                    }
+                }));
+    }
+
+    /** Crashes its victim at a disk call in the next duty cycle that applies an entry. */
+    private static final class CrashAfterApply implements ClusterPorts {
+        private SimMember victim;
+
+        @Override
+        public void afterTurn(Node node) {
+            if (victim != null && victim.node() == node && node.machine().appliedIndex() > victim.applied()) {
+                victim.trouble.arm(0, DiskFault.CRASH_BEFORE);
+                victim = null;
+                node.superblock()
+                        .save(node.superblock().term(), node.superblock().vote());
+            }
+        }
+    }
+
+    /** A seed's timing can defeat a script, for example with a split vote, so it runs until one seed succeeds. */
+    private static void assertReaches(Sometimes situation, LongFunction<Verdict> script) {
+        boolean isReached = Profile.SCRIPTED
+                .seeds()
+                .limit(SEEDS_MAX)
+                .mapToObj(script)
+                .anyMatch(verdict -> {
+                    assertTrue(verdict.isGood(), verdict.name() + ": " + verdict.violation());
+                    return verdict.coverage().count(situation) > 0;
+                });
+        assertTrue(isReached, SEEDS_MAX + " seeds did not reach " + situation);
+    }
+
+    /** Waits for a leader of a later term than {@code afterTerm} that has committed an entry. */
+    private static SimMember awaitLeader(ClusterWorld world, long afterTerm) {
+        await(world, "a leader", () -> {
+            SimMember leader = world.leader();
+            return leader != null
+                    && leader.node().raft().term() > afterTerm
+                    && leader.node().raft().hasCommittedInTerm();
+        });
+        return world.leader();
+    }
+
+    private static SimMember candidate(ClusterWorld world) {
+        return world.up().stream()
+                .filter(member -> member.node().raft().role() == Role.CANDIDATE)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static void await(ClusterWorld world, String what, BooleanSupplier condition) {
+        world.runUntil(what, PATIENCE_NS, condition);
+    }
+}
