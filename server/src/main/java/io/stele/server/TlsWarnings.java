@@ -2,8 +2,13 @@ package io.stele.server;
 
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
+import io.stele.transport.tls.Pem;
 import io.stele.transport.tls.TlsSettings;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Finds the set-ups that start, as they do in etcd, but protect less than the operator may expect. */
@@ -25,7 +30,37 @@ final class TlsWarnings {
         }
         check(config.clientTls(), clients, "--", warnings);
         check(config.peerTls(), peers, "--peer-", warnings);
+        if (peers.stream().anyMatch(ListenUrl::isTls) && clientsPassAsPeers(config.clientTls(), config.peerTls())) {
+            warnings.add("a client certificate would be accepted as a member's, which bypasses all permissions: the"
+                    + " peer port trusts the CA of the clients; use another CA for peers, or set"
+                    + " --peer-cert-allowed-cn to names that no client has");
+        }
         return warnings;
+    }
+
+    private static boolean clientsPassAsPeers(TlsSettings client, TlsSettings peer) {
+        boolean isRestricted =
+                !peer.allowedCommonNames().isEmpty() || !peer.allowedHostnames().isEmpty();
+        boolean namesClients = !Collections.disjoint(peer.allowedCommonNames(), client.allowedCommonNames())
+                || !Collections.disjoint(peer.allowedHostnames(), client.allowedHostnames())
+                || peer.allowedCommonNames().contains("root");
+        return client.trustedCaFile() != null
+                && peer.trustedCaFile() != null
+                && (!isRestricted || namesClients)
+                && covers(peer.trustedCaFile(), client.trustedCaFile());
+    }
+
+    /** Whether a CA of the first bundle is, or has issued, one of the second. A pipe can be read only once. */
+    private static boolean covers(Path peerCas, Path clientCas) {
+        if (!Files.isRegularFile(peerCas) || !Files.isRegularFile(clientCas)) {
+            return peerCas.equals(clientCas);
+        }
+        List<X509Certificate> ofClients = Pem.certificates(clientCas);
+        return Pem.certificates(peerCas).stream()
+                .anyMatch(ca -> ofClients.stream()
+                        .anyMatch(other -> ca.getPublicKey().equals(other.getPublicKey())
+                                || (ca.getSubjectX500Principal().equals(other.getIssuerX500Principal())
+                                        && !other.getIssuerX500Principal().equals(other.getSubjectX500Principal()))));
     }
 
     private static void check(TlsSettings tls, List<ListenUrl> urls, String prefix, List<String> warnings) {

@@ -16,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -48,6 +49,29 @@ class ServerTlsTest {
         assertEquals(1, warnings.size());
         assertTrue(warnings.get(0).contains("[http://0.0.0.0:1, http://0.0.0.0:2]"));
         assertTrue(TlsWarnings.of(config("--trusted-ca-file=ca")).get(0).startsWith("certificates are not checked"));
+    }
+
+    @Test
+    void shouldWarnWhenAClientCertificateWouldPassAsAPeer() {
+        CertificateAuthority ca = CertificateAuthority.create(directory, "ca");
+        String flags =
+                "--listen-client-urls=https://127.0.0.1:1 --auto-tls --listen-peer-urls=https://127.0.0.1:2 --peer-auto-tls --peer-trusted-ca-file="
+                        + ca.certFile() + " --trusted-ca-file=";
+        Map<String, Boolean> warns = Map.of(
+                ca.certFile().toString(),
+                true,
+                ca.intermediate("clients").certFile().toString(),
+                true,
+                ca.certFile() + " --peer-cert-allowed-cn=member,root",
+                true,
+                ca.certFile() + " --peer-cert-allowed-cn=member",
+                false,
+                CertificateAuthority.create(directory.resolve("other"), "ca")
+                        .certFile()
+                        .toString(),
+                false);
+        warns.forEach((rest, expected) -> assertEquals(
+                expected, TlsWarnings.of(config(flags + rest)).toString().contains("accepted as a member's"), rest));
     }
 
     @Test

@@ -12,10 +12,12 @@ final class LocalCertificates {
     private final Path directory;
     private final Path caFile;
     private final CertificateFiles root;
+    private final List<String> members;
 
     /** Reuses the files of an earlier start. */
     LocalCertificates(Path directory, List<String> members) {
         this.directory = directory;
+        this.members = List.copyOf(members);
         caFile = directory.resolve("ca.pem");
         root = CertificateFiles.named(directory, "root");
         if (!Files.exists(root.certFile())) { // written last
@@ -25,15 +27,16 @@ final class LocalCertificates {
         }
     }
 
-    /** Mutual TLS for clients and for peers. */
+    /** Mutual TLS for clients and for peers. One CA signs both, so peers are told from clients by name. */
     List<String> serverFlags(String member) {
         CertificateFiles files = CertificateFiles.named(directory, member);
-        return Stream.of("--", "--peer-")
+        Stream<String> mutual = Stream.of("--", "--peer-")
                 .flatMap(prefix -> Stream.of(
                         prefix + "cert-file=" + files.certFile(),
                         prefix + "key-file=" + files.keyFile(),
                         prefix + "trusted-ca-file=" + caFile,
-                        prefix + "client-cert-auth=true"))
+                        prefix + "client-cert-auth=true"));
+        return Stream.concat(mutual, Stream.of("--peer-cert-allowed-cn=" + String.join(",", members)))
                 .toList();
     }
 
