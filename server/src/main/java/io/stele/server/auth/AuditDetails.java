@@ -10,6 +10,8 @@ import io.stele.transport.codec.CompactRequestDecoder;
 import io.stele.transport.codec.MemberChangeRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MoveLeaderRequestDecoder;
+import io.stele.transport.codec.PutRequestDecoder;
+import io.stele.transport.codec.TxnRequestDecoder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -42,6 +44,22 @@ public final class AuditDetails {
     public static Map<String, String> of(RequestType type, DirectBuffer request, int offset, int length) {
         AuditDetails details = new AuditDetails(request, offset, length);
         details.describe(type);
+        return details.fields;
+    }
+
+    /** Names the keys of the first comparison or operation from {@code offset} on. The rest may be cut off. */
+    public static Map<String, String> ofTxn(DirectBuffer request, int offset, int limit) {
+        MessageHeaderDecoder header = new MessageHeaderDecoder();
+        int at = offset;
+        while (limit - at >= MessageHeaderDecoder.ENCODED_LENGTH
+                && header.wrap(request, at).templateId() == TxnRequestDecoder.TEMPLATE_ID) {
+            at += MessageHeaderDecoder.ENCODED_LENGTH + header.blockLength();
+        }
+        AuditDetails details = new AuditDetails(request, at, limit - at);
+        details.fields.put("request", lowerCase(RequestType.TXN));
+        if (limit - at >= MessageHeaderDecoder.ENCODED_LENGTH) {
+            details.parts("key", header.templateId() == PutRequestDecoder.TEMPLATE_ID ? null : "range_end");
+        }
         return details.fields;
     }
 

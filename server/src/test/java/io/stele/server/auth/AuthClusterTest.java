@@ -8,6 +8,7 @@ import static io.stele.server.machine.AuthRequests.password;
 import static io.stele.server.machine.AuthRequests.revoke;
 import static io.stele.server.machine.AuthRequests.watch;
 import static io.stele.server.machine.AuthRequests.with;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -38,6 +39,7 @@ import io.stele.transport.codec.WatchCreatedReplyDecoder;
 import io.stele.transport.codec.WatchEventsDecoder;
 import io.stele.transport.peer.sim.SimPeerWeather;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -127,10 +129,60 @@ class AuthClusterTest {
     }
 
     @Test
-    void shouldEndAWatchOnRevocationButNotOnAPasswordChange() {
+    void shouldEndTheWatchesOfTheOldPassword() {
+        SimClient byToken = send(follower, loginAt(leader), watch("k", ""));
+        SimClient byCertificate = send(follower, new Caller("", "u", "host:2", false), watch("k", ""));
+        assertEquals(WatchCreatedReplyDecoder.TEMPLATE_ID, RequestFrame.templateId(next(byToken), 0));
+        assertEquals(WatchCreatedReplyDecoder.TEMPLATE_ID, RequestFrame.templateId(next(byCertificate), 0));
+        admin(password(AuthChange.USER_PASSWORD, "u", "other"), PUT);
+        assertEquals(ApiError.AUTH_OLD_REVISION.text(), cancelReason(byToken));
+        assertEquals(WatchEventsDecoder.TEMPLATE_ID, RequestFrame.templateId(next(byCertificate), 0));
+    }
+
+    @Test
+    void shouldServeNoClientAfterACrashUntilItsAuthChangesAreAppliedAgain() {
+        admin(PUT);
+        Caller user = loginAt(leader);
+        leader.stop();
+        leader.start();
+        assertNull(ask(leader, ROOT, change(AuthChange.USER_DELETE, "u", "")));
+        cluster.members.forEach(Member::kill);
+        leader.start();
+        for (Caller caller : List.of(user, Caller.ANONYMOUS)) {
+            for (RequestType type : List.of(RequestType.SNAPSHOT, RequestType.STATUS, RequestType.ACCESS_CHECK)) {
+                assertEquals(ApiError.NO_LEADER, ask(leader, caller, blank(type)));
+            }
+            assertEquals(ApiError.NO_LEADER, ask(leader, caller, watch("k", "")));
+        }
+        assertNull(ask(leader, Caller.PROBE, blank(RequestType.STATUS)));
+        cluster.members.stream().filter(member -> member != leader).forEach(Member::start);
+        assertEquals(ApiError.INVALID_AUTH_TOKEN, ask(leader, user, GET));
+        assertNull(ask(leader, ROOT, blank(RequestType.STATUS)));
+    }
+
+    @Test
+    void shouldServeAloneAfterACrashIfOnlyKeysHaveChanged() {
+        Caller user = loginAt(leader);
+        leader.stop();
+        leader.start();
+        admin(PUT);
+        cluster.members.forEach(Member::kill);
+        leader.start();
+        assertNull(ask(leader, user, blank(RequestType.STATUS)));
+    }
+
+    @Test
+    void shouldAcknowledgeAnAuthChangeOnlyWhenTheMemberEnforcesIt() {
+        follower.restFromForcing(TimeUnit.MILLISECONDS.toNanos(100));
+        assertNull(ask(follower, ROOT, change(AuthChange.USER_DELETE, "u", "")));
+        assertNull(follower.node.machine().auth().user("u".getBytes(UTF_8)));
+    }
+
+    @Test
+    void shouldEndAWatchOnRevocation() {
         SimClient watcher = send(follower, loginAt(leader), watch("k", ""));
         assertEquals(WatchCreatedReplyDecoder.TEMPLATE_ID, RequestFrame.templateId(next(watcher), 0));
-        admin(password(AuthChange.USER_PASSWORD, "u", "other"), PUT);
+        admin(password(AuthChange.USER_PASSWORD, "root", "other"), PUT);
         assertEquals(WatchEventsDecoder.TEMPLATE_ID, RequestFrame.templateId(next(watcher), 0));
         send(leader, ROOT, revoke("r", "k", ""), PUT);
         assertEquals(ApiError.PERMISSION_DENIED.text(), cancelReason(watcher));

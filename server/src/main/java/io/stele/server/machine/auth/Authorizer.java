@@ -62,8 +62,8 @@ public final class Authorizer {
     }
 
     /**
-     * Why an open watch has to end, or null. Only the user's present permissions count: a watch outlives the token and
-     * the password that opened it.
+     * Why an open watch has to end, or null. It outlives the expiry of the token that opened it, but not a change of
+     * the password.
      */
     public ApiError checkOpenWatch(Principal principal, byte[] key, byte[] rangeEnd) {
         if (!table.isEnabled() || principal.kind() == Principal.Kind.INTERNAL) {
@@ -76,10 +76,27 @@ public final class Authorizer {
         if (grants == null) {
             return ApiError.PERMISSION_DENIED;
         }
+        if (principal.authRevision() < grants.validSince()) {
+            return ApiError.AUTH_OLD_REVISION;
+        }
         return allowIf(grants.isRoot()
                 || grants.readable()
                         .contains(
                                 new UnsafeBuffer(key), 0, key.length, new UnsafeBuffer(rangeEnd), 0, rangeEnd.length));
+    }
+
+    /** Whether the principal has every permission of a client, as everyone has while authentication is disabled. */
+    public boolean isRoot(Principal principal) {
+        return !table.isEnabled() || (principal.isUser() && checkUser(principal, Permission.ROOT) == null);
+    }
+
+    /** The offset of the first comparison or operation of a transaction that the user may not make; else -1. */
+    public int deniedOperation(Principal principal, DirectBuffer buffer, int offset, int length) {
+        Grants grants = principal.isUser() ? cache.of(principal.user()) : null;
+        request.wrap(buffer, offset, length).next();
+        return grants == null || grants.isRoot() || keys.allowsOperations(grants, request)
+                ? -1
+                : request.messageOffset();
     }
 
     /** Whether the principal may read every key of the lease, which a list of leases requires of each. */

@@ -110,6 +110,10 @@ public final class Envelope {
         authorizedIndex = appliedIndex;
     }
 
+    public boolean wasAuthorized() {
+        return authorizedIndex != NOT_AUTHORIZED;
+    }
+
     public boolean isAuthorizedAt(long appliedIndex) {
         return authorizedIndex == appliedIndex;
     }

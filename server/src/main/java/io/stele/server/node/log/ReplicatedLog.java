@@ -47,6 +47,7 @@ public final class ReplicatedLog {
     private final MemberLevel level;
     private final WalLogReader reader;
     private final InlineFsync inlineFsync;
+    private final AuthFloor authFloor;
     private long logEpoch;
     private long fsyncMark;
     private long appendedBytes;
@@ -69,6 +70,10 @@ public final class ReplicatedLog {
         reader = new WalLogReader(wal);
         inlineFsync = new InlineFsync(raft, sync, config.inlineFsync());
         fsyncMark = sync.durable();
+        authFloor = new AuthFloor(wal, raft.appliedIndex());
+        if (superblock.pledgeTerm() != 0) {
+            authFloor.moveTo(Math.max(superblock.pledgeIndex(), wal.lastIndex()), superblock.pledgeTerm());
+        }
     }
 
     public RaftStatus status() {
@@ -85,6 +90,10 @@ public final class ReplicatedLog {
 
     public MemberLevel level() {
         return level;
+    }
+
+    public AuthFloor authFloor() {
+        return authFloor;
     }
 
     public LogReader reader() {
@@ -158,6 +167,7 @@ public final class ReplicatedLog {
         superblock.savePledge(WalSalvage.UNKNOWN, term);
         raft.forgoVotes(term);
         raft.pledge(WalSalvage.UNKNOWN, term);
+        authFloor.moveTo(WalSalvage.UNKNOWN, term);
     }
 
     /** Removes the persisted vote floor once the log has reached it; returns whether it did. */
@@ -166,6 +176,7 @@ public final class ReplicatedLog {
             return false;
         }
         superblock.savePledge(0, 0);
+        authFloor.moveTo(wal.lastIndex(), raft.term());
         return true;
     }
 

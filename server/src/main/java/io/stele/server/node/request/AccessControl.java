@@ -12,15 +12,17 @@ import io.stele.server.machine.request.Router;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.envelope.Stage;
+import io.stele.server.node.log.AuthFloor;
+import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.request.ParkedRequests.Wait;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.storage.file.StorageException;
 import io.stele.transport.ApiError;
 import io.stele.transport.client.Caller;
-import io.stele.transport.client.ClientLink;
 import io.stele.transport.codec.AuthenticateRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import java.util.function.Consumer;
@@ -32,11 +34,13 @@ import org.agrona.concurrent.SystemEpochClock;
  *
  * <p>The member that a client talks to establishes the principal. What its own state allows passes at once, and is
  * authorized again where it takes effect. What its state denies is judged once more after a read index, so that a
- * lagging member does not reject a new token or a new permission.
+ * lagging member does not reject a new token or a new permission. After a restart, nothing passes until the state has
+ * reached the {@link AuthFloor}.
  */
 final class AccessControl implements AutoCloseable {
-    private final ClientLink clients;
+    private final Consumer<Caller> onAuthenticated;
     private final RaftStatus raft;
+    private final AuthFloor floor;
     private final StateView state;
     private final Responder responder;
     private final AuthWorkers workers;
@@ -50,14 +54,15 @@ final class AccessControl implements AutoCloseable {
 
     AccessControl(
             NodeConfig config,
-            ClientLink clients,
-            RaftStatus raft,
+            Consumer<Caller> onAuthenticated,
+            ReplicatedLog log,
             StateView state,
             Responder responder,
             CycleTime time,
             Consumer<Envelope> submit) {
-        this.clients = clients;
-        this.raft = raft;
+        this.onAuthenticated = onAuthenticated;
+        raft = log.status();
+        floor = log.authFloor();
         this.state = state;
         this.responder = responder;
         AuthConfig auth = config.server().auth();
@@ -68,7 +73,7 @@ final class AccessControl implements AutoCloseable {
         parked = new ParkedRequests(authenticator, calls, responder, submit);
         audit = auth.auditLog() == null
                 ? null
-                : new RequestAudit(new AuditLog(auth, config.name(), SystemEpochClock.INSTANCE));
+                : new RequestAudit(new AuditLog(auth, config.name(), SystemEpochClock.INSTANCE), state);
     }
 
     /** Why the state denies an authenticated request now; null if it allows it. */
@@ -125,18 +130,13 @@ final class AccessControl implements AutoCloseable {
         request.keepHead().enter(Stage.QUEUE, nowNs);
         authenticator.login(request.caller(), name, password, nowNs, (token, error) -> {
             if (passOrFail(request, error)) {
-                clients.onAuthenticated(request.caller());
+                onAuthenticated.accept(request.caller());
                 responder
                         .beginReply()
                         .authenticate(request.correlationId(), state.machine().revision(), token);
                 responder.complete(request);
             }
         });
-    }
-
-    /** Call it before clients are polled. */
-    void publishRequirement() {
-        clients.requireAuthentication(state.machine().auth().isEnabled());
     }
 
     int doWork(long nowNs) {
@@ -177,16 +177,22 @@ final class AccessControl implements AutoCloseable {
             return passOrFail(request, ApiError.UNHEALTHY);
         }
         Wait waited = parked.waitedFor(request);
+
         Principal principal = authenticator.identify(caller, nowNs);
         if (principal == null && waited == Wait.NOTHING && authenticator.needsVerification(caller.token())) {
             return park(request, Wait.SIGNATURE);
+        }
+        if (waited == Wait.READ_INDEX && parked.readIndexFailure() == null) {
+            floor.clear();
+        } else if (!floor.isReachedBy(state.machine()) && !Principal.PROBE.equals(principal)) {
+            return awaitFloor(request, waited);
         }
         request.authenticated(principal == null ? Principal.ANONYMOUS : principal);
         ApiError denial = denial(state, request);
         boolean isAhead = principal == null && authenticator.isAhead(caller.token());
         if (denial == null && !isAhead) {
             if (request.principal().isUser()) {
-                clients.onAuthenticated(caller);
+                onAuthenticated.accept(caller);
             }
             return true;
         }
@@ -200,6 +206,28 @@ final class AccessControl implements AutoCloseable {
             return passOrFail(request, parked.readIndexFailure());
         }
         return passOrFail(request, principal == null ? ApiError.INVALID_AUTH_TOKEN : denial);
+    }
+
+    /** A request that fails validation is not authenticated, but the audit log must still know who sent it. */
+    void onRefused(Envelope request, long nowNs) {
+        if (audit == null
+                || request.origin() != Origin.CLIENT
+                || !audit.isAdministrative(request)
+                || state.isFenced()) {
+            return;
+        }
+        Principal principal = authenticator.identify(request.caller(), nowNs);
+        request.authenticated(principal == null ? Principal.ANONYMOUS : principal);
+        if (floor.isReachedBy(state.machine()) && state.machine().authorizer().isRoot(request.principal())) {
+            request.authorizedAt(state.machine().appliedIndex());
+        }
+    }
+
+    private boolean awaitFloor(Envelope request, Wait waited) {
+        if (waited == Wait.READ_INDEX) {
+            return passOrFail(request, parked.readIndexFailure());
+        }
+        return canAwaitReadIndex(request) ? park(request, Wait.READ_INDEX) : passOrFail(request, ApiError.NO_LEADER);
     }
 
     /** A request that needs no leader does not wait for an election: the local state decides. */

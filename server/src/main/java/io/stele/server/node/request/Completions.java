@@ -14,7 +14,7 @@ public final class Completions {
     private final RaftStatus raft;
     private final PendingProposals pending;
     private final MemberRequests members;
-    private final CompactionReplies compactions;
+    private final DelayedReplies delayed;
     private final Responder responder;
     private final NodeCounters counters;
 
@@ -22,13 +22,13 @@ public final class Completions {
             RaftStatus raft,
             PendingProposals pending,
             MemberRequests members,
-            CompactionReplies compactions,
+            DelayedReplies delayed,
             Responder responder,
             NodeCounters counters) {
         this.raft = raft;
         this.pending = pending;
         this.members = members;
-        this.compactions = compactions;
+        this.delayed = delayed;
         this.responder = responder;
         this.counters = counters;
     }
@@ -56,7 +56,7 @@ public final class Completions {
         ReplyEncoder reply = responder.reply();
         if (entry.type() == StateMachine.MEMBERSHIP) {
             members.onApplied(request, entry, nowNs);
-        } else if (!compactions.hold(request, reply.buffer(), 0, reply.length(), nowNs)) {
+        } else if (!delayed.hold(request, reply.buffer(), 0, reply.length(), nowNs)) {
             responder.complete(request);
         }
     }

@@ -78,7 +78,7 @@ final class ForwardedRequests {
     private final Responder responder;
     private final Consumer<Envelope> submit;
     private final PeerConnections connections;
-    private final CompactionReplies compactions;
+    private final DelayedReplies delayed;
     private final HeldRequests held;
     private final ReturnedRequests returned;
     private final Long2ObjectHashMap<Waiting> waiting = new Long2ObjectHashMap<>();
@@ -122,7 +122,7 @@ final class ForwardedRequests {
             Responder responder,
             Consumer<Envelope> submit,
             PeerConnections connections,
-            CompactionReplies compactions,
+            DelayedReplies delayed,
             HeldRequests held) {
         this.config = config;
         this.raft = raft;
@@ -130,7 +130,7 @@ final class ForwardedRequests {
         this.responder = responder;
         this.submit = submit;
         this.connections = connections;
-        this.compactions = compactions;
+        this.delayed = delayed;
         this.held = held;
         returned = new ReturnedRequests(connections, responder);
     }
@@ -305,7 +305,7 @@ final class ForwardedRequests {
             onReturned(answered, source, frameAt, frameLength, nowNs);
         } else if (reply.partial() != 0) {
             responder.send(answered.envelope.connectionId(), source, frameAt, frameLength);
-        } else if (!compactions.hold(answered.envelope, source, frameAt, frameLength, nowNs)) {
+        } else if (!delayed.hold(answered.envelope, source, frameAt, frameLength, nowNs)) {
             responder.complete(answered.envelope, source, frameAt, frameLength);
         }
     }

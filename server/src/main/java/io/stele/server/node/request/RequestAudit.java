@@ -8,6 +8,7 @@ import io.stele.server.machine.request.Route;
 import io.stele.server.machine.request.Router;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.ReplyListener;
+import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;
 import java.util.Map;
@@ -16,10 +17,12 @@ import org.agrona.DirectBuffer;
 /** Selects what goes into the audit log: logins, denials and administrative calls of this member's clients. */
 final class RequestAudit implements AutoCloseable {
     private final AuditLog log;
+    private final StateView state;
     private final Router router = new Router();
     private final ReplyListener onlyDenial = this::recordDenial;
 
-    RequestAudit(AuditLog log) {
+    RequestAudit(AuditLog log, StateView state) {
+        this.state = state;
         this.log = log;
     }
 
@@ -36,7 +39,7 @@ final class RequestAudit implements AutoCloseable {
         Map<String, String> details = details(request); // now: only the head of a proposed request is kept
         request.listener((done, outcome, reply, offset) -> {
             String error = outcome == ErrorCode.OK ? null : ReplyListener.errorText(outcome, reply, offset);
-            String event = isDenial(outcome, error) ? "denied" : "admin";
+            String event = isDenial(outcome, error) || !done.wasAuthorized() ? "denied" : "admin";
             log.record(
                     isLogin ? "login" : event, done.caller(), done.principal().user(), details, error);
         });
@@ -48,8 +51,11 @@ final class RequestAudit implements AutoCloseable {
     }
 
     /** The status page polls for diagnostics and clients poll for index progress, which changes nothing. */
-    private boolean isAdministrative(Envelope request) {
+    boolean isAdministrative(Envelope request) {
         RequestType type = request.type();
+        if (type == null) {
+            return false;
+        }
         return type.permission() == Permission.ALARM
                 ? router.route(type, request.buffer(), request.offset(), request.length()) == Route.PROPOSE
                 : type.permission() == Permission.ROOT
@@ -70,7 +76,18 @@ final class RequestAudit implements AutoCloseable {
         return outcome == ErrorCode.PERMISSION_DENIED || ApiError.needsNewToken(error);
     }
 
-    private static Map<String, String> details(Envelope request) {
+    /** Of a transaction that was denied only at apply, the head with the first key is all that is left. */
+    private Map<String, String> details(Envelope request) {
+        if (request.type() == RequestType.TXN) {
+            boolean isWhole = request.availableLength() == request.length() && !state.isFenced();
+            int denied = isWhole
+                    ? state.machine()
+                            .authorizer()
+                            .deniedOperation(request.principal(), request.buffer(), request.offset(), request.length())
+                    : -1;
+            return AuditDetails.ofTxn(
+                    request.buffer(), Math.max(request.offset(), denied), request.offset() + request.availableLength());
+        }
         return AuditDetails.of(request.type(), request.buffer(), request.offset(), request.availableLength());
     }
 }

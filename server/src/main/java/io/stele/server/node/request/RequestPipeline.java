@@ -62,7 +62,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private final Proposals proposals;
     private final ForwardedRequests forwarded;
     private final Consumer<Envelope> sendBack;
-    private final CompactionReplies compactions;
+    private final DelayedReplies delayed;
     private final Completions completions;
     private final MemberRequests members;
     private final LeaseKeeper leaseKeeper;
@@ -96,17 +96,17 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 diagnostics.requestObserver(connections));
         admission = new Admission(raft, state);
         limitLog = new LimitLog(config.server(), LoggerFactory.getLogger(LimitLog.class)::warn, time.nanoTime());
-        access = new AccessControl(config, clients, raft, state, responder, time, this::submit);
+        access = new AccessControl(config, clients::onAuthenticated, log, state, responder, time, this::submit);
         reads = new LinearizableReads(config.bootId());
         held = new HeldRequests(raft, peers, pending, responder, this::submit);
         heldChanges = new HeldRequests(raft, peers, pending, responder, this::submit);
         gate = new FeatureGate(raft, log.level(), state, peers, heldChanges, responder, this::submit);
         proposals = new Proposals(state, pending, held, responder, config, log);
-        compactions = new CompactionReplies(state, responder);
-        forwarded = new ForwardedRequests(config, raft, peers, responder, this::submit, connections, compactions, held);
+        delayed = new DelayedReplies(state, responder);
+        forwarded = new ForwardedRequests(config, raft, peers, responder, this::submit, connections, delayed, held);
         sendBack = forwarded::sendBack;
         members = new MemberRequests(config, log, state, peers, pending, responder, time.nanoTime());
-        completions = new Completions(raft, pending, members, compactions, responder, counters);
+        completions = new Completions(raft, pending, members, delayed, responder, counters);
         leaseKeeper = new LeaseKeeper(config, raft, state, this, time);
         leases = new LeaseRequests(state, leaseKeeper, reads, responder, counters, this::submit);
         watches = new WatchRequests(config, raft, state, responder);
@@ -133,6 +133,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             ApiError refusal = admission.refusal(request);
             if (refusal != null) {
                 limitLog.onRefused(refusal, request.length(), time.nanoTime());
+                access.onRefused(request, time.nanoTime());
                 responder.fail(request, refusal);
             } else if (access.admit(request, time.nanoTime())) {
                 request.dropUnusedToken();
@@ -235,7 +236,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             return 0;
         }
         polledNs = nowNs;
-        access.publishRequirement();
+        clients.requireAuthentication(state.machine().auth().isEnabled());
         return clients.poll(ingress, REQUESTS_PER_CYCLE);
     }
 
@@ -255,7 +256,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Acts on what was applied: lease timers, watch events, finished compactions and membership changes. */
     public int afterApply(long nowNs) {
-        int workCount = compactions.doWork() + leaseKeeper.doWork(polledNs) + watches.deliver(nowNs);
+        int workCount = delayed.doWork(nowNs) + leaseKeeper.doWork(polledNs) + watches.deliver(nowNs);
         return workCount + (state.isFenced() ? 0 : members.doWork(this, nowNs));
     }
 

@@ -1,0 +1,180 @@
+package io.stele.simulator.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.server.cli.LogSetup;
+import io.stele.server.machine.FeatureLevel;
+import io.stele.simulator.Decision;
+import io.stele.simulator.Dice;
+import io.stele.simulator.check.Answer;
+import io.stele.simulator.workload.AuthRequests;
+import io.stele.simulator.workload.Call;
+import io.stele.simulator.workload.Identity;
+import io.stele.simulator.workload.RequestWriter;
+import io.stele.transport.ApiError;
+import io.stele.transport.client.sim.SimClient;
+import io.stele.transport.codec.AuthChange;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.RangeRequestEncoder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Crashes all members soon after a random auth change and restarts them one at a time, so that none has a quorum. A
+ * member that had applied or acknowledged the change must not serve a read that the change forbids.
+ * {@code -Drestart.seeds=N} runs more.
+ */
+@Tag("slow")
+class RestartWithoutQuorumTest {
+    private static final int SEEDS = Integer.getInteger("restart.seeds", 6);
+    private static final int ROUNDS = 8;
+    private static final int ELECTION_MS_MIN = 400;
+    private static final long PATIENCE_NS = 30 * SimTime.SECOND_NS;
+    private static final String USER = "user0";
+    private static final String ROLE = "role0";
+
+    private ClusterWorld world;
+    private SplittableRandom random;
+    private ClusterClient admin;
+    private int servedCount;
+    private int heldBackCount;
+
+    @Test
+    void shouldNeverServeUnderOlderRules() {
+        LogSetup.level("off");
+        long seed = ClusterSimulation.FIRST_SEED_WITH_ALL;
+        for (int runs = 0; runs < SEEDS; seed++) {
+            Dice dice = new Dice(seed);
+            ClusterOptions options = new ClusterOptions(dice);
+            if (options.memberCount > 1 && options.electionMs >= ELECTION_MS_MIN) {
+                try {
+                    runs += run(new ClusterWorld(dice, options, ClusterPorts.HONEST, null)) ? 1 : 0;
+                } catch (RuntimeException | AssertionError e) {
+                    throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+                }
+            }
+        }
+        assertTrue(servedCount > 0 && heldBackCount > 0, servedCount + " served, " + heldBackCount + " held back");
+    }
+
+    /** False if the seed's members run a release without authentication. */
+    private boolean run(ClusterWorld newWorld) {
+        world = newWorld;
+        random = world.dice.stream(Decision.AUTH, 0, 0);
+        world.isPeaceful = true;
+        world.weather.clear();
+        world.clients.forEach(ClusterClient::stop);
+        world.watchers.forEach(WatchClient::settle);
+        world.holders.forEach(LeaseClient::settle);
+        world.writers.forEach(OnceClient::settle);
+        admin = new ClusterClient(world, 100);
+        admin.stop();
+        bootAll();
+        if (world.members.stream().anyMatch(member -> member.build().reportedLevel < FeatureLevel.AUTH)) {
+            return false;
+        }
+        world.runUntil(
+                "level 2",
+                PATIENCE_NS,
+                () -> world.members.stream()
+                        .allMatch(member -> member.node().machine().featureLevel() >= FeatureLevel.AUTH));
+        change(AuthChange.USER_ADD, "root", "");
+        change(AuthChange.USER_GRANT, "root", "root");
+        for (int round = 0; round < ROUNDS; round++) {
+            crashAfterChange();
+            bootAll();
+        }
+        return true;
+    }
+
+    private void bootAll() {
+        world.members.forEach(SimMember::boot);
+        world.runUntil(
+                "readiness",
+                PATIENCE_NS,
+                () -> world.members.stream()
+                        .allMatch(member -> member.node().status().ready()));
+        admin.connect(world.members.get(random.nextInt(world.members.size())));
+    }
+
+    private void crashAfterChange() {
+        change(AuthChange.USER_ADD, USER, "");
+        change(AuthChange.ROLE_ADD, ROLE, "");
+        change(AuthChange.USER_GRANT, USER, ROLE);
+        change(AuthChange.ROLE_GRANT, ROLE, "");
+        int kind = random.nextInt(4);
+        change(kind == 0 ? AuthChange.DISABLE : AuthChange.ENABLE, "", "");
+        pass(6 * SimTime.SECOND_NS); // a checkpoint holds the old rules
+        Call last = switch (kind) {
+            case 0 -> change(AuthChange.ENABLE, "", "");
+            case 1 -> change(AuthChange.USER_DELETE, USER, "");
+            case 2 -> change(AuthChange.USER_REVOKE, USER, ROLE);
+            default -> change(AuthChange.ROLE_DELETE, ROLE, "");
+        };
+        assertNull(Answer.errorText(last.frames.get(0)), last.toString());
+        pass(List.of(0L, SimTime.MS_NS, 7 * SimTime.SECOND_NS).get(random.nextInt(3)));
+        List<SimMember> bound = world.members.stream()
+                .filter(member -> member == admin.member() || member.applied() >= last.logIndex)
+                .toList();
+        world.members.forEach(this::crash);
+        for (SimMember member : bound) {
+            member.boot();
+            pass(random.nextLong(SimTime.SECOND_NS));
+            for (String user : List.of("", USER, "root")) {
+                for (int key = 0; key < 3; key++) {
+                    read(member, user, ("k00" + key).getBytes(UTF_8), last);
+                }
+            }
+            crash(member);
+        }
+    }
+
+    private void read(SimMember member, String user, byte[] key, Call change) {
+        byte[] get = new RequestWriter().get(world.nextCorrelationId(), key).take();
+        UnsafeBuffer request = new UnsafeBuffer(get);
+        new RangeRequestEncoder()
+                .wrap(request, MessageHeaderEncoder.ENCODED_LENGTH)
+                .flags()
+                .serializable(true);
+        SimClient connection =
+                member.connect().caller(Identity.certificate(user).caller());
+        connection.send(request, 0, get.length);
+        member.wake(world.time.nanoTime());
+        List<byte[]> replies = new ArrayList<>();
+        world.runUntil("a reply", PATIENCE_NS, () -> {
+            Optional.ofNullable(connection.receive()).ifPresent(replies::add);
+            return !replies.isEmpty();
+        });
+        String error = Answer.errorText(replies.get(0));
+        assertTrue(
+                error != null || world.answers.access().newest().allows(user, get),
+                member + " served '" + user + "' after " + change);
+        servedCount += error == null ? 1 : 0;
+        heldBackCount += ApiError.NO_LEADER.text().equals(error) ? 1 : 0;
+    }
+
+    private Call change(AuthChange change, String name, String role) {
+        Call call = admin.send(id -> AuthRequests.change(id, change, name, role, random));
+        world.runUntil("an answer", PATIENCE_NS, admin::isQuiet);
+        return call;
+    }
+
+    private void crash(SimMember member) {
+        if (random.nextBoolean()) {
+            member.kill();
+        } else {
+            member.powerCut();
+        }
+    }
+
+    private void pass(long durationNs) {
+        world.runTo(world.time.nanoTime() + durationNs);
+    }
+}
