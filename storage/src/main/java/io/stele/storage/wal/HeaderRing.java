@@ -37,7 +37,7 @@ final class HeaderRing implements AutoCloseable {
     static final String NAME = "wal.headers";
 
     static final int HEADER_LENGTH = 64;
-    private static final int SLOT_LENGTH = 64;
+    static final int SLOT_LENGTH = 64;
     private static final int VERSION = 1;
     private static final long MAGIC = 0x53_44_41_45_48_4c_41_57L; // "WALHEADS"
     private static final int VERSION_OFFSET = 8;

@@ -1,6 +1,7 @@
 package io.stele.storage.wal;
 
 import io.stele.storage.file.Checksum;
+import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StoredFile;
@@ -10,7 +11,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /**
  * Keeps the next segment ready, so that the node thread never waits for zeros to reach the disk, and takes back what
  * has been released: a used file becomes the next segment (its blocks exist already), what is too much is deleted. Once
- * the log grows so slowly that several releases find nothing, nothing is kept beside the next segment.
+ * the log grows so slowly that several releases find nothing, one used file is enough. A nearly full disk keeps none.
  *
  * <p>{@link #doWork()} runs on any one background thread. The node thread takes ready segments without waiting; only
  * {@link #acquire} falls back to making one itself. Released segments are handled oldest first: at any instant the
@@ -78,7 +79,7 @@ final class SegmentPool implements AutoCloseable {
         retired.add(segment);
     }
 
-    /** So many segments were released at once. A log that releases none for some time needs no spare ones. */
+    /** So many segments were released at once. A log that releases none for some time needs few spare ones. */
     void noteReleased(int count) {
         idleReleases = count > 0 ? 0 : Math.min(idleReleases + 1, IDLE_RELEASES);
     }
@@ -92,8 +93,7 @@ final class SegmentPool implements AutoCloseable {
         if (ready.isEmpty()) {
             return prepareNext();
         }
-        int spareMax = idleReleases < IDLE_RELEASES ? context.spareSegmentMax() : 0;
-        if (retired.size() <= spareMax) {
+        if (retired.isEmpty() || retired.size() <= spareCountMax()) {
             return 0;
         }
         WalSegment surplus = retired.peek();
@@ -101,6 +101,13 @@ final class SegmentPool implements AutoCloseable {
         store.delete(surplus.name());
         retired.remove();
         return 1;
+    }
+
+    private int spareCountMax() {
+        if (store.freeBytes() < 2L * context.segmentLength()) {
+            return 0;
+        }
+        return idleReleases < IDLE_RELEASES ? context.spareSegmentMax() : 1;
     }
 
     private int prepareNext() {
@@ -132,6 +139,7 @@ final class SegmentPool implements AutoCloseable {
                 store.delete(WalDescriptor.SPARE_NAME);
             }
             spare = store.create(WalDescriptor.SPARE_NAME, length);
+            context.writes().add(DiskWrites.Cause.PREALLOCATION, length);
         }
         WalSegment segment = WalSegment.prepare(store, spare, nextGeneration, salt, checksum);
         nextGeneration++;

@@ -1,10 +1,12 @@
 package io.stele.storage.wal;
 
 import io.stele.storage.file.Checksum;
+import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StorageException.Kind;
 import java.util.concurrent.atomic.AtomicLong;
+import org.agrona.BitUtil;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -34,6 +36,9 @@ public final class Wal implements AutoCloseable {
 
     private static final int SEGMENTS_CAPACITY = 16;
     private static final int BATCH_LENGTH = 256 * 1024;
+
+    /** The unit in which file systems usually write. */
+    private static final int DISK_BLOCK_BYTES = 4096;
 
     private final WalContext context;
     private final SegmentPool pool;
@@ -419,6 +424,8 @@ public final class Wal implements AutoCloseable {
     private void noteDurable(int from, long target) {
         WalSegment segment = syncSegment;
         int offset = from;
+        long writtenBytes = from % DISK_BLOCK_BYTES;
+        long copiedBytes = 0;
         while (segment.position(offset) != target) {
             WalSegment next = segment.next();
             if (next != null && offset == segment.endOffset()) {
@@ -428,9 +435,13 @@ public final class Wal implements AutoCloseable {
                 ring.note(segment, offset);
                 durableIndex = WalDescriptor.index(segment.buffer(), offset);
                 durableTerm = WalDescriptor.term(segment.buffer(), offset);
-                offset += WalDescriptor.frameLength(WalDescriptor.length(segment.buffer(), offset));
+                int frameLength = WalDescriptor.frameLength(WalDescriptor.length(segment.buffer(), offset));
+                offset += frameLength;
+                writtenBytes += frameLength;
+                copiedBytes += HeaderRing.SLOT_LENGTH;
             }
         }
+        context.writes().add(DiskWrites.Cause.WAL, BitUtil.align(writtenBytes, DISK_BLOCK_BYTES) + copiedBytes);
         syncSegment = segment;
     }
 

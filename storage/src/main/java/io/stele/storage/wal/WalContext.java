@@ -1,5 +1,7 @@
 package io.stele.storage.wal;
 
+import io.stele.storage.file.DiskWrites;
+
 /** Settings of a {@link Wal}, checked once by {@link #conclude()}. */
 public final class WalContext {
     static final int ENTRY_LENGTH_DEFAULT_MAX = 8 * 1024 * 1024;
@@ -10,6 +12,7 @@ public final class WalContext {
     private int spareSegmentMax = 1;
     private int freshBytes = 8 * 1024 * 1024;
     private long salt;
+    private DiskWrites writes = new DiskWrites();
 
     /** Bytes of a segment file. An entry that does not fit into one gets a larger segment of its own. */
     public WalContext segmentLength(int length) {
@@ -69,6 +72,16 @@ public final class WalContext {
 
     public long salt() {
         return salt;
+    }
+
+    /** Where the log counts what it writes. */
+    public WalContext writes(DiskWrites value) {
+        writes = value;
+        return this;
+    }
+
+    DiskWrites writes() {
+        return writes;
     }
 
     void conclude() {

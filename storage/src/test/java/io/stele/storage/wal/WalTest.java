@@ -192,7 +192,7 @@ class WalTest {
     }
 
     @Test
-    void shouldKeepNoSpareSegmentOnceTheLogIsQuiet() {
+    void shouldRecycleASegmentEvenIfTheLogGrowsSlowly() {
         appendMany(1, 500, 1);
         wal.sync();
         wal.releaseTo(500);
@@ -204,7 +204,7 @@ class WalTest {
             wal.releaseTo(500);
             wal.doWork();
         }
-        assertEquals(2, segmentFiles(), "in use, ready");
+        assertEquals(3, segmentFiles(), "the spare segment stays");
         appendMany(501, 600, 1);
         wal.sync();
         reopen();
