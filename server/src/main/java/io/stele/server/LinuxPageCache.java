@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code madvise}, {@code posix_fadvise} and {@code getrusage} on 64-bit Linux, bound by JNA. Where that fails, as on
- * another system, without JNA, or without a temporary directory that allows execution, the kernel's defaults stay.
- * The calls' results are ignored: a refused hint changes nothing.
+ * {@code fallocate}, {@code madvise}, {@code posix_fadvise} and {@code getrusage} on 64-bit Linux, bound by JNA. Where
+ * that fails, as on another system, without JNA, or without a temporary directory that allows execution, the kernel's
+ * defaults stay. The results of hints are ignored: a refused hint changes nothing.
  */
 final class LinuxPageCache implements PageCacheControl {
     static final LinuxPageCache INSTANCE = new LinuxPageCache();
@@ -23,6 +23,7 @@ final class LinuxPageCache implements PageCacheControl {
 
     private static final int ADVICE_RANDOM = 1;
     private static final int ADVICE_WILL_NEED = 3;
+    private static final int ADVICE_DONT_NEED = 4;
 
     /** The kernel cuts one request short at the device's read-ahead or I/O size, usually no less than this. */
     private static final int PREFETCH_LENGTH_MAX = 128 * 1024;
@@ -67,6 +68,18 @@ final class LinuxPageCache implements PageCacheControl {
         }
     }
 
+    /** The kernel keeps pages that are mapped, so they are unmapped first. A shared mapping loses nothing by that. */
+    @Override
+    public void evict(FileChannel channel, long position, long address, int length) {
+        Libc.madvise(address, length, ADVICE_DONT_NEED);
+        Libc.posix_fadvise(descriptor(channel), position, length, ADVICE_DONT_NEED);
+    }
+
+    @Override
+    public boolean allocate(FileChannel channel, long position, long length) {
+        return Libc.fallocate(descriptor(channel), 0, position, length) == 0;
+    }
+
     @Override
     public boolean isCold() {
         long nowNs = System.nanoTime();
@@ -109,7 +122,8 @@ final class LinuxPageCache implements PageCacheControl {
             return true;
         } catch (ReflectiveOperationException | LinkageError | RuntimeException e) {
             LOG.info(
-                    "cannot control read-ahead ({}); reads of uncached pages will fetch more from the disk",
+                    "cannot control read-ahead ({}); reads of uncached pages will fetch more from the disk,"
+                            + " and new space will be filled with zeros",
                     String.valueOf(e.getCause() == null ? e : e.getCause()));
             return false;
         }
@@ -125,6 +139,8 @@ final class LinuxPageCache implements PageCacheControl {
 
     /** The C library's functions, by their names there. */
     private static final class Libc {
+        static native int fallocate(int descriptor, int mode, long position, long length);
+
         static native int madvise(long address, long length, int advice);
 
         static native int posix_fadvise(int descriptor, long position, long length, int advice);

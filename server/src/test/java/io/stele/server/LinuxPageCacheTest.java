@@ -26,7 +26,7 @@ final class LinuxPageCacheTest {
     void shouldTellTheKernelThatAMappingIsReadAtRandom() throws IOException {
         try (DiskFileStore files = DiskFileStore.open(directory).pageCache(LinuxPageCache.INSTANCE);
                 StoredFile file = files.create("large", 4096)) {
-            file.extendUnsynced(32 << 20, 4096);
+            file.reserve(32 << 20);
             file.expectRandomReads();
             try (MappedRegion region = file.map(0, 1 << 20)) {
                 file.prefetch(0, 1 << 20);

@@ -327,9 +327,9 @@ public final class StateMachine {
         return lookups.of(request, offset, length);
     }
 
-    /** Whether pages have lately had to be read from the disk, so that {@link #prefetch} pays. */
-    public boolean isCold() {
-        return space.prefetcher.isCold();
+    /** How many of the next {@code count} entries are worth a {@link #prefetch}. */
+    public int readAhead(int count) {
+        return store.pageCache().readAhead(count);
     }
 
     /** Starts reading pages that a committed entry will need when it is applied. */

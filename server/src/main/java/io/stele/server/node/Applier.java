@@ -68,12 +68,10 @@ final class Applier {
         long beganNs = clock.nanoTime();
         long next = from;
         long nowNs = beganNs;
-        boolean isCold = state.machine().isCold();
+        int readAhead = state.machine().readAhead(PREFETCH_ENTRIES_MAX);
         for (; next <= to && nowNs - beganNs < CYCLE_NS_MAX; next++) {
             long entryBeganNs = nowNs;
-            if (isCold) {
-                prefetchAfter(next);
-            }
+            prefetchAfter(next, readAhead);
             boolean isAwaited = apply(next);
             nowNs = clock.nanoTime();
             diagnostics.onApplied(next, entry, isAwaited, nowNs - entryBeganNs, nowNs);
@@ -82,9 +80,9 @@ final class Applier {
         return (int) (next - from);
     }
 
-    private void prefetchAfter(long logIndex) {
+    private void prefetchAfter(long logIndex, int readAhead) {
         prefetchedTo = Math.max(prefetchedTo, logIndex);
-        long to = Math.min(committedTo, Math.min(prefetchedTo + PREFETCH_STEP, logIndex + PREFETCH_ENTRIES_MAX));
+        long to = Math.min(committedTo, Math.min(prefetchedTo + PREFETCH_STEP, logIndex + readAhead));
         while (prefetchedTo < to) {
             log.read(++prefetchedTo, entry);
             state.machine().prefetch(entry.type(), entry.buffer(), entry.offset(), entry.length());

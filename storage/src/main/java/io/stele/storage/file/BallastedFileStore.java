@@ -123,14 +123,19 @@ public final class BallastedFileStore implements FileStore {
         }
 
         @Override
-        public void extendUnsynced(long newLength, int writeLength) {
+        public long reserve(long newLength) {
             int drops = dropCount;
             try {
-                file.extendUnsynced(newLength, writeLength);
+                return file.reserve(newLength);
             } catch (StorageException e) {
                 makeRoom(drops, e);
-                file.extendUnsynced(newLength, writeLength);
+                return file.reserve(newLength);
             }
+        }
+
+        @Override
+        public void evict(MappedRegion region) {
+            file.evict(region);
         }
 
         @Override

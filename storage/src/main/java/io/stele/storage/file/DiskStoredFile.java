@@ -19,6 +19,9 @@ final class DiskStoredFile implements StoredFile {
     /** Length of a write of zeros, and so of the page cache's folios: a store through a mapping dirties all of one. */
     private static final int ZEROS_LENGTH = 16 * 1024;
 
+    /** Reserved space may take pages of one block, so its folios are no longer than that. */
+    private static final int RESERVING_ZEROS_LENGTH = 4 * 1024;
+
     /** A shorter file keeps the kernel's read-ahead: it is soon read whole, and loading the system calls costs more. */
     private static final long RANDOM_LENGTH_MIN = 32 << 20;
 
@@ -73,10 +76,19 @@ final class DiskStoredFile implements StoredFile {
         fillTo(newLength, ZEROS_LENGTH, true);
     }
 
-    /** A file system reserves space when it accepts a write, so a full disk is still an error of this call. */
+    /**
+     * Falls back to zeros, also on a full disk: a file system reserves space when it accepts a write, and its error
+     * tells a full disk from other failures.
+     */
     @Override
-    public void extendUnsynced(long newLength, int writeLength) {
-        fillTo(newLength, writeLength, false);
+    public long reserve(long newLength) {
+        long added = newLength - length;
+        if (isReadAheadOff && added > 0 && cache.allocate(growth, length, added)) {
+            lengthenTo(newLength);
+            return 0;
+        }
+        fillTo(newLength, RESERVING_ZEROS_LENGTH, false);
+        return added;
     }
 
     private void fillTo(long newLength, int writeLength, boolean isSynced) {
@@ -210,6 +222,13 @@ final class DiskStoredFile implements StoredFile {
     public void prefetch(long position, int count) {
         if (isReadAheadOff) {
             cache.prefetch(channel, position, count);
+        }
+    }
+
+    @Override
+    public void evict(MappedRegion region) {
+        if (isReadAheadOff) {
+            cache.evict(channel, region.position(), region.buffer().addressOffset(), region.length());
         }
     }
 

@@ -3,8 +3,8 @@ package io.stele.storage.file;
 import java.nio.channels.FileChannel;
 
 /**
- * The system calls that steer the kernel's page cache, which Java does not offer. All are hints: they change what is
- * read from the disk and when, never what a read returns. Any thread may call them. The defaults do nothing.
+ * The system calls for large files that Java does not offer. They change what goes to and from the disk and when, never
+ * what a read returns. Any thread may call them. The defaults do nothing.
  */
 public interface PageCacheControl {
     PageCacheControl NONE = new PageCacheControl() {};
@@ -22,6 +22,14 @@ public interface PageCacheControl {
 
     /** Starts reading a range without waiting for it. */
     default void prefetch(FileChannel channel, long position, int length) {}
+
+    /** Drops the clean pages of a mapped range from the page cache. */
+    default void evict(FileChannel channel, long position, long address, int length) {}
+
+    /** Allocates disk space without writing it, extending the file. False if that failed, for any reason. */
+    default boolean allocate(FileChannel channel, long position, long length) {
+        return false;
+    }
 
     /** Whether this process has lately had to read from a disk. */
     default boolean isCold() {

@@ -7,9 +7,9 @@ import org.agrona.MutableDirectBuffer;
 /**
  * One file of a {@link FileStore}.
  *
- * <p>A byte range may only be mapped after it has been filled by {@link FileStore#create} or {@link #extend}: a mapping
- * never covers a hole, so a full disk is an error of these calls and never a lost store (a fault on a hole is reported
- * late and imprecisely by the JVM).
+ * <p>A byte range may only be mapped after {@link FileStore#create}, {@link #extend} or {@link #reserve} has allocated
+ * it: a mapping never covers a hole, so a full disk is an error of these calls and never a lost store (a fault on a
+ * hole is reported late and imprecisely by the JVM).
  */
 public interface StoredFile extends AutoCloseable {
 
@@ -22,14 +22,13 @@ public interface StoredFile extends AutoCloseable {
     void extend(long newLength);
 
     /**
-     * Like {@link #extend}, but the zeros and the new length may be durable only once the range has been synced. What
-     * is overwritten before that reaches the disk once instead of twice.
-     *
-     * @param writeLength bytes of each write. It sets the size of the page cache's folios: larger ones cost less to
-     *     create, fault in and sync, but a store through a mapping dirties a whole folio.
+     * Like {@link #extend}, but only reserves the space where the file system can do that. The new range reads as zeros
+     * and is durable once it has been synced. Returns the bytes of zeros that had to be written.
      */
-    default void extendUnsynced(long newLength, int writeLength) {
+    default long reserve(long newLength) {
+        long added = newLength - length();
         extend(newLength);
+        return added;
     }
 
     /** From now on reads and new mappings should bring in only what they touch; see {@link #prefetch}. */
@@ -42,6 +41,9 @@ public interface StoredFile extends AutoCloseable {
 
     /** A hint that this range will be read soon. Does not wait, and may do nothing. */
     default void prefetch(long position, int length) {}
+
+    /** A hint that the content of this mapping is no longer needed in memory. */
+    default void evict(MappedRegion region) {}
 
     /**
      * Cuts the file. What mappings show of the part that is cut must not be touched, before the file is extended again:

@@ -20,26 +20,26 @@ public final class Checkpoint {
     private final PageFile file;
     private final Pages pages;
     private final long[] live;
-    private final DirtySlices dirty;
-    private final int sliceCount;
+    private final DirtyBlocks dirty;
     private volatile double progress;
-    private int syncedCount;
-    private int nextBlock;
+    /** See {@link DirtyBlocks#ranges}. */
+    private int[] ranges;
+
+    private int nextRange;
     private boolean sealed;
     private boolean published;
     private boolean done;
 
-    Checkpoint(MetaPage meta, PageFile file, Pages pages, long[] live, DirtySlices dirty) {
+    Checkpoint(MetaPage meta, PageFile file, Pages pages, long[] live, DirtyBlocks dirty) {
         this.meta = meta;
         this.file = file;
         this.pages = pages;
         this.live = live;
         this.dirty = dirty;
-        sliceCount = dirty.count();
     }
 
     /**
-     * A step of {@link #run}: computes the checksums, makes one slice of the pages durable, publishes the root, or cuts
+     * A step of {@link #run}: computes the checksums, makes one range of the file durable, publishes the root, or cuts
      * a piece off the file's empty end. Returns whether there is more to do; whoever calls it should rest between steps
      * where others need the disk, or the file. Blocks for a short time.
      */
@@ -49,7 +49,7 @@ public final class Checkpoint {
             seal();
             return true;
         }
-        if (writeSlice()) {
+        if (syncRange()) {
             return true; // 1. all that the root will point to
         }
         if (!published) {
@@ -80,15 +80,13 @@ public final class Checkpoint {
         return progress;
     }
 
-    private boolean writeSlice() {
-        int block = dirty.next(nextBlock);
-        if (block < 0) {
+    private boolean syncRange() {
+        if (nextRange == ranges.length) {
             return false;
         }
-        file.sync(block, dirty.sliceBlocks());
-        nextBlock = block + dirty.sliceBlocks();
-        syncedCount++;
-        progress = syncedCount / (sliceCount + 1.0);
+        file.sync(ranges[nextRange], ranges[nextRange + 1]);
+        nextRange += 2;
+        progress = nextRange / (ranges.length + 2.0);
         return true;
     }
 
@@ -99,6 +97,7 @@ public final class Checkpoint {
             }
         }
         writeMap();
+        ranges = dirty.ranges((int) meta.fileBlocks);
         sealed = true;
     }
 

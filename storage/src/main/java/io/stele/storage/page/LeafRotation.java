@@ -3,7 +3,7 @@ package io.stele.storage.page;
 /**
  * Places single-block pages under heavy random writes: each epoch allocates after the previous one.
  *
- * <p>With the lowest free block, the new epoch's pages would lie in the slices that the running checkpoint is about to
+ * <p>With the lowest free block, the new epoch's pages would lie in the ranges that the running checkpoint is about to
  * sync. They would reach the disk then, and again when their own checkpoint has filled in their checksums.
  *
  * <p>The lowest free block is still used under light load, on a tight disk, and when the file should shrink.

@@ -56,7 +56,7 @@ public final class PageCheck {
             MetaPage meta = file.meta();
             int blocks = file.stepCount() * file.stepBlocks();
             ChecksumTable table = new ChecksumTable(meta.blockBytes, meta.regionBytes, 0);
-            Pages pages = new Pages(file, meta.blockBytes, meta.regionBytes, new VerifiedBlocks(), table, null);
+            Pages pages = new Pages(file, new PageCachePolicy(file), new VerifiedBlocks(), table, null);
             pages.buffers(file.buffers(), blocks);
             PageCheck check = new PageCheck(pages, blocks, true);
             check.meta(meta);

@@ -27,7 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * </pre>
  *
  * A region whose end has been cut stays mapped, and what is cut of it is not touched; when the file grows again it is
- * there. A new region is filled as a whole before it is mapped, and cut to measure by the next checkpoint.
+ * there. A new region is reserved as a whole before it is mapped, and cut to measure by the next checkpoint.
  *
  * <p>A value that is longer than a region is read through a window: a second mapping that begins with the value's first
  * region. So it is contiguous in memory like any other, and is never copied to be read.
@@ -35,8 +35,6 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class PageFile implements AutoCloseable {
     private static final String DRAFT_SUFFIX = ".new";
     private static final int STEPS_PER_REGION_MAX = 8;
-    private static final int FOLIO_BYTES_MIN = 4 * 1024;
-    private static final int ZEROS_BYTES = 8 * 1024;
 
     private final StoredFile file;
     private final Object lengthLock = new Object();
@@ -55,7 +53,6 @@ final class PageFile implements AutoCloseable {
     private int presentSteps;
 
     private int retiredFrom;
-    private ByteBuffer zeros;
     private volatile int stepCount;
 
     private PageFile(StoredFile file, MetaPage meta, boolean toWrite) {
@@ -201,20 +198,20 @@ final class PageFile implements AutoCloseable {
 
     /**
      * Makes at least so many steps available; a checkpoint must sync them before its root covers them. May be slow.
-     *
-     * @param folioBlocks see {@link FolioSize}
+     * Returns the bytes of zeros that it wrote.
      */
-    void growTo(int steps, int folioBlocks) {
+    long growTo(int steps) {
         if (adoptRetired(steps)) {
-            return;
+            return 0;
         }
+        long written = 0;
         synchronized (lengthLock) {
             if (!adoptRetired(steps)) {
                 int newSteps = regionsOf(steps) > regions.length ? regionsOf(steps) * stepsPerRegion : steps;
                 long newLength = (long) newSteps * stepBytes;
                 long length = file.length();
                 if (length < newLength) {
-                    file.extendUnsynced(newLength, Math.max(FOLIO_BYTES_MIN, folioBlocks * meta.blockBytes));
+                    written = file.reserve(newLength);
                 }
                 try {
                     mapTo(newSteps);
@@ -226,6 +223,7 @@ final class PageFile implements AutoCloseable {
                 }
             }
         }
+        return written;
     }
 
     private int regionsOf(int steps) {
@@ -293,15 +291,14 @@ final class PageFile implements AutoCloseable {
         file.prefetch((long) block * meta.blockBytes, length);
     }
 
-    /** Overwrites free blocks with zeros, which brings them into the page cache without reading them. Node thread. */
-    void refill(int block, int count) {
-        if (zeros == null) {
-            zeros = ByteBuffer.allocateDirect(ZEROS_BYTES);
-        }
-        long end = (long) (block + count) * meta.blockBytes;
-        for (long position = (long) block * meta.blockBytes; position < end; position += ZEROS_BYTES) {
-            file.write(position, zeros.clear().limit((int) Math.min(ZEROS_BYTES, end - position)));
-        }
+    /** See {@link StoredFile#evict}. */
+    synchronized void evict(int region) {
+        file.evict(regions[region]);
+    }
+
+    /** Writes by position; a {@link #sync} of the blocks makes it durable. */
+    void write(long position, ByteBuffer source) {
+        file.write(position, source);
     }
 
     void write(MetaPage root) {

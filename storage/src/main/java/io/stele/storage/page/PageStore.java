@@ -5,6 +5,7 @@ import static io.stele.storage.page.PageDescriptor.META_AREA_BYTES;
 import static io.stele.storage.page.PageDescriptor.STAMP_BYTES;
 import static io.stele.storage.page.PageDescriptor.TREE_COUNT;
 
+import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StoredFile;
@@ -39,7 +40,8 @@ public final class PageStore implements AutoCloseable {
     private final FreedBlocks freed = new FreedBlocks();
     private final VerifiedBlocks verified = new VerifiedBlocks();
     private final Pages pages;
-    private final UntouchedBlocks untouched;
+    private final PageCachePolicy cache;
+    private final DiskWrites writes;
     private final BTree[] trees = new BTree[TREE_COUNT];
     private final UnsafeBuffer stamp = new UnsafeBuffer(new byte[STAMP_BYTES]);
     private final UnsafeBuffer scratch;
@@ -47,7 +49,7 @@ public final class PageStore implements AutoCloseable {
     private final Reclaimer reclaimer;
     private final LeafRotation rotation;
     private boolean isReclaiming;
-    private DirtySlices dirty;
+    private DirtyBlocks dirty;
     private final int[] reserved = new int[RESERVE_MAX];
     private MetaPage durable;
     private Checkpoint running;
@@ -71,12 +73,13 @@ public final class PageStore implements AutoCloseable {
         this.map = new BlockMap(regionBlocks);
         rotation = new LeafRotation(map);
         ChecksumTable table = new ChecksumTable(blockBytes, regionBytes, context.sectorChecksumBytesMax());
-        this.pages = new Pages(file, blockBytes, regionBytes, verified, table, map);
+        this.cache = new PageCachePolicy(file);
+        this.writes = context.writes();
+        this.pages = new Pages(file, cache, verified, table, map);
         this.scratch = new UnsafeBuffer(new byte[Math.min(512 * 1024, regionBytes)]);
-        this.dirty = new DirtySlices(blockBytes, stepBlocks * blockBytes);
-        this.space = new SpaceKeeper(files, file, map, blockBytes, regionBlocks);
+        this.dirty = new DirtyBlocks(blockBytes, regionBlocks);
+        this.space = new SpaceKeeper(files, file, map, blockBytes, regionBlocks, writes);
         adopt();
-        this.untouched = new UntouchedBlocks(file, blockBytes, map.capacity());
         loadMap(meta);
         stamp.putBytes(0, meta.stamp, 0, STAMP_BYTES);
         for (int i = 0; i < TREE_COUNT; i++) {
@@ -195,8 +198,9 @@ public final class PageStore implements AutoCloseable {
         meta.epoch = freeze();
         mutatedSinceBegin = false;
         rotation.onBegin();
+        writes.add(DiskWrites.Cause.TREE_PAGES, 2 * PageDescriptor.META_BYTES);
         running = new Checkpoint(meta, file, pages.forFrozenState(), map.copyLive(), dirty);
-        dirty = new DirtySlices(blockBytes, stepBlocks * blockBytes);
+        dirty = new DirtyBlocks(blockBytes, regionBlocks);
         return running;
     }
 
@@ -310,9 +314,8 @@ public final class PageStore implements AutoCloseable {
         }
     }
 
-    /** Whether pages have lately had to be read from the disk, so that prefetching pays. */
-    public boolean isCold() {
-        return file.isCold();
+    public PageCachePolicy pageCache() {
+        return cache;
     }
 
     /** Epoch of the current, unfrozen state. */
@@ -424,11 +427,17 @@ public final class PageStore implements AutoCloseable {
             grow();
             block = map.allocate(count);
         }
-        untouched.prepare(block, count);
+        cache.prepareForStores(block, count);
         space.noteAllocated(block, count);
-        dirty.add(block, count);
+        onWritten(block, count, DiskWrites.Cause.TREE_PAGES);
         verified.add(block, 1);
         return block;
+    }
+
+    /** The next checkpoint syncs these blocks. */
+    void onWritten(int block, int count, DiskWrites.Cause cause) {
+        long bytes = (long) dirty.onWritten(block, count) * blockBytes;
+        writes.add(isReclaiming ? DiskWrites.Cause.RELOCATION : cause, bytes);
     }
 
     /** Whether an allocation would succeed without growing the file. */
@@ -529,7 +538,7 @@ public final class PageStore implements AutoCloseable {
         }
         int firstNew = map.capacity();
         adopt();
-        dirty.add(firstNew, map.capacity() - firstNew); // no root may cover zeros that have not been synced
+        dirty.onAdded(firstNew, map.capacity() - firstNew); // no root may cover space that has not been synced
     }
 
     private void adopt() {

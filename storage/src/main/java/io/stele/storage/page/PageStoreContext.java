@@ -1,5 +1,6 @@
 package io.stele.storage.page;
 
+import io.stele.storage.file.DiskWrites;
 import java.util.Arrays;
 
 /** Options of a {@link PageStore}: geometry of the file and of its trees. Small values make the simulator find more. */
@@ -25,6 +26,7 @@ public final class PageStoreContext {
 
     private final int[] pageBytes = new int[TREE_COUNT];
     private String fileName = "pages";
+    private DiskWrites writes = new DiskWrites();
     private int blockBytes = 4096;
     private int regionBytes = 8 * 1024 * 1024;
     private long sectorChecksumBytesMax = Runtime.getRuntime().maxMemory() / 8;
@@ -41,6 +43,16 @@ public final class PageStoreContext {
 
     public PageStoreContext fileName(String newName) {
         fileName = newName;
+        return this;
+    }
+
+    DiskWrites writes() {
+        return writes;
+    }
+
+    /** Where the store counts what it writes. */
+    public PageStoreContext writes(DiskWrites value) {
+        writes = value;
         return this;
     }
 

@@ -32,6 +32,7 @@ final class Pages {
     private static final int BATCH_PAGES_MAX = 16;
 
     private final PageFile file;
+    private final PageCachePolicy cache;
     private final int blockBytes;
     private final int regionShift;
     private final int blockShift;
@@ -54,9 +55,11 @@ final class Pages {
     private int blockCount;
     private boolean isInBatch;
 
-    Pages(PageFile file, int blockBytes, int regionBytes, VerifiedBlocks verified, ChecksumTable table, BlockMap map) {
+    Pages(PageFile file, PageCachePolicy cache, VerifiedBlocks verified, ChecksumTable table, BlockMap map) {
+        int regionBytes = file.meta().regionBytes;
         this.file = file;
-        this.blockBytes = blockBytes;
+        this.cache = cache;
+        this.blockBytes = file.meta().blockBytes;
         this.blockShift = Integer.numberOfTrailingZeros(blockBytes);
         this.regionShift = Integer.numberOfTrailingZeros(regionBytes / blockBytes);
         this.regionMask = regionBytes / blockBytes - 1;
@@ -68,7 +71,7 @@ final class Pages {
 
     /** A reader of a frozen state of the same pages, for any one thread. */
     Pages forFrozenState() {
-        Pages view = new Pages(file, blockBytes, regionBytes(), verified, table, null);
+        Pages view = new Pages(file, cache, verified, table, null);
         view.buffers(buffers, blockCount);
         System.arraycopy(usualBytes, 0, view.usualBytes, 0, usualBytes.length);
         return view;
@@ -151,26 +154,16 @@ final class Pages {
             guard.checkAll();
             return;
         }
-        prefetchIfLong(block, pageBytes(block));
+        cache.prefetchIfLong(block, pageBytes(block));
         if (checksumOf(block) != crc || Page.crc(buffer(block), offset(block)) != crc) {
             throw changed(block);
         }
     }
 
-    /** Bytes that have left the page cache would otherwise come back one fault at a time. */
-    private void prefetchIfLong(int block, int length) {
-        if (length > 2 * blockBytes && file.isCold()) {
-            file.prefetch(block, length);
-        }
-    }
-
     /** While the cache is cold, starts reading up to {@code count} children of a branch, neighbours in one request. */
     void prefetchChildren(UnsafeBuffer b, int p, int from, int count, int treeId) {
-        if (!file.isCold()) {
-            return;
-        }
         int bytes = usualBytes[treeId];
-        int end = Math.min(from + count, Page.count(b, p));
+        int end = Math.min(from + cache.readAhead(count), Page.count(b, p));
         for (int i = from; i < end; ) {
             int first = Page.child(b, p, i);
             int length = 0;
@@ -279,7 +272,7 @@ final class Pages {
             throw corrupt(block, "lies outside of the file");
         }
         if (verified.contains(block) && !isFrozen()) {
-            prefetchIfLong(block, length);
+            cache.prefetchIfLong(block, length);
             compareRun(block, length, crc);
         } else {
             verifyRun(block, length, crc);

@@ -1,5 +1,6 @@
 package io.stele.storage.page;
 
+import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 
@@ -20,7 +21,7 @@ final class SpaceKeeper {
     private final FileStore files;
     private final PageFile file;
     private final BlockMap map;
-    private final FolioSize folios = new FolioSize();
+    private final DiskWrites writes;
     private final int blockBytes;
     private final int regionBlocks;
     private final int stepBlocks;
@@ -33,7 +34,8 @@ final class SpaceKeeper {
     private boolean onlyRemovals;
     private volatile int stepsWanted;
 
-    SpaceKeeper(FileStore files, PageFile file, BlockMap map, int blockBytes, int regionBlocks) {
+    SpaceKeeper(FileStore files, PageFile file, BlockMap map, int blockBytes, int regionBlocks, DiskWrites writes) {
+        this.writes = writes;
         this.files = files;
         this.file = file;
         this.map = map;
@@ -44,7 +46,6 @@ final class SpaceKeeper {
 
     /** Called for each allocation. */
     void noteAllocated(int block, int count) {
-        folios.onAllocated(count);
         int wanted = (count > regionBlocks ? block + count - 1 : block) / stepBlocks + 1 + lead;
         if (wanted > map.capacity() / stepBlocks) {
             nearEnd = true;
@@ -104,7 +105,7 @@ final class SpaceKeeper {
 
     /** Any thread. */
     void growTo(int steps) {
-        file.growTo(steps, folios.blocks());
+        writes.add(DiskWrites.Cause.PREALLOCATION, file.growTo(steps));
     }
 
     /** Blocks that only removals and checkpoints may take. */

@@ -22,9 +22,6 @@ final class HeapFileStore implements FileStore {
     /** The KiB that were added unsynced, and that no sync of a mapping has covered since. */
     final BitSet unsynced = new BitSet();
 
-    /** Of the zeros with which a file last grew. */
-    int lastWriteLength;
-
     /** No file may grow beyond {@code capacity}. */
     HeapFileStore(int capacity) {
         this.capacity = capacity;
@@ -107,11 +104,11 @@ final class HeapFileStore implements FileStore {
         }
 
         @Override
-        public void extendUnsynced(long newLength, int writeLength) {
+        public long reserve(long newLength) {
             long oldLength = length;
-            lastWriteLength = writeLength;
             extend(newLength);
             unsynced.set((int) (oldLength >> 10), (int) (newLength >> 10));
+            return 0;
         }
 
         @Override

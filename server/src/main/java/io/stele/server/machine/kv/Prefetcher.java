@@ -4,6 +4,7 @@ import io.stele.index.KeyRecord;
 import io.stele.server.machine.record.KeyDescriptor;
 import io.stele.server.machine.record.RevisionDescriptor;
 import io.stele.storage.page.Cursor;
+import io.stele.storage.page.PageCachePolicy;
 import io.stele.storage.page.PageStore;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.PutRequestDecoder;
@@ -32,9 +33,9 @@ public final class Prefetcher {
         keys = space.keys.cursor();
     }
 
-    /** Whether pages have lately had to be read from the disk. Otherwise prefetching only costs time. */
-    public boolean isCold() {
-        return store.isCold();
+    /** How much is worth prefetching, and how long a slice of a scan may be. */
+    PageCachePolicy policy() {
+        return store.pageCache();
     }
 
     /** The leaves that a request's puts will change. */
@@ -50,9 +51,10 @@ public final class Prefetcher {
     }
 
     /** The values of up to {@code count} live keys of a range, from a key on. */
-    void forValues(DirectBuffer from, int offset, int length, KeyRange range, long count) {
-        boolean on = keys.seek(from, offset, length);
-        for (int i = 0; on && i < count; i++) {
+    void forValues(DirectBuffer from, int offset, int length, KeyRange range, int count) {
+        int wanted = policy().readAhead(count);
+        boolean on = wanted > 0 && keys.seek(from, offset, length);
+        for (int i = 0; on && i < wanted; i++) {
             var key = keys.key();
             if (!range.isBeforeEnd(key.buffer(), key.offset(), key.length())) {
                 return;

@@ -26,9 +26,6 @@ public final class RangeScan implements SlicedRead {
 
     private static final int BYTES_PER_BEAT = 64 * 1024;
 
-    /** Rows of a slice while the page cache is cold: each may wait for the disk, and heartbeats wait for the slice. */
-    private static final int COLD_ROWS_MAX = 64;
-
     /** What a scan is at. */
     private enum State {
         /** Delivers rows in the order of their keys, or counts them. */
@@ -184,9 +181,9 @@ public final class RangeScan implements SlicedRead {
             suspended = false;
         }
         switch (state) {
-            case ROWS -> deliver(reply, bytesEnd, rows);
+            case ROWS -> deliver(reply, bytesEnd, space.prefetcher.policy().sliceRows(rows));
             case COLLECTING -> {
-                if (!collect(rows)) {
+                if (!collect(space.prefetcher.policy().sliceRows(rows))) {
                     state = State.DONE;
                     return false;
                 }
@@ -200,7 +197,7 @@ public final class RangeScan implements SlicedRead {
     }
 
     private void deliver(ReplyEncoder reply, int bytesEnd, int rows) {
-        for (int seen = 0; seen < rows && reply.length() < bytesEnd && !isColdSliceOver(seen); seen++) {
+        for (int seen = 0; seen < rows && reply.length() < bytesEnd; seen++) {
             int result = cursor.next(rows - seen);
             if (result == RowCursor.END) {
                 state = State.DONE;
@@ -210,8 +207,8 @@ public final class RangeScan implements SlicedRead {
                 break;
             }
             rowsSeen++;
-            if (seen == 0 && !query.keysOnly && !query.countOnly && space.prefetcher.isCold()) {
-                long count = Math.min(COLD_ROWS_MAX, query.pairLimit - matched);
+            if (seen == 0 && !query.keysOnly && !query.countOnly) {
+                int count = (int) Math.min(rows, query.pairLimit - matched);
                 space.prefetcher.forValues(
                         cursor.keyBuffer(), cursor.keyOffset(), cursor.keyLength(), query.range(), count);
             }
@@ -221,10 +218,6 @@ public final class RangeScan implements SlicedRead {
             }
         }
         suspend();
-    }
-
-    private boolean isColdSliceOver(int rowCount) {
-        return rowCount > 0 && rowCount % COLD_ROWS_MAX == 0 && space.prefetcher.isCold();
     }
 
     /** Returns true when no further row will be delivered. */
@@ -249,7 +242,7 @@ public final class RangeScan implements SlicedRead {
 
     private boolean collect(int rows) {
         long wanted = query.sortedRowsWanted();
-        for (int seen = 0; seen < rows && !isColdSliceOver(seen); seen++) {
+        for (int seen = 0; seen < rows; seen++) {
             // Beyond what is wanted the rest of the range is looked at only if it is not known how many keys it has.
             boolean isFull = sortedRows.count() >= wanted;
             int result = isFull && knownCount >= 0 ? RowCursor.END : cursor.next(rows - seen);
@@ -288,11 +281,9 @@ public final class RangeScan implements SlicedRead {
 
     private void deliverSorted(ReplyEncoder reply, int bytesEnd) {
         long total = sortedRows == null ? 0 : Math.min(sortedRows.count(), query.pairLimit);
-        int from = sortedPosition;
-        while (sortedPosition < total
-                && reply.length() < bytesEnd
-                && !reply.isOverflowed()
-                && !isColdSliceOver(sortedPosition - from)) {
+        long end = Math.min(
+                total, (long) sortedPosition + space.prefetcher.policy().sliceRows(Integer.MAX_VALUE));
+        while (sortedPosition < end && reply.length() < bytesEnd && !reply.isOverflowed()) {
             long main = sortedRows.main(sortedPosition);
             space.content(main, sortedRows.sub(sortedPosition), content);
             sortedPosition++;

@@ -294,7 +294,7 @@ public final class StateStore implements StateView, AutoCloseable {
 
     private int reclaim(int budget, long nowNs) {
         pace.onApplied(machine.appliedIndex(), nowNs);
-        return pace.isFullSpeed(store.isCold()) && !store.isReclaimUrgent()
+        return pace.isFullSpeed(store.pageCache().isCold()) && !store.isReclaimUrgent()
                 ? 0
                 : store.reclaim(budget, pace.isBusy(nowNs));
     }

@@ -53,7 +53,7 @@ final class SimStoredFile implements StoredFile {
     }
 
     @Override
-    public void extendUnsynced(long newLength, int writeLength) {
+    public long reserve(long newLength) {
         int oldLength = Math.toIntExact(length());
         UnsafeBuffer zeros = new UnsafeBuffer(new byte[Math.toIntExact(newLength - oldLength)]);
         checkOpen();
@@ -69,6 +69,7 @@ final class SimStoredFile implements StoredFile {
                 image.write(oldLength, zeros, 0, store.disk().faultRandom().nextInt(zeros.capacity() + 1));
             }
         });
+        return 0;
     }
 
     @Override

@@ -1,0 +1,62 @@
+package io.stele.storage.page;
+
+import java.util.Arrays;
+import java.util.BitSet;
+
+/**
+ * The blocks that were written or added to the file since the last checkpoint began. A checkpoint syncs them a range at
+ * a time, so that a WAL sync, which shares the disk, waits for one range and not for all.
+ */
+final class DirtyBlocks {
+    /** A range holds about so many written bytes. */
+    private static final int RANGE_BYTES = 1 << 20;
+
+    private final int rangeBlocks;
+    private final int regionBlocks;
+    private final BitSet written = new BitSet();
+    /** Reserved blocks: their allocation must be durable too, but costs little where no zeros were written. */
+    private final BitSet added = new BitSet();
+
+    DirtyBlocks(int blockBytes, int regionBlocks) {
+        this.regionBlocks = regionBlocks;
+        rangeBlocks = Math.min(RANGE_BYTES / blockBytes, regionBlocks / 8);
+    }
+
+    /** Returns how many of the blocks had not been written before. */
+    int onWritten(int block, int count) {
+        int fresh = 0;
+        for (int i = block; i < block + count; i++) {
+            fresh += written.get(i) ? 0 : 1;
+        }
+        written.set(block, block + count);
+        return fresh;
+    }
+
+    void onAdded(int block, int count) {
+        added.set(block, block + count);
+    }
+
+    /** Pairs of a first block and a block count, each within one region, that cover all blocks below {@code end}. */
+    int[] ranges(int end) {
+        BitSet all = (BitSet) written.clone();
+        all.or(added);
+        int[] ranges = new int[16];
+        int length = 0;
+        for (int first = all.nextSetBit(0); first >= 0 && first < end; ) {
+            int limit = Math.min(end, (first / regionBlocks + 1) * regionBlocks);
+            int last = first;
+            int next = all.nextSetBit(first + 1);
+            for (int count = 1; count < rangeBlocks && next >= 0 && next < limit; count++) {
+                last = next;
+                next = all.nextSetBit(last + 1);
+            }
+            if (length == ranges.length) {
+                ranges = Arrays.copyOf(ranges, 2 * length);
+            }
+            ranges[length++] = first;
+            ranges[length++] = last + 1 - first;
+            first = next;
+        }
+        return Arrays.copyOf(ranges, length);
+    }
+}
