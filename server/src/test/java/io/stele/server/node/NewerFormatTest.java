@@ -33,7 +33,7 @@ class NewerFormatTest {
         "superblock, 1016, 1020, 3",
         "wal-, 8, 60, 1",
         "wal.headers, 8, 60, 1",
-        "pages, 8, 4092, 2",
+        "pages, 8, 4092, 3",
         "pages, 326, 4092, 3"
     })
     void shouldStopWithBothVersionsAndChangeNothing(String prefix, int versionAt, int crcAt, int supported) {

@@ -1,6 +1,8 @@
 package io.stele.storage.page;
 
+import static io.stele.storage.page.PageDescriptor.EXTENT_SUMMARY;
 import static io.stele.storage.page.PageDescriptor.FLAG_COUNTED;
+import static io.stele.storage.page.PageDescriptor.FLAG_EXTENT;
 import static io.stele.storage.page.PageDescriptor.FLAG_OVERFLOW;
 import static io.stele.storage.page.PageDescriptor.LEAF_SLOT_BYTES;
 import static io.stele.storage.page.PageDescriptor.RUN_BLOCK;
@@ -30,6 +32,14 @@ public final class BTree {
     private final int inlineMax;
     private final UnsafeBuffer runRef = new UnsafeBuffer(new byte[RUN_REF_BYTES]);
 
+    /** Null unless this tree keeps long values in extents. */
+    private ValueSummary summary;
+
+    private UnsafeBuffer extentRef;
+    private UnsafeBuffer summaryBytes;
+    private final Slice summarizedKey = new Slice();
+    private final PageChecksum valueChecksum = new PageChecksum();
+
     /** Whether the path leads to the search key's place, and whether the key is there. */
     private boolean sought;
 
@@ -45,6 +55,21 @@ public final class BTree {
         this.cursor = new Cursor(pages, root);
         this.roomBytes = pageBytes - PageDescriptor.PAGE_HEADER_BYTES;
         this.inlineMax = TreeWriter.entryBytesMax(0, pageBytes);
+    }
+
+    /**
+     * From now on long values of this tree are written once, into extents, and its leaves shrink with their content.
+     * That suits a tree that is appended to. The file becomes one of format 3, and {@link PageStore#reclaim} converts
+     * the values that it already has. Call it for one tree at most, and again whenever the store is opened.
+     */
+    public void useExtents(ValueSummary newSummary) {
+        if (summary == null) {
+            extentRef = new UnsafeBuffer(new byte[EXTENT_SUMMARY + pages.blockBytes() / 8]);
+            summaryBytes = new UnsafeBuffer(extentRef, EXTENT_SUMMARY, extentRef.capacity() - EXTENT_SUMMARY);
+            shrinker.trimLeaves();
+            store.useExtents(this);
+        }
+        summary = newSummary;
     }
 
     /**
@@ -76,8 +101,7 @@ public final class BTree {
         soughtFound = descend();
         sought = root.height > 0;
         if (soughtFound) {
-            int leaf = path.leaf();
-            value(pages, path.buffers[leaf], path.offsets[leaf], path.indexes[leaf], into);
+            foundValue(into);
         }
         return soughtFound;
     }
@@ -98,6 +122,12 @@ public final class BTree {
     private boolean put(DirectBuffer value, int valueOffset, int valueLength, int flags) {
         int entryBytes = TreeWriter.entryBytes(searchKey.length(), valueLength);
         try {
+            if (belongsInExtent(valueLength)) {
+                long position = store.findExtent(valueLength);
+                if (position >= 0) {
+                    return putExtent(position, value, valueOffset, valueLength, flags | FLAG_OVERFLOW | FLAG_EXTENT);
+                }
+            }
             if (valueLength > RUN_REF_BYTES && isBetterInRun(entryBytes, valueLength)) {
                 return putRun(value, valueOffset, valueLength, flags | FLAG_OVERFLOW);
             }
@@ -160,7 +190,7 @@ public final class BTree {
         searchKey.set(key, offset, length);
         boolean follows = Page.isKey(path.buffers[leaf], path.offsets[leaf], LEAF_SLOT_BYTES, index, searchKey);
         if (follows) {
-            value(pages, path.buffers[leaf], path.offsets[leaf], index, into);
+            ValueReference.read(pages, path.buffers[leaf], path.offsets[leaf], index, into);
         }
         return follows;
     }
@@ -193,8 +223,10 @@ public final class BTree {
     private int release(int leaf, int index) {
         UnsafeBuffer b = path.buffers[leaf];
         int p = path.offsets[leaf];
-        dropRun(leaf, index);
-        store.noteRemoved(root.treeId, Page.entryBytes(b, Page.entry(b, p, LEAF_SLOT_BYTES, index)));
+        ValueReference.free(store, b, p, index);
+        if (summary == null) { // else the leaves shrink by themselves
+            store.noteRemoved(Page.entryBytes(b, Page.entry(b, p, LEAF_SLOT_BYTES, index)));
+        }
         root.entryCount--;
         return Page.isCounted(b, p, index) ? 1 : 0;
     }
@@ -204,10 +236,52 @@ public final class BTree {
         searchKey.set(key, offset, Math.min(length, PageStoreContext.KEY_LENGTH_MAX));
         boolean found = length <= PageStoreContext.KEY_LENGTH_MAX && descend();
         if (found && into != null) {
-            int leaf = path.leaf();
-            value(pages, path.buffers[leaf], path.offsets[leaf], path.indexes[leaf], into);
+            foundValue(into);
         }
         return found;
+    }
+
+    /** The value of the entry that {@link #get} has just found. */
+    public Slice foundValue(Slice into) {
+        int leaf = path.leaf();
+        return ValueReference.read(pages, path.buffers[leaf], path.offsets[leaf], path.indexes[leaf], into);
+    }
+
+    /** The {@link ValueSummary} of the entry that {@link #get} has just found; false if it has none. */
+    public boolean foundSummary(Slice into) {
+        int leaf = path.leaf();
+        return ValueReference.readSummary(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf], into);
+    }
+
+    /** Describes the leaf of the entry that {@link #get} has just found. */
+    public FoundLeaf foundLeaf(FoundLeaf into) {
+        int leaf = path.leaf();
+        UnsafeBuffer b = path.buffers[leaf];
+        int p = path.offsets[leaf];
+        int index = path.indexes[leaf];
+        into.isWritable = Page.epoch(b, p) == store.epoch();
+        into.usedBytes = writer.bytesOf(leaf) - PageDescriptor.PAGE_HEADER_BYTES - Page.free(b, p, LEAF_SLOT_BYTES);
+        into.entryBytes = LEAF_SLOT_BYTES
+                + Page.entryBytes(b, Page.entry(b, p, LEAF_SLOT_BYTES, index))
+                + (Page.isOverflow(b, p, index) ? ValueReference.length(b, p, index) : 0);
+        keyAt(0, into.firstKey);
+        keyAt(path.count(leaf) - 1, into.lastKey);
+        return into;
+    }
+
+    private void keyAt(int index, Slice into) {
+        int leaf = path.leaf();
+        path.guard(leaf).checkKey(index);
+        int entry = Page.entry(path.buffers[leaf], path.offsets[leaf], LEAF_SLOT_BYTES, index);
+        into.wrap(path.buffers[leaf], entry + PageDescriptor.ENTRY_KEY, Page.keyLength(path.buffers[leaf], entry));
+    }
+
+    /** Starts reading the key's value if it lies outside its leaf. Waits for the leaf, but not for the value. */
+    public void prefetchValue(DirectBuffer key, int offset, int length) {
+        if (get(key, offset, length, null)) {
+            int leaf = path.leaf();
+            ValueReference.prefetch(pages, path.buffers[leaf], path.offsets[leaf], path.indexes[leaf]);
+        }
     }
 
     /** While the page cache is cold, starts reading the leaf that holds or would hold the key, without waiting. */
@@ -268,16 +342,38 @@ public final class BTree {
         return path;
     }
 
-    static Slice value(Pages pages, UnsafeBuffer b, int p, int index, Slice into) {
-        int entry = Page.entry(b, p, LEAF_SLOT_BYTES, index);
-        int value = Page.value(b, entry);
-        if (!Page.isOverflow(b, p, index)) {
-            return into.wrap(b, value, Page.valueLength(b, entry));
+    /** From a quarter of a block on, a value would be copied with its leaf too often. */
+    boolean belongsInExtent(int valueLength) {
+        return summary != null && valueLength >= pages.blockBytes() / 4 && valueLength <= store.extentLengthMax();
+    }
+
+    /** Puts a present entry again, so that its value goes where it belongs, and shrinks the leaf. */
+    void rewrite(DirectBuffer key, int length, Slice scratch) {
+        get(key, 0, length, scratch);
+        int leaf = path.leaf();
+        boolean counted = Page.isCounted(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf]);
+        put(key, 0, length, scratch.buffer(), scratch.offset(), scratch.length(), counted);
+        descend();
+        try {
+            shrinker.shrink(path.leaf());
+        } finally {
+            pages.finishRewrites();
         }
-        int block = b.getInt(value + RUN_BLOCK);
-        int length = b.getInt(value + RUN_LENGTH);
-        pages.checkRun(block, length, b.getInt(value + RUN_CRC));
-        return into.wrap(pages.runBuffer(block, length), pages.offset(block), length);
+    }
+
+    private boolean putExtent(long position, DirectBuffer value, int offset, int length, int flags) {
+        summarizedKey.wrap(searchKey.bytes(), 0, searchKey.length());
+        int summaryLength = summary.write(summarizedKey, value, offset, length, summaryBytes);
+        ValueReference.pointAtExtent(extentRef, 0, position, pages.blockBytes(), store.epoch());
+        extentRef.putInt(RUN_LENGTH, length);
+        extentRef.putInt(RUN_CRC, valueChecksum.of(value, offset, length));
+        store.writeExtent(position, value, offset, length);
+        try {
+            return putEntry(extentRef, 0, EXTENT_SUMMARY + summaryLength, flags);
+        } catch (StorageException e) {
+            store.values().free(position, length, store.epoch());
+            throw e;
+        }
     }
 
     /** Large values go where they waste less: in pages that hold a few of them, or in whole blocks of their own. */
@@ -330,7 +426,7 @@ public final class BTree {
         UnsafeBuffer b = path.buffers[leaf];
         int p = path.offsets[leaf];
         if (found) {
-            dropRun(leaf, index);
+            ValueReference.free(store, b, p, index);
             int change = weight - (Page.isCounted(b, p, index) ? 1 : 0);
             if (change != 0) {
                 writer.addWeight(change);
@@ -354,15 +450,5 @@ public final class BTree {
     private int valueLengthAt(int leaf, int index) {
         UnsafeBuffer b = path.buffers[leaf];
         return Page.valueLength(b, Page.entry(b, path.offsets[leaf], LEAF_SLOT_BYTES, index));
-    }
-
-    private void dropRun(int leaf, int index) {
-        UnsafeBuffer b = path.buffers[leaf];
-        int p = path.offsets[leaf];
-        if (Page.isOverflow(b, p, index)) {
-            int ref = Page.value(b, Page.entry(b, p, LEAF_SLOT_BYTES, index));
-            store.free(
-                    b.getInt(ref + RUN_BLOCK), store.blocksFor(b.getInt(ref + RUN_LENGTH)), b.getLong(ref + RUN_EPOCH));
-        }
     }
 }

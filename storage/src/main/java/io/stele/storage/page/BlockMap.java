@@ -7,7 +7,7 @@ import java.util.Arrays;
  *
  * <p>Two bits per block. {@code used}: may not be allocated. {@code live}: belongs to the current state, so what the
  * next root must call taken. A block freed by the current state stays used while the durable root, a checkpoint under
- * way or a pinned view may still reach it.
+ * way or a pinned view may still reach it. A region that is lent to the {@link ValueSpace} is used, but not live.
  *
  * <p>Allocation takes the lowest place that fits, so that the file's end empties and can be cut. For each run length
  * up to 64 a hint says below which block no such run can be: it rises with allocation and falls only when a freed
@@ -104,14 +104,28 @@ final class BlockMap {
         freeWordCount -= bits == 0 ? 0 : 1;
     }
 
-    /** The current state no longer needs the blocks; somebody else may. */
+    boolean isRegionFree(int region) {
+        int end = (region + 1) * regionBlocks;
+        return nextUsed(region * regionBlocks, end) == end;
+    }
+
+    void lendRegion(int region) {
+        set(used, region * regionBlocks, regionBlocks);
+        usedCount += regionBlocks;
+    }
+
+    void returnRegion(int region) {
+        release(region * regionBlocks, regionBlocks);
+    }
+
+    /** The current state no longer needs the blocks; a frozen state may. */
     void unlink(int block, int count) {
         assert isSet(live, block) : "block freed twice: " + block;
         clear(live, block, count);
         liveCount -= count;
     }
 
-    /** Nobody needs the blocks: they may be allocated again. */
+    /** No state needs the blocks: they may be allocated again. */
     void release(int block, int count) {
         assert isSet(used, block) && !isSet(live, block) : "block released while live: " + block;
         clear(used, block, count);

@@ -19,7 +19,7 @@ public final class Checkpoint {
 
     private final PageFile file;
     private final Pages pages;
-    private final long[] live;
+    private final FreeMap freeMap;
     private final DirtyBlocks dirty;
     private volatile double progress;
     /** See {@link DirtyBlocks#ranges}. */
@@ -30,11 +30,11 @@ public final class Checkpoint {
     private boolean published;
     private boolean done;
 
-    Checkpoint(MetaPage meta, PageFile file, Pages pages, long[] live, DirtyBlocks dirty) {
+    Checkpoint(MetaPage meta, PageFile file, Pages pages, FreeMap freeMap, DirtyBlocks dirty) {
         this.meta = meta;
         this.file = file;
         this.pages = pages;
-        this.live = live;
+        this.freeMap = freeMap;
         this.dirty = dirty;
     }
 
@@ -96,7 +96,7 @@ public final class Checkpoint {
                 tree.crc = seal(tree.block, tree.height - 1);
             }
         }
-        writeMap();
+        freeMap.write(pages, meta);
         ranges = dirty.ranges((int) meta.fileBlocks);
         sealed = true;
     }
@@ -130,21 +130,5 @@ public final class Checkpoint {
         b.putInt(p + PAGE_CRC, crc);
         pages.table().pageCrc(block, crc);
         return crc;
-    }
-
-    private void writeMap() {
-        int word = 0;
-        for (int i = 0; i < meta.mapPieceCount; i++) {
-            UnsafeBuffer b = pages.buffer(meta.mapBlocks[i]);
-            int p = pages.offset(meta.mapBlocks[i]);
-            for (int offset = 0; offset < meta.mapLengths[i]; offset += Long.BYTES) {
-                b.putLong(p + offset, word < live.length ? live[word] : 0);
-                word++;
-            }
-            meta.mapCrcs[i] = pages.checksum(meta.mapBlocks[i]).of(b, p, meta.mapLengths[i]);
-        }
-        if (word < live.length) { // the next start would refuse such a root
-            throw new IllegalStateException("the free map has no room for the file");
-        }
     }
 }

@@ -88,7 +88,31 @@ public final class Cursor {
         assert valid;
         int leaf = path.leaf();
         path.guard(leaf).checkEntry(path.indexes[leaf]);
-        return BTree.value(pages, path.buffers[leaf], path.offsets[leaf], path.indexes[leaf], value);
+        return ValueReference.read(pages, path.buffers[leaf], path.offsets[leaf], path.indexes[leaf], value);
+    }
+
+    /** The value's {@link ValueSummary}, or null if it has none. Does not read the value. */
+    public Slice summary() {
+        assert valid;
+        int leaf = path.leaf();
+        path.guard(leaf).checkEntry(path.indexes[leaf]);
+        return ValueReference.readSummary(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf], value)
+                ? value
+                : null;
+    }
+
+    /** The value's length. Does not read the value. */
+    public int valueLength() {
+        assert valid;
+        int leaf = path.leaf();
+        path.guard(leaf).checkEntry(path.indexes[leaf]);
+        return ValueReference.length(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf]);
+    }
+
+    boolean isExtent() {
+        int leaf = path.leaf();
+        path.guard(leaf).checkSlots(path.indexes[leaf], path.indexes[leaf] + 1);
+        return Page.isExtent(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf]);
     }
 
     public boolean counted() {

@@ -11,13 +11,16 @@ import static io.stele.storage.page.PageDescriptor.META_MAGIC;
 import static io.stele.storage.page.PageDescriptor.META_MAP_PIECES;
 import static io.stele.storage.page.PageDescriptor.META_MAP_PIECE_BYTES;
 import static io.stele.storage.page.PageDescriptor.META_MAP_PIECE_COUNT;
+import static io.stele.storage.page.PageDescriptor.META_NINTH_TREE;
 import static io.stele.storage.page.PageDescriptor.META_REGION_BYTES;
+import static io.stele.storage.page.PageDescriptor.META_REGION_COUNT;
 import static io.stele.storage.page.PageDescriptor.META_REMOVED_BYTES;
 import static io.stele.storage.page.PageDescriptor.META_SEQUENCE;
 import static io.stele.storage.page.PageDescriptor.META_SLOT_COUNT;
 import static io.stele.storage.page.PageDescriptor.META_STAMP;
 import static io.stele.storage.page.PageDescriptor.META_TREES;
 import static io.stele.storage.page.PageDescriptor.META_TREE_BYTES;
+import static io.stele.storage.page.PageDescriptor.META_UNCONVERTED;
 import static io.stele.storage.page.PageDescriptor.META_USED_BLOCKS;
 import static io.stele.storage.page.PageDescriptor.META_VERSION;
 import static io.stele.storage.page.PageDescriptor.STAMP_BYTES;
@@ -29,6 +32,7 @@ import static io.stele.storage.page.PageDescriptor.TREE_ROOT_CRC;
 import static io.stele.storage.page.PageDescriptor.TREE_WEIGHT;
 import static io.stele.storage.page.PageDescriptor.VERSION;
 import static io.stele.storage.page.PageDescriptor.VERSION_WHOLE_REGIONS;
+import static io.stele.storage.page.PageDescriptor.VERSION_WITHOUT_EXTENTS;
 
 import io.stele.storage.file.StoredFile;
 import io.stele.storage.file.UnsupportedVersionException;
@@ -48,6 +52,13 @@ final class MetaPage {
     long fileBlocks;
     long usedBlocks;
     long removedBytes;
+    /** Whether the file is of format 3. */
+    boolean hasExtents;
+
+    boolean hasUnconvertedValues;
+    /** Regions that the free map lists before its bits. */
+    int regionCount;
+
     int mapPieceCount;
     final int[] mapBlocks = new int[MAP_PIECE_MAX];
     final int[] mapCrcs = new int[MAP_PIECE_MAX];
@@ -89,8 +100,9 @@ final class MetaPage {
     private UnsafeBuffer encode() {
         UnsafeBuffer b = new UnsafeBuffer(new byte[META_BYTES]);
         b.putLong(META_MAGIC, MAGIC);
-        boolean isWhole = fileBlocks * blockBytes % regionBytes == 0;
-        b.putInt(META_VERSION, isWhole ? VERSION_WHOLE_REGIONS : VERSION);
+        b.putInt(META_VERSION, version());
+        b.putInt(META_REGION_COUNT, regionCount);
+        b.putInt(META_UNCONVERTED, hasUnconvertedValues ? 1 : 0);
         b.putInt(META_BLOCK_BYTES, blockBytes);
         b.putInt(META_REGION_BYTES, regionBytes);
         b.putInt(META_MAP_PIECE_COUNT, mapPieceCount);
@@ -100,7 +112,7 @@ final class MetaPage {
         b.putLong(META_USED_BLOCKS, usedBlocks);
         b.putLong(META_REMOVED_BYTES, removedBytes);
         for (int i = 0; i < TREE_COUNT; i++) {
-            int offset = META_TREES + i * META_TREE_BYTES;
+            int offset = treeOffset(i);
             b.putInt(offset + TREE_ROOT_BLOCK, trees[i].block);
             b.putInt(offset + TREE_ROOT_CRC, trees[i].crc);
             b.putInt(offset + TREE_HEIGHT, trees[i].height);
@@ -118,8 +130,23 @@ final class MetaPage {
         return b;
     }
 
+    /** The oldest format that can describe this root, so that older releases can open it where possible. */
+    private int version() {
+        if (hasExtents || trees[TREE_COUNT - 1].height > 0) {
+            return VERSION;
+        }
+        return fileBlocks * blockBytes % regionBytes == 0 ? VERSION_WHOLE_REGIONS : VERSION_WITHOUT_EXTENTS;
+    }
+
+    private static int treeOffset(int treeId) {
+        return treeId == TREE_COUNT - 1 ? META_NINTH_TREE : META_TREES + treeId * META_TREE_BYTES;
+    }
+
     private static MetaPage decode(UnsafeBuffer b) {
         MetaPage meta = new MetaPage();
+        meta.hasExtents = b.getInt(META_VERSION) > VERSION_WITHOUT_EXTENTS;
+        meta.hasUnconvertedValues = b.getInt(META_UNCONVERTED) != 0;
+        meta.regionCount = b.getInt(META_REGION_COUNT);
         meta.blockBytes = b.getInt(META_BLOCK_BYTES);
         meta.regionBytes = b.getInt(META_REGION_BYTES);
         meta.mapPieceCount = b.getInt(META_MAP_PIECE_COUNT);
@@ -129,7 +156,7 @@ final class MetaPage {
         meta.usedBlocks = b.getLong(META_USED_BLOCKS);
         meta.removedBytes = b.getLong(META_REMOVED_BYTES);
         for (int i = 0; i < TREE_COUNT; i++) {
-            int offset = META_TREES + i * META_TREE_BYTES;
+            int offset = treeOffset(i);
             TreeRoot tree = meta.trees[i];
             tree.block = b.getInt(offset + TREE_ROOT_BLOCK);
             tree.crc = b.getInt(offset + TREE_ROOT_CRC);

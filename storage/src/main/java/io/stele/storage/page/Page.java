@@ -5,6 +5,7 @@ import static io.stele.storage.page.PageDescriptor.ENTRY_KEY;
 import static io.stele.storage.page.PageDescriptor.ENTRY_KEY_LENGTH;
 import static io.stele.storage.page.PageDescriptor.ENTRY_VALUE_LENGTH;
 import static io.stele.storage.page.PageDescriptor.FLAG_COUNTED;
+import static io.stele.storage.page.PageDescriptor.FLAG_EXTENT;
 import static io.stele.storage.page.PageDescriptor.FLAG_OVERFLOW;
 import static io.stele.storage.page.PageDescriptor.LEAF_SLOT_BYTES;
 import static io.stele.storage.page.PageDescriptor.OFFSET_MASK;
@@ -121,6 +122,10 @@ final class Page {
 
     static boolean isOverflow(UnsafeBuffer b, int p, int index) {
         return (word(b, p, LEAF_SLOT_BYTES, index) & FLAG_OVERFLOW) != 0;
+    }
+
+    static boolean isExtent(UnsafeBuffer b, int p, int index) {
+        return (word(b, p, LEAF_SLOT_BYTES, index) & FLAG_EXTENT) != 0;
     }
 
     /** Absolute offset of an entry in the buffer. */

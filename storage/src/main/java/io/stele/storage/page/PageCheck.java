@@ -2,6 +2,7 @@ package io.stele.storage.page;
 
 import static io.stele.storage.page.PageDescriptor.BRANCH_SLOT_BYTES;
 import static io.stele.storage.page.PageDescriptor.ENTRY_KEY;
+import static io.stele.storage.page.PageDescriptor.EXTENT_SUMMARY;
 import static io.stele.storage.page.PageDescriptor.META_AREA_BYTES;
 import static io.stele.storage.page.PageDescriptor.OFFSET_MASK;
 import static io.stele.storage.page.PageDescriptor.PAGE_HEADER_BYTES;
@@ -32,6 +33,8 @@ public final class PageCheck {
     private final int blockLimit;
     private final BitSet reached = new BitSet();
     private final UnsafeBuffer previousKey = new UnsafeBuffer(new byte[PageStoreContext.KEY_LENGTH_MAX]);
+    private final ExtentCheck extents;
+    private final Slice value = new Slice();
     private int previousLength;
     private long pageCount;
     private long runCount;
@@ -41,6 +44,7 @@ public final class PageCheck {
         this.pages = pages;
         this.blockLimit = blockLimit;
         this.isSealed = isSealed;
+        extents = new ExtentCheck(pages.blockBytes(), pages.regionBytes() / pages.blockBytes(), this::problem);
     }
 
     /** What a check found. */
@@ -63,10 +67,7 @@ public final class PageCheck {
             for (TreeRoot tree : meta.trees) {
                 check.tree(tree);
             }
-            BitSet live = check.freeMap(meta);
-            if (live != null) {
-                check.reachability(live);
-            }
+            check.freeMap(meta);
             return check.report();
         } catch (StorageException e) {
             return new Report(List.of(e.getMessage()), 0, 0, 0);
@@ -85,6 +86,12 @@ public final class PageCheck {
         for (int i = 0; i < store.map().capacity(); i++) {
             live.set(i, store.map().isLive(i));
         }
+        for (int index = 0; (long) index * store.pages().regionBytes() < store.fileLength(); index++) {
+            ValueRegion region = store.values().region(index);
+            if (region != null) {
+                check.extents.compare(index, region.liveBits(), 0, live);
+            }
+        }
         check.reachability(live);
         return check.report();
     }
@@ -100,40 +107,38 @@ public final class PageCheck {
         }
     }
 
-    /** The blocks in use by the free map; null if it is damaged. */
-    private BitSet freeMap(MetaPage meta) {
-        BitSet live = new BitSet();
-        int word = 0;
+    /** Compares what the trees reach with the free map and the value maps, unless one of these is damaged. */
+    private void freeMap(MetaPage meta) {
         for (int i = 0; i < meta.mapPieceCount; i++) {
-            int block = meta.mapBlocks[i];
-            int length = meta.mapLengths[i];
-            if (!reach(block, (length + meta.blockBytes - 1) / meta.blockBytes, "free map")) {
-                continue;
-            }
-            UnsafeBuffer b = pages.buffer(block);
-            int p = pages.offset(block);
-            if (!isRunSound(block, length, meta.mapCrcs[i])) {
-                return null;
-            }
-            for (int offset = 0; offset < length; offset += Long.BYTES) {
-                long bits = b.getLong(p + offset);
-                while (bits != 0) {
-                    live.set(word * Long.SIZE + Long.numberOfTrailingZeros(bits));
-                    bits &= bits - 1;
-                }
-                word++;
+            if (!isMapSound(meta.mapBlocks[i], meta.mapLengths[i], meta.mapCrcs[i], "free map")) {
+                return;
             }
         }
-        if (meta.mapPieceCount == 0) {
-            live.set(0, META_AREA_BYTES / meta.blockBytes);
-        }
+        FreeMap freeMap = FreeMap.read(pages, meta);
+        BitSet live = BitSet.valueOf(freeMap.liveBlocks);
         if (live.cardinality() != meta.usedBlocks) {
             problem(0, "free map has " + live.cardinality() + " used blocks, the root says " + meta.usedBlocks);
         }
-        return live;
+        int mapBytes = ValueSpace.mapBytes(meta.regionBytes / meta.blockBytes);
+        for (int region = 0; region < freeMap.valueMaps.length; region++) {
+            int block = FreeMap.block(freeMap.valueMaps[region]);
+            if (block != 0) {
+                if (!isMapSound(block, mapBytes, FreeMap.crc(freeMap.valueMaps[region]), "value map")) {
+                    return;
+                }
+                extents.compare(region, pages.buffer(block), pages.offset(block), live);
+            }
+        }
+        reachability(live);
+    }
+
+    private boolean isMapSound(int block, int length, int crc, String what) {
+        return reach(block, (length + pages.blockBytes() - 1) / pages.blockBytes(), what)
+                && isRunSound(block, length, crc);
     }
 
     private void reachability(BitSet live) {
+        extents.finish();
         BitSet lost = (BitSet) live.clone();
         lost.andNot(reached);
         for (int block = lost.nextSetBit(0); block >= 0 && !isFull(); block = lost.nextSetBit(block + 1)) {
@@ -245,7 +250,9 @@ public final class PageCheck {
                     || (high != null && compare(high, highEntry, b, entry) <= 0)) {
                 problem(block, "has a key outside of its parent's bounds at entry " + i);
             }
-            if (Page.isOverflow(b, p, i)) {
+            if (Page.isExtent(b, p, i)) {
+                extent(block, b, p, i);
+            } else if (Page.isOverflow(b, p, i)) {
                 run(block, b, entry);
             }
             previousKey.putBytes(0, b, entry + ENTRY_KEY, Math.min(keyLength, previousKey.capacity()));
@@ -253,6 +260,26 @@ public final class PageCheck {
             entryCount++;
         }
         return Page.weightOf(b, p, 0, 0, count);
+    }
+
+    private void extent(int leaf, UnsafeBuffer b, int p, int index) {
+        int entry = Page.entry(b, p, PageDescriptor.LEAF_SLOT_BYTES, index);
+        if (!Page.isOverflow(b, p, index) || Page.valueLength(b, entry) < EXTENT_SUMMARY) {
+            problem(leaf, "has a broken reference to an extent");
+            return;
+        }
+        runCount++;
+        int ref = Page.value(b, entry);
+        long position = ValueReference.extentPosition(b, ref, pages.blockBytes());
+        int length = b.getInt(ref + RUN_LENGTH);
+        if (position >= 0 && length > 0 && length <= pages.regionBytes()) {
+            extents.reach(position, length);
+        }
+        try {
+            ValueReference.scrub(pages, b, p, index, value);
+        } catch (StorageException e) {
+            problem(b.getInt(ref + RUN_BLOCK), e.getMessage());
+        }
     }
 
     private void run(int leaf, UnsafeBuffer b, int entry) {

@@ -281,6 +281,10 @@ final class PageFile implements AutoCloseable {
         return file.isReadable((long) block * meta.blockBytes, length);
     }
 
+    boolean isReadableAt(long position, int length) {
+        return file.isReadable(position, length);
+    }
+
     /** See {@link StoredFile#isCold}. */
     boolean isCold() {
         return file.isCold();

@@ -1,7 +1,6 @@
 package io.stele.storage.page;
 
 import static io.stele.storage.page.PageDescriptor.MAP_PIECE_MAX;
-import static io.stele.storage.page.PageDescriptor.META_AREA_BYTES;
 import static io.stele.storage.page.PageDescriptor.STAMP_BYTES;
 import static io.stele.storage.page.PageDescriptor.TREE_COUNT;
 
@@ -11,6 +10,7 @@ import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StoredFile;
 import io.stele.storage.file.UnsupportedVersionException;
 import java.util.Arrays;
+import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.IntIntConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -20,10 +20,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  * place, older ones by copying, so that no frozen state - the durable root, a checkpoint under way, a pinned view - is
  * ever written to. What follows the last completed checkpoint is lost by a crash: the log above brings it back.
  *
+ * <p>Long values of one tree may lie in extents ({@link BTree#useExtents}): written once, never changed, and freed
+ * without a copy.
+ *
  * <p>Space: a put that needs more than there is grows the file, normally ahead of need by {@link #doBackgroundWork()}
  * on the checkpoint thread. On a full disk a single put or remove fails with
- * {@link io.stele.storage.file.StorageException.Kind#NO_SPACE} before anything has changed; who must do several as one
- * asks {@link #ensureSpace} first.
+ * {@link io.stele.storage.file.StorageException.Kind#NO_SPACE} before anything has changed; a caller that must do
+ * several as one asks {@link #ensureSpace} first.
  */
 public final class PageStore implements AutoCloseable {
     private static final int MAP_PIECE_BYTES_MIN = 64 * 1024;
@@ -35,9 +38,14 @@ public final class PageStore implements AutoCloseable {
     private final int regionBlocks;
     private final int stepBlocks;
     private final int keyLengthMax;
+    private final int extentLengthMax;
     private final PageFile file;
     private final BlockMap map;
-    private final FreedBlocks freed = new FreedBlocks();
+    private final FreedRanges freed;
+    private final ValueSpace values;
+    private final ValueWriter valueWriter;
+    private final ValueConverter converter;
+    private final ShrinkTarget shrinkTarget;
     private final VerifiedBlocks verified = new VerifiedBlocks();
     private final Pages pages;
     private final PageCachePolicy cache;
@@ -56,7 +64,8 @@ public final class PageStore implements AutoCloseable {
     private long epoch;
     private boolean mutatedInEpoch;
     private boolean mutatedSinceBegin;
-    private int usedAtCheckpoint;
+    private boolean hasExtents;
+    private long cutBytes;
     private long[] pins = new long[16];
     private int pinCount;
     private long[] frozen = new long[18];
@@ -67,6 +76,7 @@ public final class PageStore implements AutoCloseable {
         this.regionBlocks = regionBytes / blockBytes;
         this.stepBlocks = file.stepBlocks();
         this.keyLengthMax = keyLengthMax(context);
+        this.extentLengthMax = Math.min(context.extentLengthMax(), regionBytes / 4);
         this.file = file;
         this.durable = meta;
         this.epoch = meta.epoch + 1;
@@ -78,15 +88,21 @@ public final class PageStore implements AutoCloseable {
         this.pages = new Pages(file, cache, verified, table, map);
         this.scratch = new UnsafeBuffer(new byte[Math.min(512 * 1024, regionBytes)]);
         this.dirty = new DirtyBlocks(blockBytes, regionBlocks);
-        this.space = new SpaceKeeper(files, file, map, blockBytes, regionBlocks, writes);
+        this.freed = new FreedRanges((block, count) -> map.release((int) block, count));
+        this.values = new ValueSpace(this, regionBytes);
+        this.valueWriter = new ValueWriter(file, values);
+        pages.unwritten(valueWriter);
+        this.hasExtents = meta.hasExtents;
+        this.converter = new ValueConverter(this, meta.hasUnconvertedValues);
+        this.space = new SpaceKeeper(files, file, map, values, writes);
         adopt();
         loadMap(meta);
         stamp.putBytes(0, meta.stamp, 0, STAMP_BYTES);
         for (int i = 0; i < TREE_COUNT; i++) {
             trees[i] = new BTree(this, meta.trees[i].copy(), context.pageBytes(i));
         }
-        usedAtCheckpoint = map.usedCount();
-        reclaimer = new Reclaimer(this, meta.removedBytes);
+        shrinkTarget = new ShrinkTarget(this, regionBlocks);
+        reclaimer = new Reclaimer(this, shrinkTarget, meta);
     }
 
     /** Opens the last durable state, or creates an empty store. */
@@ -156,6 +172,7 @@ public final class PageStore implements AutoCloseable {
 
     /** Freezes the current state for reading. */
     public ReadView pin() {
+        valueWriter.flush();
         long pinned = mutatedInEpoch ? freeze() : epoch - 1;
         if (pinCount == pins.length) {
             pins = Arrays.copyOf(pins, pinCount * 2);
@@ -179,12 +196,17 @@ public final class PageStore implements AutoCloseable {
         if (running != null) {
             throw new IllegalStateException("a checkpoint is under way");
         }
+        valueWriter.flush();
+        long[] valueMaps = values.save();
         MetaPage meta = new MetaPage();
+        meta.hasExtents = hasExtents;
+        meta.hasUnconvertedValues = converter.isNeeded();
+        meta.regionCount = valueMaps.length;
         allocateMap(meta);
         for (int i = 0; i < durable.mapPieceCount; i++) {
             free(durable.mapBlocks[i], blocksFor(durable.mapLengths[i]), durable.epoch);
         }
-        usedAtCheckpoint = map.usedCount();
+        shrinkTarget.noteUse();
         fitFile();
         TreeRoot[] roots = copyRoots();
         System.arraycopy(roots, 0, meta.trees, 0, TREE_COUNT);
@@ -199,7 +221,7 @@ public final class PageStore implements AutoCloseable {
         mutatedSinceBegin = false;
         rotation.onBegin();
         writes.add(DiskWrites.Cause.TREE_PAGES, 2 * PageDescriptor.META_BYTES);
-        running = new Checkpoint(meta, file, pages.forFrozenState(), map.copyLive(), dirty);
+        running = new Checkpoint(meta, file, pages.forFrozenState(), new FreeMap(valueMaps, map.copyLive()), dirty);
         dirty = new DirtyBlocks(blockBytes, regionBlocks);
         return running;
     }
@@ -220,7 +242,7 @@ public final class PageStore implements AutoCloseable {
     /** Where nothing has changed since the last checkpoint, there are no older states to leave room for. */
     private void noteUseAtRest() {
         if (!mutatedSinceBegin && running == null) {
-            usedAtCheckpoint = map.usedCount();
+            shrinkTarget.noteUse();
         }
     }
 
@@ -242,30 +264,35 @@ public final class PageStore implements AutoCloseable {
     }
 
     /**
-     * One step of giving space back, on the node thread: packs sparse pages, moves pages from the file's end forward,
-     * looking at about so many. Returns how many it has looked at, 0 when there is nothing to do now. What it
-     * gains becomes free with the checkpoints that follow: see {@link #checkpointWanted()}. While the store is
-     * {@code busy} being written to it begins only where much can be gained.
+     * One step of giving space back, on the node thread: converts values to extents, packs sparse pages, or moves pages
+     * and values from the file's end forward. Looks at about so many pages and returns how many, 0 if there is nothing
+     * to do now. What it gains becomes free with the checkpoints that follow: see {@link #checkpointWanted()}.
      */
-    public int reclaim(int pageBudget, boolean busy) {
+    public int reclaim(int pageBudget) {
         isReclaiming = true; // a page that is moved must go to the lowest free block
         try {
-            return reclaimer.step(pageBudget, busy);
+            int converted = converter.step(pageBudget);
+            return converted > 0 ? converted : reclaimer.step(pageBudget);
         } finally {
             isReclaiming = false;
         }
     }
 
-    /** Whether {@link #reclaim} has so much to gain that it pays while the store is written to at full speed. */
-    public boolean isReclaimUrgent() {
-        return reclaimer.isUrgent();
+    /** So many more bytes will soon be stored: the file keeps that much of its free space. Node thread. */
+    public void expectGrowth(long bytes) {
+        space.expectGrowth(bytes);
+    }
+
+    /** Whether long values may still wait to be moved into extents. */
+    public boolean isConverting() {
+        return converter.isNeeded();
     }
 
     /** Whether a checkpoint would save changes, free space or shorten the file. */
     public boolean checkpointWanted() {
         return running == null
                 && (mutatedSinceBegin
-                        || (freed.blockCount() > 0 && pinCount == 0)
+                        || (spaceAwaiting() > 0 && pinCount == 0)
                         || space.stepsToKeep() + 1 < map.capacity() / stepBlocks);
     }
 
@@ -282,17 +309,12 @@ public final class PageStore implements AutoCloseable {
         if (space.hasRoom(words, runBlocks, headroom) || space.canGrow(words)) {
             return true;
         }
-        try {
-            while (!space.hasRoom(words, runBlocks, headroom)) {
-                grow();
+        while (!space.hasRoom(words, runBlocks, headroom)) {
+            if (!tryGrow()) {
+                return false;
             }
-            return true;
-        } catch (StorageException e) {
-            if (e.kind() != StorageException.Kind.NO_SPACE) {
-                throw e;
-            }
-            return false;
         }
+        return true;
     }
 
     /**
@@ -300,18 +322,8 @@ public final class PageStore implements AutoCloseable {
      * when there is room, or the disk has little: the put deals with that.
      */
     public boolean growFor(int valueLength) {
-        if (canAllocate(blocksFor(valueLength)) || !space.canGrow(0)) {
-            return false;
-        }
-        try {
-            grow();
-            return true;
-        } catch (StorageException e) {
-            if (e.kind() != StorageException.Kind.NO_SPACE) {
-                throw e;
-            }
-            return false;
-        }
+        boolean isExtent = hasExtents && valueLength <= extentLengthMax();
+        return !isExtent && !canAllocate(blocksFor(valueLength)) && space.canGrow(0) && tryGrow();
     }
 
     public PageCachePolicy pageCache() {
@@ -330,12 +342,12 @@ public final class PageStore implements AutoCloseable {
 
     /** Bytes that the current state takes. */
     public long spaceUsed() {
-        return (long) map.liveCount() * blockBytes;
+        return (long) map.liveCount() * blockBytes + values.liveBytes();
     }
 
     /** Bytes that may be allocated without growing the file. */
     public long spaceFree() {
-        return (long) map.freeCount() * blockBytes;
+        return (long) map.freeCount() * blockBytes + values.freeBytes();
     }
 
     /** Bytes that puts may still get, in the file or by growing it into what the disk has free. */
@@ -354,7 +366,21 @@ public final class PageStore implements AutoCloseable {
 
     /** Bytes that checkpoints and closing views will free. */
     public long spaceAwaiting() {
-        return freed.blockCount() * blockBytes;
+        return freed.count() * blockBytes + values.awaitingBytes();
+    }
+
+    /** Bytes that checkpoints and closing views have freed since the store was opened. */
+    public long spaceReleased() {
+        return freed.released() * blockBytes + values.releasedBytes();
+    }
+
+    /** Bytes that were cut off the file since the store was opened. */
+    public long spaceCut() {
+        return cutBytes;
+    }
+
+    public DiskWrites writes() {
+        return writes;
     }
 
     public long fileLength() {
@@ -373,6 +399,18 @@ public final class PageStore implements AutoCloseable {
         return map;
     }
 
+    ValueSpace values() {
+        return values;
+    }
+
+    ValueWriter valueWriter() {
+        return valueWriter;
+    }
+
+    SpaceKeeper space() {
+        return space;
+    }
+
     UnsafeBuffer scratch() {
         return scratch;
     }
@@ -382,6 +420,56 @@ public final class PageStore implements AutoCloseable {
         for (int i = 0; i < meta.mapPieceCount; i++) {
             consumer.accept(meta.mapBlocks[i], blocksFor(meta.mapLengths[i]));
         }
+        for (int block : values.savedMaps()) {
+            consumer.accept(block, values.mapBlocks());
+        }
+    }
+
+    void useExtents(BTree tree) {
+        converter.tree(tree);
+        if (!hasExtents && tree.entryCount() > 0) {
+            converter.restart();
+        }
+        hasExtents = true;
+    }
+
+    /** A longer value would leave too much of its region unused, and takes an overflow run. */
+    int extentLengthMax() {
+        return extentLengthMax;
+    }
+
+    /**
+     * A place for an extent; the file grows if necessary. -1 if the disk is too full for another region: the value then
+     * goes into the pages, and is converted later.
+     */
+    long findExtent(int length) {
+        long position = values.findHole(length);
+        while (position < 0 && !space.isOnlyRemovals()) {
+            position = values.findRegion(0, Integer.MAX_VALUE);
+            if (position < 0 && !tryGrow()) {
+                break;
+            }
+        }
+        if (position < 0) {
+            converter.restart();
+        }
+        return position;
+    }
+
+    /** Takes a place that was just found, and writes a value to it. A failure leaves the place free. */
+    void writeExtent(long position, DirectBuffer value, int offset, int length) {
+        mutatedInEpoch = true;
+        values.take(position, length);
+        try {
+            valueWriter.write(position, value, offset, length);
+        } catch (StorageException e) {
+            values.free(position, length, epoch);
+            throw e;
+        }
+        int block = (int) (position / blockBytes);
+        int count = (int) ((position + length - 1) / blockBytes) + 1 - block;
+        onWritten(block, count, DiskWrites.Cause.VALUES);
+        verified.add(block, count);
     }
 
     void noteMutation() {
@@ -389,12 +477,8 @@ public final class PageStore implements AutoCloseable {
         mutatedSinceBegin = true;
     }
 
-    void noteRemoved(int fromTree, int bytes) {
-        reclaimer.noteRemoved(fromTree, bytes);
-    }
-
-    long releasedBlocks() {
-        return freed.released();
+    void noteRemoved(int bytes) {
+        reclaimer.noteRemoved(bytes);
     }
 
     /** Refuses a put, before anything changes, that would take the last free blocks. */
@@ -413,11 +497,6 @@ public final class PageStore implements AutoCloseable {
 
     int stepBlocks() {
         return stepBlocks;
-    }
-
-    /** Blocks in use, those of older states included, when the last checkpoint began. */
-    int usedAtCheckpoint() {
-        return usedAtCheckpoint;
     }
 
     int allocate(int count) {
@@ -527,7 +606,8 @@ public final class PageStore implements AutoCloseable {
         System.arraycopy(pins, 0, frozen, count, pinCount);
         count += pinCount;
         Arrays.sort(frozen, 0, count);
-        freed.release(frozen, count, map);
+        freed.release(frozen, count);
+        values.releaseFreed(frozen, count);
     }
 
     /** Takes steps that another thread has added, or adds one here and now. */
@@ -539,6 +619,19 @@ public final class PageStore implements AutoCloseable {
         int firstNew = map.capacity();
         adopt();
         dirty.onAdded(firstNew, map.capacity() - firstNew); // no root may cover space that has not been synced
+    }
+
+    /** False if the disk is full. */
+    private boolean tryGrow() {
+        try {
+            grow();
+            return true;
+        } catch (StorageException e) {
+            if (e.kind() != StorageException.Kind.NO_SPACE) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     private void adopt() {
@@ -553,6 +646,7 @@ public final class PageStore implements AutoCloseable {
     private void fitFile() {
         int steps = space.stepsToKeep();
         if (steps < map.capacity() / stepBlocks) {
+            cutBytes += (map.capacity() - (long) steps * stepBlocks) * blockBytes;
             file.retire(steps);
             pages.buffers(file.buffers(), steps * stepBlocks);
             map.capacity(steps * stepBlocks);
@@ -561,12 +655,14 @@ public final class PageStore implements AutoCloseable {
     }
 
     private void allocateMap(MetaPage meta) {
-        int pieceBytes = Math.min(Math.max(MAP_PIECE_BYTES_MIN, mapBytes() / (MAP_PIECE_MAX / 2)), regionBytes / 4);
+        int pieceBytes = Math.min(Math.max(MAP_PIECE_BYTES_MIN, mapBytes(meta) / (MAP_PIECE_MAX / 2)), regionBytes / 4);
         pieceBytes = blocksFor(pieceBytes) * blockBytes;
         try {
             int length;
-            for (int from = 0; from < mapBytes(); from += length) { // a piece that finds no place lets the file grow
-                length = Math.min(pieceBytes, mapBytes() - from);
+            for (int from = 0;
+                    from < mapBytes(meta);
+                    from += length) { // a piece that finds no place lets the file grow
+                length = Math.min(pieceBytes, mapBytes(meta) - from);
                 meta.mapLengths[meta.mapPieceCount] = length;
                 meta.mapBlocks[meta.mapPieceCount] = allocate(blocksFor(length));
                 meta.mapPieceCount++;
@@ -580,8 +676,9 @@ public final class PageStore implements AutoCloseable {
     }
 
     /** Length of the free map, by all that another thread has added to the file meanwhile, and a region more. */
-    private int mapBytes() {
-        return (Math.max(map.capacity(), file.stepCount() * stepBlocks) + regionBlocks) / Byte.SIZE;
+    private int mapBytes(MetaPage meta) {
+        int blocks = Math.max(map.capacity(), file.stepCount() * stepBlocks) + regionBlocks;
+        return meta.regionCount * Long.BYTES + blocks / Byte.SIZE;
     }
 
     private void loadMap(MetaPage meta) {
@@ -590,22 +687,11 @@ public final class PageStore implements AutoCloseable {
                     StorageException.Kind.CORRUPT,
                     "file '" + file.name() + "' has " + map.capacity() + " blocks, its root needs " + meta.fileBlocks);
         }
-        int word = 0;
-        for (int i = 0; i < meta.mapPieceCount; i++) {
-            pages.checkRun(meta.mapBlocks[i], meta.mapLengths[i], meta.mapCrcs[i]);
-            UnsafeBuffer b = pages.buffer(meta.mapBlocks[i]);
-            int p = pages.offset(meta.mapBlocks[i]);
-            for (int offset = 0; offset < meta.mapLengths[i]; offset += Long.BYTES) {
-                long bits = b.getLong(p + offset);
-                if (word < map.wordCount()) {
-                    map.claimWord(word, bits);
-                }
-                word++;
-            }
+        FreeMap freeMap = FreeMap.read(pages, meta);
+        for (int word = 0; word < map.wordCount(); word++) {
+            map.claimWord(word, freeMap.liveWord(word));
         }
-        if (meta.mapPieceCount == 0) {
-            map.claim(0, META_AREA_BYTES / blockBytes);
-        }
+        values.load(freeMap.valueMaps, meta.epoch);
         if (map.liveCount() != meta.usedBlocks) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,

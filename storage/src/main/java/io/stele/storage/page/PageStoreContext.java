@@ -29,6 +29,7 @@ public final class PageStoreContext {
     private DiskWrites writes = new DiskWrites();
     private int blockBytes = 4096;
     private int regionBytes = 8 * 1024 * 1024;
+    private int extentLengthMax = Integer.MAX_VALUE;
     private long sectorChecksumBytesMax = Runtime.getRuntime().maxMemory() / 8;
 
     public PageStoreContext() {
@@ -86,6 +87,16 @@ public final class PageStoreContext {
     /** Page length of one tree; a multiple of the block. Applies to pages written from now on. */
     public PageStoreContext pageBytes(int treeId, int bytes) {
         pageBytes[treeId] = bytes;
+        return this;
+    }
+
+    int extentLengthMax() {
+        return extentLengthMax;
+    }
+
+    /** Longer values take an overflow run, as do those longer than a quarter of a region. */
+    public PageStoreContext extentLengthMax(int bytes) {
+        extentLengthMax = bytes;
         return this;
     }
 

@@ -52,6 +52,10 @@ final class Pages {
     private final int[] usualBytes = new int[PageDescriptor.TREE_COUNT];
 
     private UnsafeBuffer[] buffers = new UnsafeBuffer[0];
+    /** Null in a reader of a frozen state, whose values have all been written. */
+    private ValueWriter unwritten;
+
+    private final PageChecksum unwrittenChecksum = new PageChecksum();
     private int blockCount;
     private boolean isInBatch;
 
@@ -260,7 +264,7 @@ final class Pages {
         return checksum(block).of(runBuffer(block, length), offset(block), length);
     }
 
-    private int regionBytes() {
+    int regionBytes() {
         return (regionMask + 1) << blockShift;
     }
 
@@ -283,6 +287,44 @@ final class Pages {
     void verifyRun(int block, int length, int crc) {
         checkReadable(block, length);
         compareRun(block, length, crc);
+    }
+
+    void unwritten(ValueWriter writer) {
+        unwritten = writer;
+    }
+
+    void prefetch(int block, int length) {
+        file.prefetch(block, length);
+    }
+
+    /**
+     * Points at an extent and verifies it.
+     *
+     * @param probesDisk whether to read it with a system call first even if it was read before
+     */
+    Slice readExtent(long position, int length, int crc, boolean probesDisk, Slice into) {
+        int block = (int) (position >> blockShift);
+        int skipped = (int) position & (blockBytes - 1);
+        int count = (int) (((long) skipped + length + blockBytes - 1) >> blockShift);
+        if (block < 0 || length <= 0 || !isWithin(block, count)) {
+            throw corrupt(block, "lies outside of the file");
+        }
+        PageChecksum checksum = unwrittenChecksum;
+        if (unwritten == null || !unwritten.read(position, length, into)) {
+            if (!probesDisk && !isFrozen() && verified.containsAll(block, count)) {
+                cache.prefetchIfLong(block, count << blockShift);
+            } else if (file.isReadableAt(position, length)) {
+                verified.add(block, isFrozen() ? 0 : count);
+            } else {
+                throw corrupt(block, "cannot be read from the disk");
+            }
+            into.wrap(buffer(block), offset(block) + skipped, length);
+            checksum = checksum(block);
+        }
+        if (checksum.of(into.buffer(), into.offset(), length) != crc) {
+            throw corrupt(block, "does not match the checksum of its value");
+        }
+        return into;
     }
 
     private void compareRun(int block, int length, int crc) {

@@ -3,21 +3,19 @@ package io.stele.storage.page;
 import static io.stele.storage.page.PageDescriptor.BRANCH_SLOT_BYTES;
 import static io.stele.storage.page.PageDescriptor.ENTRY_KEY;
 import static io.stele.storage.page.PageDescriptor.LEAF_SLOT_BYTES;
-import static io.stele.storage.page.PageDescriptor.RUN_BLOCK;
-import static io.stele.storage.page.PageDescriptor.RUN_CRC;
-import static io.stele.storage.page.PageDescriptor.RUN_LENGTH;
 import static io.stele.storage.page.PageDescriptor.TREE_COUNT;
 
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Verifies every page and overflow run of the current state in bounded steps, on the node thread. Between steps it
- * holds only a key, so it pins nothing and the trees may change.
+ * Verifies every page, overflow run and extent of the current state in bounded steps, on the node thread. Between
+ * steps it holds only a key, so it pins nothing and the trees may change.
  */
 public final class Scrubber {
     private final PageStore store;
     private final Pages pages;
     private final SearchKey resumeKey = new SearchKey();
+    private final Slice value = new Slice();
     private int treeId;
     private long stepBytes;
     private long budgetLeft;
@@ -85,9 +83,8 @@ public final class Scrubber {
                     resumeAt(b, entry);
                     return false;
                 }
-                int ref = Page.value(b, entry);
-                int length = b.getInt(ref + RUN_LENGTH);
-                pages.verifyRun(b.getInt(ref + RUN_BLOCK), length, b.getInt(ref + RUN_CRC));
+                int length = ValueReference.length(b, p, i);
+                ValueReference.scrub(pages, b, p, i, value);
                 stepBytes += length;
                 budgetLeft -= length;
             }

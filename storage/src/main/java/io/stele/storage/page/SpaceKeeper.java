@@ -8,8 +8,8 @@ import io.stele.storage.file.StorageException;
  * How long the file is, and who may have its last blocks.
  *
  * <p>It grows before it must: when allocation comes near the end, and at each checkpoint by as much as was taken while
- * the one before ran, when nothing can be freed. A store at rest wants nothing, and its file ends with the step in
- * use.
+ * the one before ran, when nothing can be freed. It is not cut below the growth that is expected. A store at rest wants
+ * nothing, and its file ends with the step in use.
  *
  * <p>On a full disk puts are refused while there are blocks for removals left, removals while there are blocks for a
  * checkpoint's free map left: whoever makes room can always go on.
@@ -25,6 +25,8 @@ final class SpaceKeeper {
     private final int blockBytes;
     private final int regionBlocks;
     private final int stepBlocks;
+    private final ValueSpace values;
+    private long expectedGrowth;
     private int usedAtBegin;
     private int takenInRun;
     /** Steps that are kept ready while the store grows: what it took between two checkpoints. */
@@ -34,14 +36,23 @@ final class SpaceKeeper {
     private boolean onlyRemovals;
     private volatile int stepsWanted;
 
-    SpaceKeeper(FileStore files, PageFile file, BlockMap map, int blockBytes, int regionBlocks, DiskWrites writes) {
-        this.writes = writes;
+    SpaceKeeper(FileStore files, PageFile file, BlockMap map, ValueSpace values, DiskWrites writes) {
         this.files = files;
         this.file = file;
         this.map = map;
-        this.blockBytes = blockBytes;
-        this.regionBlocks = regionBlocks;
-        this.stepBlocks = file.stepBlocks();
+        this.values = values;
+        this.writes = writes;
+        blockBytes = file.meta().blockBytes;
+        regionBlocks = file.meta().regionBytes / blockBytes;
+        stepBlocks = file.stepBlocks();
+    }
+
+    long expectedGrowth() {
+        return expectedGrowth;
+    }
+
+    void expectGrowth(long bytes) {
+        expectedGrowth = Math.min(bytes, file.length()); // more could not keep a longer file
     }
 
     /** Called for each allocation. */
@@ -63,7 +74,9 @@ final class SpaceKeeper {
         int used = (map.usedEnd() + stepBlocks - 1) / stepBlocks;
         long room = map.usedCount() + takenInRun + regionBlocks / 8L + putHeadroom();
         int likely = (int) ((room + stepBlocks - 1) / stepBlocks);
-        return Math.max(likely, nearEnd ? used + lead : used);
+        long neededSoon = map.usedCount() + (expectedGrowth - values.freeBytes()) / blockBytes;
+        int uncut = (int) Math.min(map.capacity(), Math.max(0, neededSoon)) / stepBlocks;
+        return Math.max(Math.max(likely, uncut), nearEnd ? used + lead : used);
     }
 
     /** A checkpoint begins, with so many steps kept or to come. */
@@ -118,9 +131,15 @@ final class SpaceKeeper {
         onlyRemovals = on;
     }
 
+    boolean isOnlyRemovals() {
+        return onlyRemovals;
+    }
+
     /** Blocks that only checkpoints may take, for their free maps. */
     int removeHeadroom() {
-        return 4 * (((map.capacity() + regionBlocks) / Byte.SIZE + blockBytes - 1) / blockBytes);
+        int listBytes = values.regionCount() == 0 ? 0 : map.capacity() / regionBlocks * Long.BYTES;
+        int freeMapBlocks = ((map.capacity() + regionBlocks) / Byte.SIZE + listBytes + blockBytes - 1) / blockBytes;
+        return 4 * (freeMapBlocks + values.regionCount() * values.mapBlocks());
     }
 
     /** Whether the blocks in hand surely suffice. {@code words}: groups of 64 blocks that pages may take at most. */
@@ -141,5 +160,9 @@ final class SpaceKeeper {
     boolean canGrow(long words) {
         long regionBytes = (long) regionBlocks * blockBytes;
         return files.freeBytes() > words * Long.SIZE * blockBytes + DISK_FREE_REGIONS * regionBytes;
+    }
+
+    boolean hasFreeDisk(int regions) {
+        return files.freeBytes() > (long) regions * regionBlocks * blockBytes;
     }
 }

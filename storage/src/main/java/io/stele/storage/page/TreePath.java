@@ -94,6 +94,15 @@ final class TreePath {
         return Page.count(buffers[depth], offsets[depth]);
     }
 
+    /** Blocks of the longest page on the path. */
+    int longestBlocks() {
+        int longest = 0;
+        for (int depth = 0; depth < height; depth++) {
+            longest = Math.max(longest, Page.blockCount(buffers[depth], offsets[depth]));
+        }
+        return longest;
+    }
+
     void set(int depth, int block) {
         blocks[depth] = block;
         buffers[depth] = pages.buffer(block);

@@ -7,7 +7,7 @@ import static io.stele.storage.page.PageDescriptor.SLOT_CHILD;
 
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Removes empty pages, merges thin ones with a neighbour, lowers the root. Works on the path of the tree. */
+/** Removes empty pages, merges thin ones, trims leaves and lowers the root. Works on the path of the tree. */
 final class TreeShrinker {
     private final PageStore store;
     private final Pages pages;
@@ -15,6 +15,7 @@ final class TreeShrinker {
     private final TreePath path;
     private final TreeWriter writer;
     private final PageGuard sibling;
+    private boolean trimsLeaves;
 
     TreeShrinker(PageStore store, TreeRoot root, TreePath path, TreeWriter writer) {
         this.store = store;
@@ -23,6 +24,11 @@ final class TreeShrinker {
         this.path = path;
         this.writer = writer;
         this.sibling = new PageGuard(pages);
+    }
+
+    /** From now on a leaf is moved to a shorter page when that saves a quarter. */
+    void trimLeaves() {
+        trimsLeaves = true;
     }
 
     /** Puts right what a removal from the (writable) page at {@code depth} left behind; invalidates the path. */
@@ -41,9 +47,26 @@ final class TreeShrinker {
                 writer.free(path.blocks[d]);
                 Page.remove(path.buffers[d - 1], path.offsets[d - 1], path.indexes[d - 1]);
             } else if (!isThin(d) || !merge(d)) {
+                if (trimsLeaves && d == path.leaf() && !path.isRightEdge(d)) { // the last leaf will fill again
+                    trim(d);
+                }
                 return;
             }
             d--;
+        }
+    }
+
+    private void trim(int leaf) {
+        int block = path.blocks[leaf];
+        int blocksMax = writer.bytesOf(leaf) / pages.blockBytes() * 3 / 4;
+        int blocks = store.blocksFor(PAGE_HEADER_BYTES + used(block, 0));
+        if (blocks > blocksMax) {
+            return;
+        }
+        pages.beginRewrite(block);
+        blocks = Math.max(blocks, store.blocksFor(TreeWriter.bytesFor(0, longestEntry(block, 0), 1)));
+        if (blocks <= blocksMax && store.canAllocate(blocks)) {
+            writer.resize(leaf, blocks * pages.blockBytes());
         }
     }
 

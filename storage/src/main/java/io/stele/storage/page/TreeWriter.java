@@ -255,7 +255,7 @@ final class TreeWriter {
         }
         valueGuard = null;
         if (need > entryBytesMax(level, bytesOf(depth))) {
-            lengthen(depth, bytesFor(level, need, pageBytes));
+            resize(depth, bytesFor(level, need, pageBytes));
         }
         UnsafeBuffer b = path.buffers[depth];
         int p = path.offsets[depth];
@@ -339,7 +339,8 @@ final class TreeWriter {
         }
     }
 
-    private void lengthen(int depth, int bytes) {
+    /** Moves the entries of a writable page that is being rewritten into a new page of another length. */
+    void resize(int depth, int bytes) {
         int block = newPage(path.level(depth), bytes);
         UnsafeBuffer old = path.buffers[depth];
         int p = path.offsets[depth];
@@ -367,7 +368,7 @@ final class TreeWriter {
         boolean isLeft = left > index;
         int cut = isLeft ? left - 1 : left;
 
-        int right = newPage(level, bytesOf(depth));
+        int right = newPage(level, Math.max(bytesOf(depth), pageBytes));
         UnsafeBuffer rb = pages.buffer(right);
         int rp = pages.offset(right);
         Page.append(rb, rp, b, p, cut, path.count(depth));

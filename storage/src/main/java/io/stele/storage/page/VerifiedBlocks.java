@@ -29,13 +29,20 @@ final class VerifiedBlocks {
         return word < array.length() && (array.getAcquire(word) & (1L << block)) != 0;
     }
 
+    boolean containsAll(int block, int count) {
+        for (int i = block; i < block + count; i++) {
+            if (!contains(i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     void add(int block, int count) {
         AtomicLongArray array = bits;
-        for (int i = block; i < block + count; i++) {
-            int word = i >>> 6;
-            if (word < array.length()) {
-                array.getAndAccumulate(word, 1L << i, (a, b) -> a | b);
-            }
+        for (int i = block, end = block + count; i < end && i >>> 6 < array.length(); i = (i | 63) + 1) {
+            long bits = -1L >>> (Long.SIZE - Math.min(Long.SIZE - (i & 63), end - i)) << i;
+            array.getAndAccumulate(i >>> 6, bits, (a, b) -> a | b);
         }
     }
 }

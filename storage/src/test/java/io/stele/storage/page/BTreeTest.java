@@ -137,15 +137,20 @@ final class BTreeTest {
         KeySource keys = new KeySource(random, store.keyLengthMax());
         ModelTree[] models = {new ModelTree(), new ModelTree()};
         int removeShare = random.nextInt(60);
+        int extentsFrom = seed % 3 * OPERATIONS / 2; // at once, converting on the way, or never
+        files.freeBytesReported = seed % 3 == 1 ? 1L << 40 : 0;
         try {
             for (int i = 0; i < OPERATIONS; i++) {
                 int tree = random.nextInt(2);
+                if (i >= extentsFrom) {
+                    store.tree(1).useExtents(ValueSummary.NONE);
+                }
                 step(random, store.tree(tree), models[tree], keys, removeShare, store.valueLengthMax());
                 if (random.nextInt(400) == 0) {
                     store.checkpoint();
                 }
                 if (random.nextInt(20) == 0) {
-                    store.reclaim(1 + random.nextInt(30), false);
+                    store.reclaim(1 + random.nextInt(30));
                 }
                 if (random.nextInt(1000) == 0) {
                     store.checkpoint();

@@ -27,6 +27,9 @@ final class ConcurrentCheckpointTest {
             ModelTree model = new ModelTree();
             change(store, model, random, 4000);
             for (int round = 0; round < ROUNDS; round++) {
+                if (round >= ROUNDS / 2) {
+                    store.tree(0).useExtents(ValueSummary.NONE);
+                }
                 ReadView view = store.pin();
                 ModelTree seen = model.copy();
                 Checkpoint checkpoint = store.begin();
@@ -34,7 +37,7 @@ final class ConcurrentCheckpointTest {
                 Future<?> reading = threads.submit(() -> seen.assertSame(view.cursor(0)));
                 do {
                     change(store, model, random, 50);
-                    store.reclaim(10, false);
+                    store.reclaim(10);
                 } while (!sealing.isDone());
                 sealing.get();
                 reading.get();

@@ -82,6 +82,9 @@ final class CrashSweepTest {
         private final Random random;
         private final PageStoreContext context;
         private final TreeMap<Long, ModelTree> begun = new TreeMap<>();
+        /** The operation from which on values go into extents: at once, converting on the way, or never. */
+        private final int extentsFrom;
+
         private ModelTree model = new ModelTree();
         private long operation;
         private long done;
@@ -89,6 +92,7 @@ final class CrashSweepTest {
 
         Run(int script, SimDisk disk) {
             this.disk = disk;
+            this.extentsFrom = script % 3 * OPERATIONS / 2;
             this.random = new Random(script);
             this.context = BTreeTest.small(random).regionBytes(64 * 1024);
             context.blockBytes(512 << random.nextInt(2));
@@ -112,7 +116,7 @@ final class CrashSweepTest {
                     checkpoint(store, keys, removeShare);
                 }
                 if (random.nextInt(10) == 0) {
-                    store.reclaim(20, false);
+                    store.reclaim(20);
                     store.doBackgroundWork();
                 }
                 if (random.nextInt(200) == 0) {
@@ -171,6 +175,9 @@ final class CrashSweepTest {
         }
 
         private void step(PageStore store, KeySource keys, int removeShare) {
+            if (operation >= extentsFrom) {
+                store.tree(0).useExtents(ValueSummary.NONE);
+            }
             byte[] key = keys.next();
             if (random.nextInt(100) < removeShare) {
                 byte[] near = model.entries().ceilingKey(key);

@@ -18,7 +18,7 @@ final class FullDiskTest {
     @Test
     void shouldRefusePutsUntilRemovalsHaveMadeRoom() {
         for (int seed = 0; seed < 12; seed++) {
-            fillAndEmpty(new Random(seed));
+            fillAndEmpty(new Random(seed), seed % 2 == 0);
         }
     }
 
@@ -175,10 +175,13 @@ final class FullDiskTest {
         }
     }
 
-    private static void fillAndEmpty(Random random) {
+    private static void fillAndEmpty(Random random, boolean usesExtents) {
         HeapFileStore files = new HeapFileStore(4 << 20);
         files.lengthMax = 1 << 20;
         PageStore store = PageStore.open(files, context());
+        if (usesExtents) {
+            store.tree(0).useExtents(ValueSummary.NONE);
+        }
         ModelTree model = new ModelTree();
         KeySource keys = new KeySource(random, 300);
         fill(store, model, keys, random);

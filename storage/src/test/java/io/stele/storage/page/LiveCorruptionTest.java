@@ -92,6 +92,9 @@ final class LiveCorruptionTest {
         }
         store = PageStore.open(files, context);
         tree = store.tree(0);
+        if (seed % 3 == 2) {
+            tree.useExtents(ValueSummary.NONE);
+        }
         model = new ModelTree();
         keys = new KeySource(random, 200);
         scrubber = new Scrubber(store);
@@ -146,7 +149,7 @@ final class LiveCorruptionTest {
     private void maintain(byte[] key) {
         switch (random.nextInt(12)) {
             case 0 -> store.checkpoint();
-            case 1 -> store.reclaim(20, false);
+            case 1 -> store.reclaim(20);
             case 2 -> {
                 try (ReadView view = store.pin()) {
                     model.walk(view.cursor(0), key, 20);

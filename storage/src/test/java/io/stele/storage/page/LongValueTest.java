@@ -40,7 +40,7 @@ class LongValueTest {
                             value(1, store.valueLengthMax()), cursor.value().toByteArray());
                 }
                 for (int round = 0; round < 6; round++) {
-                    store.reclaim(10_000, false);
+                    store.reclaim(10_000);
                     store.checkpoint();
                 }
                 assertTrue(store.fileLength() < length / 2, "the second value has moved forward");

@@ -155,6 +155,7 @@ final class PageCheckTest {
                 .pageBytes(4, 512)
                 .pageBytes(5, 512)
                 .pageBytes(6, 512)
+                .pageBytes(8, 512)
                 .pageBytes(7, 512);
     }
 }

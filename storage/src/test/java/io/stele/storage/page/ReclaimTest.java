@@ -24,6 +24,7 @@ final class ReclaimTest {
         HeapFileStore files = new HeapFileStore(256 << 20);
         PageStore store = PageStore.open(files, new PageStoreContext().regionBytes(1 << 20));
         BTree tree = store.tree(1);
+        tree.useExtents(ValueSummary.NONE);
         for (int round = 0; round < 5; round++) {
             for (int i = 0; i < ENTRIES; i++) {
                 put(tree, (long) round * ENTRIES + i, VALUE_BYTES);
@@ -147,6 +148,7 @@ final class ReclaimTest {
         HeapFileStore files = new HeapFileStore(256 << 20);
         PageStore store = PageStore.open(files, new PageStoreContext().regionBytes(1 << 20));
         BTree tree = store.tree(1);
+        tree.useExtents(ValueSummary.NONE);
         for (int i = 0; i < 4 * ENTRIES; i++) {
             put(tree, i, VALUE_BYTES);
             work(store, i);
@@ -240,14 +242,14 @@ final class ReclaimTest {
             put(store.tree(1), i, VALUE_BYTES);
         }
         settle(store);
-        assertEquals(0, store.reclaim(100, false));
+        assertEquals(0, store.reclaim(100));
         assertEquals(false, store.checkpointWanted());
     }
 
     /** What a node does all the time: a small step after each change, a checkpoint now and then. */
     private static void work(PageStore store, int i) {
         if (i % 10 == 0) {
-            store.reclaim(4, false);
+            store.reclaim(4);
         }
         if (i % 3000 == 0) {
             store.checkpoint();
@@ -258,7 +260,7 @@ final class ReclaimTest {
     private static void settle(PageStore store) {
         for (int round = 0; round < 50; round++) {
             int steps = 0;
-            while (store.reclaim(64, false) > 0) {
+            while (store.reclaim(64) > 0) {
                 assertTrue(++steps < 10_000, "reclaim does not end");
             }
             if (!store.checkpointWanted()) {

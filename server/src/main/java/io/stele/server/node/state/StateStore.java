@@ -294,9 +294,9 @@ public final class StateStore implements StateView, AutoCloseable {
 
     private int reclaim(int budget, long nowNs) {
         pace.onApplied(machine.appliedIndex(), nowNs);
-        return pace.isFullSpeed(store.pageCache().isCold()) && !store.isReclaimUrgent()
+        return pace.isFullSpeed(store.pageCache().isCold())
                 ? 0
-                : store.reclaim(budget, pace.isBusy(nowNs));
+                : store.reclaim(budget);
     }
 
     private void adopt(OpenState state) {

@@ -3,40 +3,52 @@ package io.stele.storage.page;
 import java.util.Arrays;
 
 /**
- * Blocks that the current state has given up but a frozen state may reach: a page born in epoch b and freed in epoch f
- * belongs to every state frozen at an epoch e with b <= e < f.
+ * Blocks or units that the current state has given up but a frozen state may reach: a range born in epoch b and freed
+ * in epoch f belongs to every state frozen at an epoch e with b <= e < f.
  */
-final class FreedBlocks {
+final class FreedRanges {
     private static final int STRIDE = 3;
+    private static final int COUNT_BITS = 26;
 
-    private long[] items = new long[STRIDE * 1024];
-    private int length;
-    private long blockCount;
-    private long released;
-
-    /** Blocks waiting. */
-    long blockCount() {
-        return blockCount;
+    /** Takes back a range that no state reaches. */
+    @FunctionalInterface
+    interface Allocator {
+        void release(long first, int count);
     }
 
-    /** Blocks that have become free after waiting, ever. */
+    private final Allocator allocator;
+    private long[] items = new long[STRIDE * 1024];
+    private int length;
+    private long waiting;
+    private long released;
+
+    FreedRanges(Allocator allocator) {
+        this.allocator = allocator;
+    }
+
+    /** Blocks or units that are waiting. */
+    long count() {
+        return waiting;
+    }
+
+    /** Blocks or units that have become free after waiting, ever. */
     long released() {
         return released;
     }
 
-    void add(int block, int count, long bornEpoch, long freedEpoch) {
+    void add(long first, int count, long bornEpoch, long freedEpoch) {
         if (length == items.length) {
             items = Arrays.copyOf(items, items.length * 2);
         }
-        items[length] = ((long) block << 32) | count;
+        items[length] = first << COUNT_BITS | count;
         items[length + 1] = bornEpoch;
         items[length + 2] = freedEpoch;
         length += STRIDE;
-        blockCount += count;
+        waiting += count;
     }
 
     /** Releases what no frozen state reaches. {@code frozen}: ascending epochs. */
-    void release(long[] frozen, int frozenCount, BlockMap map) {
+    void release(long[] frozen, int frozenCount) {
         int kept = 0;
         for (int i = 0; i < length; i += STRIDE) {
             long born = items[i + 1];
@@ -47,9 +59,9 @@ final class FreedBlocks {
                 items[kept + 2] = freed;
                 kept += STRIDE;
             } else {
-                int count = (int) items[i];
-                map.release((int) (items[i] >>> 32), count);
-                blockCount -= count;
+                int count = (int) items[i] & ((1 << COUNT_BITS) - 1);
+                allocator.release(items[i] >>> COUNT_BITS, count);
+                waiting -= count;
                 released += count;
             }
         }

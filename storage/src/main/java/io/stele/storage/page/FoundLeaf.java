@@ -1,0 +1,34 @@
+package io.stele.storage.page;
+
+/** What the removal of an entry would cost and gain; see {@link BTree#foundLeaf}. */
+public final class FoundLeaf {
+    final Slice firstKey = new Slice();
+    final Slice lastKey = new Slice();
+    boolean isWritable;
+    int usedBytes;
+    int entryBytes;
+
+    /** Valid until the next mutation of the leaf's tree. */
+    public Slice firstKey() {
+        return firstKey;
+    }
+
+    public Slice lastKey() {
+        return lastKey;
+    }
+
+    /** Whether the leaf can be changed in place, so that a change causes no further write to the disk. */
+    public boolean isWritable() {
+        return isWritable;
+    }
+
+    /** Bytes that the leaf's entries take in it. */
+    public int usedBytes() {
+        return usedBytes;
+    }
+
+    /** Bytes that the found entry takes, in the leaf and outside. */
+    public int entryBytes() {
+        return entryBytes;
+    }
+}

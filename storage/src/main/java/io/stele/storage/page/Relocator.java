@@ -1,0 +1,147 @@
+package io.stele.storage.page;
+
+import static io.stele.storage.page.PageDescriptor.RUN_BLOCK;
+import static io.stele.storage.page.PageDescriptor.RUN_EPOCH;
+import static io.stele.storage.page.PageDescriptor.RUN_LENGTH;
+
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Moves pages, overflow runs and extents from beyond the {@link ShrinkTarget} to lower places. */
+final class Relocator {
+    private final PageStore store;
+    private final Pages pages;
+    private final BlockMap map;
+    private final ValueSpace values;
+    private final int regionBytes;
+    private final Slice value = new Slice();
+    private int pageEnd;
+    private int firstSpareRegion;
+    private int valueEndRegion;
+
+    Relocator(PageStore store, int regionBytes) {
+        this.store = store;
+        this.regionBytes = regionBytes;
+        pages = store.pages();
+        map = store.map();
+        values = store.values();
+    }
+
+    /** Fixes the boundaries for one pass. */
+    void begin(ShrinkTarget target) {
+        pageEnd = target.pageEnd();
+        firstSpareRegion = target.firstSpareRegion(pageEnd);
+        valueEndRegion = target.valueEndRegion(pageEnd);
+        values.moveMapsBelow(pageEnd);
+    }
+
+    /** Whether the boundaries are still those of {@link #begin}. */
+    boolean isAimingAt(ShrinkTarget target) {
+        return pageEnd == target.pageEnd() && valueEndRegion == target.valueEndRegion(pageEnd);
+    }
+
+    /** Moves the pages of the tree's path and about {@code budget} pages' worth of its leaf's values; how many. */
+    int move(BTree tree, int budget) {
+        TreePath path = tree.path();
+        int leaf = path.leaf();
+        int moved = 0;
+        path.visit(leaf).checkSlots(0, path.count(leaf));
+        for (int depth = 0; depth <= leaf; depth++) {
+            if (mayMove(path.blocks[depth], Page.blockCount(path.buffers[depth], path.offsets[depth]))) {
+                movePage(tree, depth);
+                moved++;
+            }
+        }
+        for (int i = 0; i < path.count(leaf) && moved < budget; i++) {
+            if (Page.isOverflow(path.buffers[leaf], path.offsets[leaf], i)) {
+                moved += moveValue(tree, i);
+            }
+        }
+        return moved;
+    }
+
+    private boolean mayMove(int block, int blockCount) {
+        if (block + blockCount <= pageEnd) {
+            return false;
+        }
+        int to = map.find(blockCount);
+        return to >= 0 && to + blockCount <= pageEnd;
+    }
+
+    private void movePage(BTree tree, int depth) {
+        TreeWriter writer = tree.writer();
+        int old = tree.path().blocks[depth];
+        makeWritable(tree, depth);
+        if (tree.path().blocks[depth] == old) {
+            writer.replace(depth, writer.copyOf(old));
+        }
+    }
+
+    private void makeWritable(BTree tree, int depth) {
+        for (int d = 0; d <= depth; d++) {
+            tree.writer().makeWritable(d);
+        }
+        store.noteMutation();
+    }
+
+    private int moveValue(BTree tree, int index) {
+        TreePath path = tree.path();
+        int leaf = path.leaf();
+        path.guard(leaf).checkEntry(index);
+        if (destination(path.buffers[leaf], path.offsets[leaf], index) < 0
+                || !store.canReserve(path.height() + 1, path.longestBlocks())) {
+            return 0;
+        }
+        makeWritable(tree, leaf);
+        UnsafeBuffer b = path.buffers[leaf];
+        int p = path.offsets[leaf];
+        long position = destination(b, p, index); // the path may have taken the place
+        if (position >= 0) {
+            pages.beginRewrite(path.blocks[leaf]);
+            if (Page.isExtent(b, p, index)) {
+                moveExtent(b, p, index, position);
+            } else {
+                moveRun(b, p, index);
+            }
+        }
+        return 1 + ValueReference.length(b, p, index) / tree.writer().pageBytes();
+    }
+
+    /** The position to which a value outside its leaf should move, or -1. */
+    private long destination(UnsafeBuffer b, int p, int index) {
+        int ref = ValueReference.offset(b, p, index);
+        int length = b.getInt(ref + RUN_LENGTH);
+        if (!Page.isExtent(b, p, index)) {
+            int blockCount = store.blocksFor(length);
+            return mayMove(b.getInt(ref + RUN_BLOCK), blockCount)
+                    ? (long) map.find(blockCount) * pages.blockBytes()
+                    : -1;
+        }
+        // Any lower region will do: where the holes are too small, the values need more regions than planned.
+        int region = (int) (ValueReference.extentPosition(b, ref, pages.blockBytes()) / regionBytes);
+        if (region < valueEndRegion) {
+            return -1;
+        }
+        long hole = values.findHole(length);
+        boolean isLower = hole >= 0 && hole / regionBytes < region;
+        long free = values.findRegion(firstSpareRegion, isLower ? (int) (hole / regionBytes) : region);
+        return free < 0 && isLower ? hole : free;
+    }
+
+    private void moveExtent(UnsafeBuffer b, int p, int index, long position) {
+        ValueReference.read(pages, b, p, index, value);
+        store.writeExtent(position, value.buffer(), value.offset(), value.length());
+        ValueReference.free(store, b, p, index);
+        ValueReference.pointAtExtent(
+                b, ValueReference.offset(b, p, index), position, pages.blockBytes(), store.epoch());
+    }
+
+    private void moveRun(UnsafeBuffer b, int p, int index) {
+        ValueReference.read(pages, b, p, index, value);
+        int to = store.allocate(store.blocksFor(value.length()));
+        pages.writeRun(to, value.buffer(), value.offset(), value.length());
+        ValueReference.free(store, b, p, index);
+        int ref = ValueReference.offset(b, p, index);
+        b.putInt(ref + RUN_BLOCK, to);
+        b.putLong(ref + RUN_EPOCH, store.epoch());
+    }
+}

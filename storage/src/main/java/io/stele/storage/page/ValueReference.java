@@ -1,0 +1,102 @@
+package io.stele.storage.page;
+
+import static io.stele.storage.page.PageDescriptor.EXTENT_SUMMARY;
+import static io.stele.storage.page.PageDescriptor.EXTENT_UNIT;
+import static io.stele.storage.page.PageDescriptor.LEAF_SLOT_BYTES;
+import static io.stele.storage.page.PageDescriptor.RUN_BLOCK;
+import static io.stele.storage.page.PageDescriptor.RUN_CRC;
+import static io.stele.storage.page.PageDescriptor.RUN_EPOCH;
+import static io.stele.storage.page.PageDescriptor.RUN_LENGTH;
+import static io.stele.storage.page.PageDescriptor.UNITS_PER_BLOCK;
+
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** The value of a verified leaf entry: in the leaf itself, or in the overflow run or extent that it refers to. */
+final class ValueReference {
+    private ValueReference() {}
+
+    /** The offset of the entry's value, or of its reference. */
+    static int offset(UnsafeBuffer b, int p, int index) {
+        return Page.value(b, Page.entry(b, p, LEAF_SLOT_BYTES, index));
+    }
+
+    /** The value's length, wherever it is. */
+    static int length(UnsafeBuffer b, int p, int index) {
+        return Page.isOverflow(b, p, index)
+                ? b.getInt(offset(b, p, index) + RUN_LENGTH)
+                : Page.valueLength(b, Page.entry(b, p, LEAF_SLOT_BYTES, index));
+    }
+
+    static long extentPosition(UnsafeBuffer b, int ref, int blockBytes) {
+        long unit = (long) b.getInt(ref + RUN_BLOCK) * UNITS_PER_BLOCK + b.getByte(ref + EXTENT_UNIT);
+        return unit * (blockBytes / UNITS_PER_BLOCK);
+    }
+
+    static void pointAtExtent(UnsafeBuffer b, int ref, long position, int blockBytes, long epoch) {
+        b.putInt(ref + RUN_BLOCK, (int) (position / blockBytes));
+        b.putByte(ref + EXTENT_UNIT, (byte) (position % blockBytes / (blockBytes / UNITS_PER_BLOCK)));
+        b.putLong(ref + RUN_EPOCH, epoch);
+    }
+
+    /** Points at the value, verified. */
+    static Slice read(Pages pages, UnsafeBuffer b, int p, int index, Slice into) {
+        int entry = Page.entry(b, p, LEAF_SLOT_BYTES, index);
+        int ref = Page.value(b, entry);
+        if (!Page.isOverflow(b, p, index)) {
+            return into.wrap(b, ref, Page.valueLength(b, entry));
+        }
+        int length = b.getInt(ref + RUN_LENGTH);
+        int crc = b.getInt(ref + RUN_CRC);
+        if (Page.isExtent(b, p, index)) {
+            return pages.readExtent(extentPosition(b, ref, pages.blockBytes()), length, crc, false, into);
+        }
+        int block = b.getInt(ref + RUN_BLOCK);
+        pages.checkRun(block, length, crc);
+        return into.wrap(pages.runBuffer(block, length), pages.offset(block), length);
+    }
+
+    /** Points at the value's summary, without reading the value; false if it has none. */
+    static boolean readSummary(UnsafeBuffer b, int p, int index, Slice into) {
+        int entry = Page.entry(b, p, LEAF_SLOT_BYTES, index);
+        boolean exists = Page.isExtent(b, p, index) && Page.valueLength(b, entry) > EXTENT_SUMMARY;
+        if (exists) {
+            into.wrap(b, Page.value(b, entry) + EXTENT_SUMMARY, Page.valueLength(b, entry) - EXTENT_SUMMARY);
+        }
+        return exists;
+    }
+
+    /** Verifies a value outside its leaf that may have left the page cache, so that a read error counts as damage. */
+    static void scrub(Pages pages, UnsafeBuffer b, int p, int index, Slice scratch) {
+        int ref = offset(b, p, index);
+        int length = b.getInt(ref + RUN_LENGTH);
+        int crc = b.getInt(ref + RUN_CRC);
+        if (Page.isExtent(b, p, index)) {
+            pages.readExtent(extentPosition(b, ref, pages.blockBytes()), length, crc, true, scratch);
+        } else {
+            pages.verifyRun(b.getInt(ref + RUN_BLOCK), length, crc);
+        }
+    }
+
+    /** Starts reading a value outside its leaf from the disk. */
+    static void prefetch(Pages pages, UnsafeBuffer b, int p, int index) {
+        if (Page.isOverflow(b, p, index)) {
+            int ref = offset(b, p, index);
+            pages.prefetch(b.getInt(ref + RUN_BLOCK), b.getInt(ref + RUN_LENGTH) + pages.blockBytes());
+        }
+    }
+
+    /** Frees the value's space outside its leaf, if it has any. */
+    static void free(PageStore store, UnsafeBuffer b, int p, int index) {
+        if (!Page.isOverflow(b, p, index)) {
+            return;
+        }
+        int ref = offset(b, p, index);
+        int length = b.getInt(ref + RUN_LENGTH);
+        long bornEpoch = b.getLong(ref + RUN_EPOCH);
+        if (Page.isExtent(b, p, index)) {
+            store.values().free(extentPosition(b, ref, store.pages().blockBytes()), length, bornEpoch);
+        } else {
+            store.free(b.getInt(ref + RUN_BLOCK), store.blocksFor(length), bornEpoch);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.stele.storage.page;
+
+import static io.stele.storage.page.PageDescriptor.UNITS_PER_BLOCK;
+
+import io.stele.storage.file.StorageException;
+import java.nio.ByteBuffer;
+import org.agrona.BitUtil;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Writes extents by position, neighbours in one system call. Node thread. Until the buffer is flushed, the node reads
+ * these values from it; the store flushes it before a state is frozen.
+ *
+ * <p>A store through the mapping would cost a page fault for each block, and would read a block that is not cached
+ * only to overwrite it.
+ */
+final class ValueWriter {
+    private static final int BUFFER_BYTES_MAX = 128 * 1024;
+
+    private final PageFile file;
+    private final ValueSpace space;
+    private final int blockBytes;
+    private final int capacity;
+    private ByteBuffer bytes;
+    private UnsafeBuffer buffer;
+    /** The file position of the buffer's first byte; a multiple of the block. */
+    private long base;
+    /** The part of the buffer that waits to be written. */
+    private int begin;
+
+    private int end;
+
+    ValueWriter(PageFile file, ValueSpace space) {
+        this.file = file;
+        this.space = space;
+        blockBytes = file.meta().blockBytes;
+        capacity = Math.max(2 * blockBytes, Math.min(BUFFER_BYTES_MAX, file.meta().regionBytes / 32));
+    }
+
+    /** Afterwards the value is either in the buffer or in the file, as a whole. */
+    void write(long position, DirectBuffer source, int offset, int length) {
+        if (buffer == null) {
+            bytes = ByteBuffer.allocateDirect(capacity);
+            buffer = new UnsafeBuffer(bytes);
+        }
+        if (source == buffer) { // a value that is being moved, and that the buffer is about to overwrite
+            write(
+                    position,
+                    new UnsafeBuffer(new Slice().wrap(source, offset, length).toByteArray()),
+                    0,
+                    length);
+            return;
+        }
+        if (position != base + end || length > capacity - end || position % file.meta().regionBytes == 0) {
+            flush();
+        }
+        if (begin == end) {
+            moveTo(position);
+        }
+        int done = 0;
+        while (length - done > capacity - end) {
+            int count = capacity - end;
+            append(source, offset + done, count);
+            done += count;
+            flush();
+            moveTo(position + done);
+        }
+        append(source, offset + done, length - done);
+        int unitEnd = BitUtil.align(end, blockBytes / UNITS_PER_BLOCK);
+        buffer.setMemory(end, unitEnd - end, (byte) 0);
+        end = unitEnd;
+        if (done > 0) {
+            flush();
+        }
+    }
+
+    /** Points at the extent if it has not been written yet. */
+    boolean read(long position, int length, Slice into) {
+        boolean isBuffered = position >= base + begin && position < base + end;
+        if (isBuffered) {
+            into.wrap(buffer, (int) (position - base), length);
+        }
+        return isBuffered;
+    }
+
+    /** Forgets what waits to be written into this range, where nothing is needed any more. */
+    void discard(long position, int length) {
+        if (base >= position && base < position + length) {
+            begin = end;
+        }
+    }
+
+    /** A failure leaves the buffer as it was. */
+    void flush() {
+        if (begin == end) {
+            return;
+        }
+        int blockEnd = BitUtil.align(end, blockBytes);
+        int limit = end;
+        // The kernel reads a block that is only partly written, unless it is cached.
+        if (blockEnd > end && space.isFree(base + end, blockEnd - end)) {
+            buffer.setMemory(end, blockEnd - end, (byte) 0);
+            limit = blockEnd;
+        }
+        try {
+            file.write(base + begin, bytes.limit(limit).position(begin));
+        } catch (StorageException e) {
+            throw e.kind() == StorageException.Kind.IO && !file.isReadableAt(base, blockEnd) ? unreadable(e) : e;
+        } finally {
+            bytes.clear();
+        }
+        begin = end;
+    }
+
+    /** An unreadable block that is shared with other values is damage, which another member can repair. */
+    private StorageException unreadable(StorageException cause) {
+        return new StorageException(
+                StorageException.Kind.CORRUPT,
+                "values at position " + base + " of file '" + file.name() + "' cannot be read from the disk",
+                cause);
+    }
+
+    private void moveTo(long position) {
+        base = position & -blockBytes;
+        begin = (int) (position - base);
+        end = begin;
+    }
+
+    private void append(DirectBuffer source, int offset, int length) {
+        buffer.putBytes(end, source, offset, length);
+        end += length;
+    }
+}
