@@ -3,6 +3,7 @@ package io.stele.server.machine;
 import io.stele.index.KeyIndex;
 import io.stele.index.KeyRecord;
 import io.stele.server.machine.auth.AuthTable;
+import io.stele.server.machine.kv.CompactedVersions;
 import io.stele.server.machine.kv.KeySpace;
 import io.stele.server.machine.kv.VersionChain;
 import io.stele.server.machine.record.Bytes;
@@ -51,6 +52,7 @@ public final class StateCheck {
         check.checkKeys();
         check.checkGraves();
         check.checkRevisions();
+        check.checkCompacted();
         check.checkLeases();
         check.checkSessions();
         check.checkAuth();
@@ -145,7 +147,8 @@ public final class StateCheck {
             if (previousMain == 0) {
                 break;
             }
-            if (!space.hasContent(previousMain, previousSub, content)) {
+            if (space.compacted.contains(previousMain, previousSub)
+                    || !space.hasContent(previousMain, previousSub, content)) {
                 long compacted = machine.compactRevision();
                 boolean mayBeGone = main <= compacted || (previousTombstone && previousMain < compacted);
                 expect(mayBeGone, "version before " + main + "." + sub + " is missing", key);
@@ -185,7 +188,21 @@ public final class StateCheck {
                     "revision is newer than the newest",
                     key);
         }
+        count -= space.compacted.count();
         expect(count == linked, count + " revisions, " + linked + " of them versions of a key", null);
+    }
+
+    private void checkCompacted() {
+        Cursor cursor = machine.store().tree(TreeIds.COMPACTED).cursor();
+        long bytes = 0;
+        for (boolean on = cursor.first(); on; on = cursor.next()) {
+            Slice key = cursor.key();
+            bytes += CompactedVersions.bytesOf(cursor.value());
+            boolean isOld = RevisionDescriptor.main(key.buffer(), key.offset()) < machine.compactRevision();
+            expect(isOld && cursor.counted(), "version is wrongly listed as compacted", key);
+            expect(space.revisions.get(key.buffer(), key.offset(), key.length(), null), "listed version is gone", key);
+        }
+        expect(bytes == machine.compactedBytes(), "compacted versions take other bytes than counted", null);
     }
 
     private void checkLeases() {
@@ -281,6 +298,7 @@ public final class StateCheck {
     private boolean contentExists(long main, int sub, Slice place) {
         try {
             space.content(main, sub, content);
+            expect(!space.compacted.contains(main, sub), "newest version is listed as compacted", place);
             return true;
         } catch (IllegalStateException ex) {
             expect(false, ex.getMessage(), place);

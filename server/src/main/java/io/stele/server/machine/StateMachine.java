@@ -32,6 +32,7 @@ import io.stele.server.machine.kv.ReplyEncoder;
 import io.stele.server.machine.kv.SlicedRead;
 import io.stele.server.machine.kv.SortRoom;
 import io.stele.server.machine.kv.Txn;
+import io.stele.server.machine.kv.VersionSummary;
 import io.stele.server.machine.lease.LeaseObserver;
 import io.stele.server.machine.lease.LeaseOperations;
 import io.stele.server.machine.record.KeyDescriptor;
@@ -127,6 +128,7 @@ public final class StateMachine {
         this.limits = limits;
         stamp = new Stamp(store.stamp());
         stamp.requireLevelAtMost(limits.featureLevelMax());
+        useFormatOf(stamp.featureLevel(), store);
         digest.load(stamp.digestLow(), stamp.digestHigh());
         leases = new LeaseTable(store, stamp, digest);
         members = new MemberTable(store);
@@ -156,6 +158,13 @@ public final class StateMachine {
     /** The feature level of the state in a store; throws UnsupportedVersionException if this build cannot read it. */
     public static int featureLevel(PageStore state) {
         return new Stamp(state.stamp()).featureLevel();
+    }
+
+    /** Has a store write the newest page format that a state of this feature level may use. */
+    public static void useFormatOf(int featureLevel, PageStore store) {
+        if (featureLevel >= FeatureLevel.VALUE_EXTENTS) {
+            VersionSummary.useExtents(store);
+        }
     }
 
     /** The cluster's feature level as of the applied index. */
@@ -201,7 +210,7 @@ public final class StateMachine {
         return stamp.compactRevision();
     }
 
-    /** Whether what a compaction at this revision gave up has been removed. */
+    /** Whether what a physical compaction at this revision gave up has been removed. */
     public boolean isPhysicallyCompacted(long revision) {
         return compactor.isSwept(revision);
     }
@@ -413,7 +422,27 @@ public final class StateMachine {
 
     /** Removes some compacted versions. Returns the work done, 0 when there is none. */
     public int doBackgroundWork(int budget) {
-        return compactor.sweep(budget, oldestScanRevision());
+        return doBackgroundWork(budget, false);
+    }
+
+    /** Likewise; while space is short, no compacted version is left for later. */
+    public int doBackgroundWork(int budget, boolean isSpaceShort) {
+        return compactor.sweep(budget, oldestScanRevision(), isSpaceShort);
+    }
+
+    /** Has the background work remove all compacted versions from this member, as a physical compaction does. */
+    public void purgeCompacted() {
+        compactor.purge();
+    }
+
+    /** Bytes of the compacted versions that wait until their leaves are worth copying. */
+    public long compactedBytes() {
+        return stamp.compactedBytes();
+    }
+
+    /** Bytes of the versions that were added since this state was opened. */
+    public long appendedBytes() {
+        return space.appendedBytes();
     }
 
     /** Whether versions that a compaction gave up wait to be removed, and may be. */
@@ -540,6 +569,7 @@ public final class StateMachine {
         FeatureLevelRequestDecoder request = new FeatureLevelRequestDecoder()
                 .wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
         stamp.featureLevel(Math.max(featureLevel(), request.level()));
+        useFormatOf(featureLevel(), store);
     }
 
     private void refuse(ApiError error, ReplyEncoder reply) {
@@ -577,7 +607,12 @@ public final class StateMachine {
         ApiError error = compactor.compact(compact.revision());
         if (error != null) {
             fail(error, compact.correlationId(), reply);
-        } else if (reply != null) {
+            return;
+        }
+        if (compact.flags().physical()) {
+            compactor.purge();
+        }
+        if (reply != null) {
             reply.compact(compact.correlationId(), space.revision());
         }
     }

@@ -62,6 +62,9 @@ class DifferentialTest {
         ReferenceModel model = new ReferenceModel();
         List<Request> sinceCheckpoint = new ArrayList<>();
         try (MachineFixture fixture = new MachineFixture(limits, indexes)) {
+            if (seed % 4 != 0) {
+                fixture.withExtents();
+            }
             for (int i = 0; i < requests; i++) {
                 Request request = generator.next(model.revision());
                 long before = fixture.machine().appliedIndex();

@@ -118,6 +118,13 @@ public final class MachineFixture implements AutoCloseable {
         return this;
     }
 
+    /** Raises the feature level to that of value extents and lazy sweeps. */
+    public MachineFixture withExtents() {
+        admin(AuthRequests.level(FeatureLevel.VALUE_EXTENTS));
+        checkpoint();
+        return this;
+    }
+
     void applyUnheard(Request request) {
         int length = requests.encode(request, ++correlationId);
         machine.apply(machine.appliedIndex() + 1, TERM, StateMachine.COMMAND, requests.buffer(), 0, length, null);

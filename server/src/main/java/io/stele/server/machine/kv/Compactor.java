@@ -1,6 +1,7 @@
 package io.stele.server.machine.kv;
 
 import io.stele.index.KeyRecord;
+import io.stele.server.machine.FeatureLevel;
 import io.stele.server.machine.record.GraveDescriptor;
 import io.stele.server.machine.record.KeyBatch;
 import io.stele.server.machine.record.RevisionDescriptor;
@@ -19,11 +20,14 @@ import org.agrona.concurrent.UnsafeBuffer;
  * before the target. All that is exactly at the target stays, even what was superseded within it, because a watch may
  * begin there; so the next sweep starts there again. The place is in the stamp, so a sweep goes on after a restart;
  * doing a part of it twice is harmless.
+ *
+ * <p>From feature level 3 on, a version that goes may stay among the {@link CompactedVersions} for a while. A purge
+ * removes all of those after the sweep, in order, so that each leaf is copied once.
  */
 public final class Compactor {
     private static final int BATCH_MAX = 128;
 
-    /** A sweep verifies and hashes the values that it meets, and ends early after so many bytes of them. */
+    /** A sweep verifies and hashes the values that have no summary, and ends early after so many bytes of them. */
     private static final long SWEEP_BYTES_MAX = 4 * 1024 * 1024;
 
     private final KeySpace space;
@@ -37,11 +41,15 @@ public final class Compactor {
     private final boolean[] batchTombstone = new boolean[BATCH_MAX];
     private final long[] batchPreviousMain = new long[BATCH_MAX];
     private final int[] batchPreviousSub = new int[BATCH_MAX];
+    private final boolean[] batchPreviousTombstone = new boolean[BATCH_MAX];
     private final Slice graveValue = new Slice();
     private final KeyRecord grave = new KeyRecord();
     private final UnsafeBuffer revisionKey = KeySpace.scratch(RevisionDescriptor.KEY_LENGTH);
 
     private long bytesLeft;
+    private boolean mayList;
+    /** Listed versions that the current sweep has removed. */
+    private int purgedCount;
 
     public Compactor(KeySpace space, Stamp stamp) {
         this.space = space;
@@ -62,31 +70,64 @@ public final class Compactor {
         return null;
     }
 
+    /** Has the sweep remove all compacted versions, those of the last compaction included. */
+    public void purge() {
+        if (stamp.featureLevel() >= FeatureLevel.VALUE_EXTENTS && stamp.compactRevision() > 0) {
+            stamp.purgeRevision(stamp.compactRevision());
+        }
+    }
+
     public RecentCompactions recent() {
         return recent;
     }
 
-    /** Whether the versions that a compaction at this revision gave up are gone. */
+    /** Whether the sweep has passed a compaction at this revision, and no purge is left to do. */
     public boolean isSwept(long revision) {
+        return hasPassed(revision) && (stamp.purgeRevision() == 0 || space.compacted.count() == 0);
+    }
+
+    private boolean hasPassed(long revision) {
         return stamp.sweptTarget() >= revision && stamp.sweptMain() > stamp.sweptTarget();
     }
 
     /** Whether {@link #sweep} would look at anything. */
     public boolean hasWork(long holdRevision) {
         long target = Math.min(stamp.compactRevision(), holdRevision);
-        return target > stamp.sweptTarget() || stamp.sweptMain() <= stamp.sweptTarget();
+        return target > stamp.sweptTarget() || stamp.sweptMain() <= stamp.sweptTarget() || isPurgeDue();
+    }
+
+    private boolean isPurgeDue() {
+        return stamp.purgeRevision() != 0 && hasPassed(stamp.purgeRevision());
     }
 
     /**
-     * Looks at {@code budget} versions at most, removing what may go without changing what is readable at {@code
+     * Looks at about {@code budget} versions, removing what may go without changing what is readable at {@code
      * holdRevision} or after. Returns how many it looked at.
+     *
+     * @param isSpaceShort whether to remove every compacted version at once, and no more than the budget
      */
-    public int sweep(int budget, long holdRevision) {
+    public int sweep(int budget, long holdRevision, boolean isSpaceShort) {
+        if (isSpaceShort && space.compacted.count() > 0) {
+            return space.compacted.purge(budget);
+        }
+        mayList = !isSpaceShort && stamp.featureLevel() >= FeatureLevel.VALUE_EXTENTS;
+        int done = walk(budget, holdRevision);
+        if (done < budget && isPurgeDue()) {
+            done += space.compacted.purge(budget - done);
+            if (space.compacted.count() == 0) {
+                stamp.purgeRevision(0);
+            }
+        }
+        return done;
+    }
+
+    private int walk(int budget, long holdRevision) {
         retarget(Math.min(stamp.compactRevision(), holdRevision));
         long target = stamp.sweptTarget();
         int done = 0;
         bytesLeft = SWEEP_BYTES_MAX;
-        while (done < budget && bytesLeft > 0 && stamp.sweptMain() <= target) {
+        purgedCount = 0;
+        while (done + purgedCount < budget && bytesLeft > 0 && stamp.sweptMain() <= target) {
             int collected = collect(target, Math.min(BATCH_MAX, budget - done));
             int count = 0;
             for (; count < collected && (count == 0 || bytesLeft > 0); count++) {
@@ -103,7 +144,7 @@ public final class Compactor {
             }
             done += count;
         }
-        return done;
+        return done + purgedCount;
     }
 
     private void retarget(long target) {
@@ -128,17 +169,16 @@ public final class Compactor {
             if (main > target) {
                 break;
             }
-            Slice value = revisionCursor.value();
-            content.slice.wrap(value.buffer(), value.offset(), value.length());
-            content.wrap();
+            VersionSummary.header(revisionCursor, content);
             batchMain[count] = main;
             batchSub[count] = RevisionDescriptor.sub(key.buffer(), key.offset());
             batchTombstone[count] = content.isTombstone();
             batchPreviousMain[count] = content.previousMain();
             batchPreviousSub[count] = content.previousSub();
+            batchPreviousTombstone[count] = content.isPreviousTombstone();
             batch.add(content.buffer(), content.keyOffset(), content.keyLength());
             count++;
-            bytes += value.length();
+            bytes += content.slice.length();
             on = revisionCursor.next();
         }
         bytesLeft -= bytes;
@@ -148,12 +188,12 @@ public final class Compactor {
     /** It may have gone before: in a sweep that was cut short, or as a tombstone. */
     private void removeOlder(int i, long target) {
         if (batchPreviousMain[i] != 0 && batchPreviousMain[i] < target) {
-            removeRevision(batchPreviousMain[i], batchPreviousSub[i], batchMain[i]);
+            removeRevision(batchPreviousMain[i], batchPreviousSub[i], batchPreviousTombstone[i], batchMain[i]);
         }
     }
 
     private void removeTombstone(int i) {
-        removeRevision(batchMain[i], batchSub[i], batchMain[i]);
+        removeRevision(batchMain[i], batchSub[i], true, batchMain[i]);
         if (space.graves.get(batch.buffer(), batch.offset(i), batch.length(i), graveValue)) {
             GraveDescriptor.decode(graveValue, grave);
             // A key may have been created and deleted again since: then its grave is that of a later deletion.
@@ -163,14 +203,15 @@ public final class Compactor {
         }
     }
 
-    private void removeRevision(long main, int sub, long successorMain) {
+    private void removeRevision(long main, int sub, boolean isTombstone, long successorMain) {
         RevisionDescriptor.encodeKey(revisionKey, 0, main, sub);
-        if (space.hasContent(main, sub, content)) {
-            long hash = HistoryHash.hash(main, sub, content);
-            boolean isTombstone = content.isTombstone();
-            bytesLeft -= content.valueLength();
-            space.revisions.remove(revisionKey, 0, RevisionDescriptor.KEY_LENGTH); // may fail on a full disk
-            recent.onRemoved(main, isTombstone ? main : successorMain, hash);
+        if (space.compacted.contains(main, sub)
+                || !space.revisions.get(revisionKey, 0, RevisionDescriptor.KEY_LENGTH, null)) {
+            return;
         }
+        long hash = VersionSummary.foundHash(space.revisions, main, sub, content);
+        bytesLeft -= content.slice.length();
+        purgedCount += space.compacted.discardFound(main, sub, mayList); // may fail on a full disk
+        recent.onRemoved(main, isTombstone ? main : successorMain, hash);
     }
 }

@@ -23,10 +23,12 @@ public final class HistoryHash implements AutoCloseable {
     private final ReadView view;
     private final Cursor cursor;
     private final Cursor older;
+    private final Cursor compacted;
     private final RevisionView version = new RevisionView();
     private final UnsafeBuffer revisionKey = KeySpace.scratch(RevisionDescriptor.KEY_LENGTH);
     private final long compactRevision;
     private final long sweptBefore;
+    private final long sweptTarget;
     private final long hashRevision;
     private boolean onVersion;
     private long sum;
@@ -49,9 +51,11 @@ public final class HistoryHash implements AutoCloseable {
         compactRevision = before == null ? stamp.compactRevision() : before.previousRevision();
         sum = before == null ? 0 : before.removedSum();
         sweptBefore = Math.min(stamp.sweptMain(), stamp.sweptTarget()); // what is at the target has stayed
+        sweptTarget = stamp.sweptTarget();
         hashRevision = revision;
         cursor = view.cursor(TreeIds.REVISIONS);
         older = view.cursor(TreeIds.REVISIONS);
+        compacted = view.cursor(TreeIds.COMPACTED);
         onVersion = cursor.first();
     }
 
@@ -74,7 +78,12 @@ public final class HistoryHash implements AutoCloseable {
                 break;
             }
             int sub = RevisionDescriptor.sub(key.buffer(), key.offset());
-            left -= RevisionDescriptor.KEY_LENGTH + wrap(cursor);
+            left -= RevisionDescriptor.KEY_LENGTH;
+            if (main <= sweptTarget && moveTo(compacted, main, sub)) {
+                onVersion = cursor.next();
+                continue;
+            }
+            left -= wrap(cursor);
             if (!version.isTombstone() || main >= compactRevision) {
                 sum += hash(main, sub, version);
             }
@@ -88,13 +97,7 @@ public final class HistoryHash implements AutoCloseable {
 
     /** Takes back the version that another one has superseded before the compact revision, if it is still there. */
     private int withoutOlder(long main, int sub) {
-        RevisionDescriptor.encodeKey(revisionKey, 0, main, sub);
-        if (main == 0 || !older.seek(revisionKey, 0, RevisionDescriptor.KEY_LENGTH)) {
-            return 0;
-        }
-        Slice found = older.key();
-        if (RevisionDescriptor.main(found.buffer(), found.offset()) != main
-                || RevisionDescriptor.sub(found.buffer(), found.offset()) != sub) {
+        if (main == 0 || !moveTo(older, main, sub) || moveTo(compacted, main, sub)) {
             return 0;
         }
         int length = wrap(older);
@@ -102,6 +105,17 @@ public final class HistoryHash implements AutoCloseable {
             sum -= hash(main, sub, version);
         }
         return length;
+    }
+
+    /** Whether the cursor's tree has this version. */
+    private boolean moveTo(Cursor tree, long main, int sub) {
+        RevisionDescriptor.encodeKey(revisionKey, 0, main, sub);
+        if (!tree.seek(revisionKey, 0, RevisionDescriptor.KEY_LENGTH)) {
+            return false;
+        }
+        Slice found = tree.key();
+        return RevisionDescriptor.main(found.buffer(), found.offset()) == main
+                && RevisionDescriptor.sub(found.buffer(), found.offset()) == sub;
     }
 
     private int wrap(Cursor at) {

@@ -39,6 +39,7 @@ public final class KeySpace {
     public final BTree keys;
     public final BTree graves;
     public final BTree revisions;
+    public final CompactedVersions compacted;
     public final Prefetcher prefetcher;
 
     private final PageStore store;
@@ -61,6 +62,7 @@ public final class KeySpace {
 
     private long revision;
     private int changes;
+    private long appendedBytes;
     private ChangeListener listener = ChangeListener.NONE;
     private final RevisionView change = new RevisionView();
     private KeyObserver observer;
@@ -70,6 +72,7 @@ public final class KeySpace {
         keys = store.tree(TreeIds.KEYS);
         graves = store.tree(TreeIds.GRAVES);
         revisions = store.tree(TreeIds.REVISIONS);
+        compacted = new CompactedVersions(store, stamp);
         prefetcher = new Prefetcher(store, this);
         chain = new VersionChain(revisions, stamp);
         this.index = index;
@@ -92,6 +95,11 @@ public final class KeySpace {
 
     public long compactRevision() {
         return stamp.compactRevision();
+    }
+
+    /** Bytes of the versions that were added since this state was opened. */
+    public long appendedBytes() {
+        return appendedBytes;
     }
 
     public KeyIndex index() {
@@ -343,6 +351,7 @@ public final class KeySpace {
         boolean inserted = revisions.put(
                 revisionKeyScratch, 0, RevisionDescriptor.KEY_LENGTH, revisionScratch, 0, contentLength, false);
         assert inserted : "a revision is written once";
+        appendedBytes += contentLength;
         change.slice.wrap(revisionScratch, 0, contentLength);
         observer.onChange(next.modRevision, change.wrap());
         listener.onChange(next.modRevision, next.modSubRevision, change);

@@ -53,15 +53,27 @@ public final class Prefetcher {
     /** The values of up to {@code count} live keys of a range, from a key on. */
     void forValues(DirectBuffer from, int offset, int length, KeyRange range, int count) {
         int wanted = policy().readAhead(count);
-        boolean on = wanted > 0 && keys.seek(from, offset, length);
-        for (int i = 0; on && i < wanted; i++) {
+        if (wanted > 0) {
+            forVersions(from, offset, length, range, wanted, false);
+            forVersions(from, offset, length, range, wanted, true);
+        }
+    }
+
+    /** First the leaves, all in parallel, and then the extents that they refer to. */
+    private void forVersions(DirectBuffer from, int offset, int length, KeyRange range, int count, boolean extents) {
+        boolean on = keys.seek(from, offset, length);
+        for (int i = 0; on && i < count; i++) {
             var key = keys.key();
             if (!range.isBeforeEnd(key.buffer(), key.offset(), key.length())) {
                 return;
             }
             KeyDescriptor.decode(keys.value(), record);
             RevisionDescriptor.encodeKey(revisionKey, 0, record.modRevision, record.modSubRevision);
-            space.revisions.prefetch(revisionKey, 0, RevisionDescriptor.KEY_LENGTH);
+            if (extents) {
+                space.revisions.prefetchValue(revisionKey, 0, RevisionDescriptor.KEY_LENGTH);
+            } else {
+                space.revisions.prefetch(revisionKey, 0, RevisionDescriptor.KEY_LENGTH);
+            }
             on = keys.next();
         }
     }

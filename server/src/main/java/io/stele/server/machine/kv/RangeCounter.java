@@ -4,7 +4,6 @@ import io.stele.server.machine.record.MachineLimits;
 import io.stele.server.machine.record.RevisionDescriptor;
 import io.stele.server.machine.record.RevisionView;
 import io.stele.storage.page.Cursor;
-import io.stele.storage.page.Slice;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -63,10 +62,7 @@ final class RangeCounter {
             if (changes == changesMax || bytes > CHANGED_BYTES_MAX) {
                 return -1;
             }
-            Slice value = revisionCursor.value();
-            bytes += value.length();
-            content.slice.wrap(value.buffer(), value.offset(), value.length());
-            content.wrap();
+            bytes += VersionSummary.header(revisionCursor, content).slice.length();
             boolean created = content.version() == 1;
             if ((created || content.isTombstone())
                     && range.contains(content.buffer(), content.keyOffset(), content.keyLength())) {

@@ -115,9 +115,9 @@ public final class VersionChain {
 
     private boolean load(long ofMain, int ofSub) {
         RevisionDescriptor.encodeKey(revisionKey, 0, ofMain, ofSub);
-        boolean found = revisions.get(revisionKey, 0, RevisionDescriptor.KEY_LENGTH, content.slice);
+        boolean found = revisions.get(revisionKey, 0, RevisionDescriptor.KEY_LENGTH, null);
         if (found) {
-            content.wrap();
+            VersionSummary.foundHeader(revisions, content);
         }
         return found;
     }

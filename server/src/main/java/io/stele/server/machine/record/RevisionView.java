@@ -16,8 +16,17 @@ public final class RevisionView {
 
     private boolean tombstone;
 
-    /** Takes up what {@link #slice} points at. */
+    /** Decodes what {@link #slice} points at. */
     public RevisionView wrap() {
+        String problem = tryWrap();
+        if (problem != null) {
+            throw new IllegalStateException(problem);
+        }
+        return this;
+    }
+
+    /** Likewise, but returns why the bytes are not a version; null if they are one. */
+    public String tryWrap() {
         DirectBuffer buffer = slice.buffer();
         int offset = slice.offset();
         flags = slice.length() < RevisionDescriptor.OPTIONAL
@@ -25,7 +34,7 @@ public final class RevisionView {
                 : buffer.getByte(offset + RevisionDescriptor.FLAGS) & 0xFF;
         headerLength = isWide() ? RevisionDescriptor.WIDE_HEADER_LENGTH : RevisionDescriptor.headerLength(flags);
         if (slice.length() < headerLength) {
-            throw new IllegalStateException("revision entry of " + slice.length() + " bytes");
+            return "revision entry of " + slice.length() + " bytes";
         }
         if (isWide()) {
             int field = buffer.getInt(offset + RevisionDescriptor.WIDE_USER_KEY_LENGTH, LITTLE_ENDIAN);
@@ -36,9 +45,9 @@ public final class RevisionView {
             tombstone = (flags & RevisionDescriptor.FLAG_TOMBSTONE) != 0;
         }
         if (keyLength > slice.length() - headerLength) {
-            throw new IllegalStateException("revision entry of " + slice.length() + " bytes, key of " + keyLength);
+            return "revision entry of " + slice.length() + " bytes, key of " + keyLength;
         }
-        return this;
+        return null;
     }
 
     private boolean isWide() {

@@ -18,9 +18,9 @@ import org.agrona.MutableDirectBuffer;
  *   | digestLow     | digestHigh    | sweptMain     | sweptSub  int | sweptTarget   | leaseCount |
  *   +---------------+---------------+---------------+---------------+---------------+------------+
  *   40              48              56              64              72              80           88
- *   | installedIndex| indexBytes    | indexDropRev  |
- *   +---------------+---------------+---------------+
- *   88              96              104             112
+ *   | installedIndex| indexBytes    | indexDropRev  | compactedBytes| purgeRevision |
+ *   +---------------+---------------+---------------+---------------+---------------+
+ *   88              96              104             112             120             128
  * </pre>
  *
  * <p>format: six bytes of magic, then the cluster's feature level plus 1, so that a release refuses newer state.
@@ -29,6 +29,9 @@ import org.agrona.MutableDirectBuffer;
  *
  * <p>indexBytes: of all keys and values in the tree of label indexes. indexDropRev: the newest revision when an index
  * was last dropped. Both are 0 at feature level 1.
+ *
+ * <p>compactedBytes: of the compacted versions that are still stored. purgeRevision: if not 0, all of those are to be
+ * removed once the sweep has passed this revision. Both are 0 below feature level 3, and differ between members.
  */
 public final class Stamp {
     /** The highest feature level whose state this build can read. */
@@ -50,6 +53,8 @@ public final class Stamp {
     private static final int INSTALLED_INDEX = 88;
     private static final int INDEX_BYTES = 96;
     private static final int INDEX_DROP_REVISION = 104;
+    private static final int COMPACTED_BYTES = 112;
+    private static final int PURGE_REVISION = 120;
 
     private static final long FIRST_REVISION = 1;
     private static final long NEVER_COMPACTED = -1;
@@ -179,6 +184,22 @@ public final class Stamp {
 
     public void indexDropRevision(long revision) {
         put(INDEX_DROP_REVISION, revision);
+    }
+
+    public long compactedBytes() {
+        return at(COMPACTED_BYTES);
+    }
+
+    public void compactedBytes(long bytes) {
+        put(COMPACTED_BYTES, bytes);
+    }
+
+    public long purgeRevision() {
+        return at(PURGE_REVISION);
+    }
+
+    public void purgeRevision(long revision) {
+        put(PURGE_REVISION, revision);
     }
 
     private long at(int offset) {

@@ -21,6 +21,8 @@ public final class TreeIds {
     public static final int AUTH = 6;
     /** Label indexes; empty at feature level 1. See {@code IndexDescriptor}. */
     public static final int INDEXES = 7;
+    /** Compacted versions that are still in {@link #REVISIONS}; empty below feature level 3. */
+    public static final int COMPACTED = 8;
 
     private TreeIds() {}
 }

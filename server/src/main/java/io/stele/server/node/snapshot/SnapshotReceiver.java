@@ -177,6 +177,9 @@ public final class SnapshotReceiver {
         phase = Phase.RECEIVING;
         try {
             incoming = exchange.openIncoming();
+            if (header.blockLength() >= SnapshotChunkDecoder.BLOCK_LENGTH) {
+                StateMachine.useFormatOf(chunk.featureLevel(), incoming);
+            }
             received = new ReceivedState(incoming);
         } catch (StorageException e) {
             refuseIfNoSpace(e, nowNs);

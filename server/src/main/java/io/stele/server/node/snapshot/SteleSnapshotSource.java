@@ -2,6 +2,7 @@ package io.stele.server.node.snapshot;
 
 import io.stele.server.machine.MachineRestore;
 import io.stele.server.machine.ReceivedState;
+import io.stele.server.machine.StateMachine;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.transport.snapshot.SnapshotDescriptor;
@@ -20,6 +21,7 @@ record SteleSnapshotSource(SnapshotReader snapshot) implements RestoreSource {
     public void load(PageStore store) {
         long found = 0;
         boolean hasState = false;
+        StateMachine.useFormatOf(snapshot.header().featureLevel(), store);
         ReceivedState received = new ReceivedState(store);
         while (snapshot.next()) {
             if (snapshot.type() == SnapshotDescriptor.ENTRIES) {

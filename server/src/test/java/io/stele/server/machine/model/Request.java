@@ -45,7 +45,11 @@ public sealed interface Request {
     record Compare(String key, String end, int target, int result, long number, String value) {}
 
     /** Gives up history. */
-    record Compact(long revision) implements Request {}
+    record Compact(long revision, boolean physical) implements Request {
+        public Compact(long revision) {
+            this(revision, false);
+        }
+    }
 
     /** Creates a lease. */
     record LeaseGrant(long id, long ttl) implements Request {}

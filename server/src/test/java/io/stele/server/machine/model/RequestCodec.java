@@ -49,7 +49,7 @@ public final class RequestCodec {
         } else if (request instanceof Request.Compact compact) {
             CompactRequestEncoder encoder = new CompactRequestEncoder().wrapAndApplyHeader(buffer, position, header);
             encoder.correlationId(correlationId).sessionId(0).sequence(0).revision(compact.revision());
-            encoder.flags().clear();
+            encoder.flags().clear().physical(compact.physical());
             position = encoder.limit();
         } else if (request instanceof Request.LeaseGrant grant) {
             LeaseGrantRequestEncoder encoder =

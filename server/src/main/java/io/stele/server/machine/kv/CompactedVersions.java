@@ -1,0 +1,111 @@
+package io.stele.server.machine.kv;
+
+import static io.stele.server.machine.record.RevisionDescriptor.KEY_LENGTH;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.stele.server.machine.record.Bytes;
+import io.stele.server.machine.record.RevisionDescriptor;
+import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.TreeIds;
+import io.stele.storage.page.BTree;
+import io.stele.storage.page.Cursor;
+import io.stele.storage.page.FoundLeaf;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.page.Slice;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Versions that compaction has given up but that are still in the tree of revisions. Removing one would copy its whole
+ * leaf, so it is only listed here until the listed versions of that leaf are worth half of the copy. Long values count
+ * with their extents, and therefore wait little or not at all.
+ *
+ * <p>A listed version counts as removed. An entry has the version's key, and as its value the bytes that the version
+ * takes, in 4 bytes, little endian. Every entry is counted.
+ */
+public final class CompactedVersions {
+    private final PageStore store;
+    private final BTree revisions;
+    private final BTree listed;
+    private final Cursor cursor;
+    private final Stamp stamp;
+    private final FoundLeaf leaf = new FoundLeaf();
+    private final UnsafeBuffer key = KeySpace.scratch(KEY_LENGTH);
+    private final UnsafeBuffer from = KeySpace.scratch(KEY_LENGTH);
+    /** A key and a zero: the first key after it. */
+    private final UnsafeBuffer to = KeySpace.scratch(KEY_LENGTH + 1);
+
+    private final UnsafeBuffer value = KeySpace.scratch(Integer.BYTES);
+
+    CompactedVersions(PageStore store, Stamp stamp) {
+        this.store = store;
+        this.stamp = stamp;
+        revisions = store.tree(TreeIds.REVISIONS);
+        listed = store.tree(TreeIds.COMPACTED);
+        cursor = listed.cursor();
+    }
+
+    public long count() {
+        return listed.entryCount();
+    }
+
+    public boolean contains(long main, int sub) {
+        RevisionDescriptor.encodeKey(key, 0, main, sub);
+        return count() > 0 && listed.get(key, 0, KEY_LENGTH, null);
+    }
+
+    /** The bytes of the version that an entry lists. */
+    public static int bytesOf(Slice entryValue) {
+        return entryValue.buffer().getInt(entryValue.offset(), LITTLE_ENDIAN);
+    }
+
+    /**
+     * Removes or lists the version that the tree of revisions has just found, and that is not listed. Returns how many
+     * other versions were removed with it.
+     */
+    int discardFound(long main, int sub, boolean mayList) {
+        if (!mayList || revisions.foundLeaf(leaf).isWritable()) {
+            revisions.removeFound();
+            return 0;
+        }
+        from.putBytes(0, leaf.firstKey().buffer(), leaf.firstKey().offset(), KEY_LENGTH);
+        to.putBytes(0, leaf.lastKey().buffer(), leaf.lastKey().offset(), KEY_LENGTH);
+        // Takes the leaf's other listed versions to be as long as this one. A longer one decides for itself.
+        long listedCount = listed.countRange(from, 0, KEY_LENGTH, to, 0, KEY_LENGTH + 1);
+        if (2 * (listedCount + 1) * leaf.entryBytes() >= leaf.usedBytes()) {
+            revisions.removeFound();
+            return remove(Integer.MAX_VALUE);
+        }
+        RevisionDescriptor.encodeKey(key, 0, main, sub);
+        value.putInt(0, leaf.entryBytes(), LITTLE_ENDIAN);
+        listed.put(key, 0, KEY_LENGTH, value, 0, Integer.BYTES, true);
+        stamp.compactedBytes(stamp.compactedBytes() + leaf.entryBytes());
+        return 0;
+    }
+
+    /** Removes the first listed versions, at most so many; returns how many. */
+    int purge(int countMax) {
+        from.setMemory(0, KEY_LENGTH, (byte) 0);
+        to.setMemory(0, KEY_LENGTH, (byte) 0xFF);
+        return remove(countMax);
+    }
+
+    private int remove(int countMax) {
+        int count = 0;
+        store.beginBatch();
+        try {
+            for (; count < countMax && cursor.seek(from, 0, KEY_LENGTH); count++) {
+                key.putBytes(0, cursor.key().buffer(), cursor.key().offset(), KEY_LENGTH);
+                if (Bytes.compare(key, 0, KEY_LENGTH, to, 0, KEY_LENGTH) > 0) {
+                    break;
+                }
+                int bytes = bytesOf(cursor.value());
+                revisions.remove(key, 0, KEY_LENGTH);
+                listed.remove(key, 0, KEY_LENGTH);
+                stamp.compactedBytes(stamp.compactedBytes() - bytes);
+            }
+        } finally {
+            store.endBatch();
+        }
+        return count;
+    }
+}
