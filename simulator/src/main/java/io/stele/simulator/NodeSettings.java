@@ -18,6 +18,8 @@ public final class NodeSettings {
 
     public int segmentBytes = 4096;
     public int spareSegments = 1;
+    public int extentLengthMax = 16 * 1024;
+    public long growthWindowNs = 1_000_000;
     public int headerCount = 256;
     public int blockBytes = 512;
     public int pageBytes = 2048;
@@ -44,6 +46,8 @@ public final class NodeSettings {
         settings.clientInFlightMax = (int) Dice.logUniform(random, 1, 64);
         settings.clientQueueBytes = Dice.logUniform(random, 256, 256 * 1024);
         settings.ballastBytes = random.nextInt(3) == 0 ? 0 : 16_384L << random.nextInt(7);
+        settings.extentLengthMax = 2048 << random.nextInt(6);
+        settings.growthWindowNs = Dice.logUniform(random, 100_000, 2_000_000_000);
         return settings;
     }
 
@@ -53,6 +57,7 @@ public final class NodeSettings {
                         log.segmentLength(segmentBytes).headerCount(headerCount).spareSegmentMax(spareSegments))
                 .pages(this::pages)
                 .checkpointBytes(checkpointBytes)
+                .growthWindowNs(growthWindowNs)
                 .reserveBytes(reserveBytes)
                 .ballastBytes(ballastBytes)
                 .forcesForLoneWriter(forcesForLoneWriter);
@@ -62,7 +67,7 @@ public final class NodeSettings {
         for (int tree = 0; tree < PageStoreContext.TREE_COUNT; tree++) {
             pages.pageBytes(tree, tree == 1 ? valuePageBytes : pageBytes);
         }
-        return pages.blockBytes(blockBytes).regionBytes(pageRegionBytes);
+        return pages.blockBytes(blockBytes).regionBytes(pageRegionBytes).extentLengthMax(extentLengthMax);
     }
 
     private static ServerConfig config() {

@@ -4,6 +4,7 @@ import io.stele.consensus.Raft;
 import io.stele.consensus.membership.Membership;
 import io.stele.server.machine.StateMachine;
 import io.stele.server.machine.record.MemberRecord;
+import io.stele.server.node.agent.BackgroundBudget;
 import io.stele.server.node.agent.CheckpointAgent;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.agent.SpaceAgent;
@@ -15,6 +16,7 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.PeerRegistry;
 import io.stele.server.node.request.RequestPipeline;
 import io.stele.server.node.snapshot.SnapshotReceiver;
+import io.stele.server.node.state.BackgroundWork;
 import io.stele.server.node.state.MemberLevel;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.NodeCounters;
@@ -49,6 +51,7 @@ public final class Node implements AutoCloseable {
     private final SyncAgent syncAgent;
     private final CheckpointAgent checkpointAgent;
     private final SpaceAgent spaceAgent;
+    private final BackgroundBudget backgroundBudget;
     private boolean clean;
 
     private Node(
@@ -62,7 +65,8 @@ public final class Node implements AutoCloseable {
         superblock = storage.superblock();
         wal = storage.wal();
         syncAgent = new SyncAgent(wal, context.clock);
-        checkpointAgent = new CheckpointAgent(wal, context.clock);
+        backgroundBudget = new BackgroundBudget(context.clock.nanoTime());
+        checkpointAgent = new CheckpointAgent(wal, context.clock, backgroundBudget);
         spaceAgent = new SpaceAgent(superblock, wal, storage.state().store(), storage.space());
 
         CycleTime time = new CycleTime(context.clock);
@@ -71,6 +75,7 @@ public final class Node implements AutoCloseable {
                 storage.space(),
                 checkpointAgent,
                 spaceAgent,
+                new BackgroundWork(backgroundBudget, context.clock, context.growthWindowNs),
                 context.clock,
                 superblock,
                 storage.state());
@@ -125,6 +130,10 @@ public final class Node implements AutoCloseable {
 
     public SpaceAgent spaceAgent() {
         return spaceAgent;
+    }
+
+    BackgroundBudget backgroundBudget() {
+        return backgroundBudget;
     }
 
     public NodeIdentity identity() {

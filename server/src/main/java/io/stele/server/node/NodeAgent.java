@@ -179,7 +179,11 @@ public final class NodeAgent implements Agent {
 
     private int maintain(boolean isBusy, long nowNs) {
         int workCount = checkpoints.doWork(nowNs);
-        return workCount + state.doBackgroundWork(isBusy || workCount > 0, nowNs);
+        workCount += state.doBackgroundWork(isBusy || workCount > 0, nowNs);
+        if (state.backgroundDelayNs() > 0) {
+            waker.sleepAtMost(state.backgroundDelayNs());
+        }
+        return workCount;
     }
 
     private int tick(long nowNs) {

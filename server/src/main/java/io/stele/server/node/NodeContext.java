@@ -41,6 +41,7 @@ public final class NodeContext {
     long checkpointBytes;
     long walRetainedBytes;
     long leaseCheckpointMs = TimeUnit.MINUTES.toMillis(5);
+    long growthWindowNs = TimeUnit.SECONDS.toNanos(5);
     boolean forcesForLoneWriter;
     RaftTrace trace = RaftTrace.NONE;
     long reserveBytes = -1;
@@ -148,6 +149,12 @@ public final class NodeContext {
     /** Whether the node's thread may force the log itself while one client writes alone; see {@link InlineFsync}. */
     public NodeContext forcesForLoneWriter(boolean value) {
         forcesForLoneWriter = value;
+        return this;
+    }
+
+    /** The time over which the write rate is measured, which decides whether the page file may shrink. */
+    public NodeContext growthWindowNs(long value) {
+        growthWindowNs = value;
         return this;
     }
 

@@ -83,7 +83,7 @@ public final class NodeThreads implements AutoCloseable {
         this.failStop = failStop;
         ParkingIdleStrategy syncIdle = new ParkingIdleStrategy(YIELD_NS, SLEEP_NS_MAX);
         PacedIdleStrategy checkpointIdle = new PacedIdleStrategy(
-                new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX), node.checkpointAgent()::isUrgent);
+                new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX), node.backgroundBudget());
         ParkingIdleStrategy spaceIdle = new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX);
         Wakeable syncWaker = dedicated ? Wakeable.NEVER_ASLEEP : syncIdle;
         node.wakers(nodeIdle, syncWaker, checkpointIdle, spaceIdle);

@@ -13,6 +13,7 @@ import io.stele.server.node.state.OpenState;
 import io.stele.server.node.state.StateExchange;
 import io.stele.server.node.state.StateIntegrity;
 import io.stele.storage.file.BallastedFileStore;
+import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.Wal;
@@ -37,10 +38,12 @@ import org.slf4j.LoggerFactory;
 final class StorageRecovery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StorageRecovery.class);
 
+    private static final int SPARE_SEGMENTS_MAX = 64;
     private static final long BALLAST_PAGE_BYTES = 32L * 1024 * 1024;
 
     private final NodeContext context;
     private final ServerConfig config;
+    private final DiskWrites writes = new DiskWrites();
     private final WalContext walContext;
     private BallastedFileStore files;
     private Superblock superblock;
@@ -71,8 +74,15 @@ final class StorageRecovery implements AutoCloseable {
         config = context.config;
         walContext = context.log.apply(new WalContext()
                 .segmentLength(config.walSegmentBytes())
+                .spareSegmentMax(spareSegmentMax(config))
+                .writes(writes)
                 .entryLengthMax(RaftSetup.ENTRY_BYTES_MAX)
                 .salt(context.seed));
+    }
+
+    /** As many as one checkpoint releases at most: it covers up to three intervals. */
+    private static int spareSegmentMax(ServerConfig config) {
+        return (int) Math.min(SPARE_SEGMENTS_MAX, 1 + 3 * (config.checkpointBytes() / config.walSegmentBytes()));
     }
 
     Recovered recover() {
@@ -85,7 +95,8 @@ final class StorageRecovery implements AutoCloseable {
                 .withFeatureLevelMax(context.featureLevel)
                 .keySeed(context.seed)
                 .clusterVersion(Version.CLUSTER));
-        exchange = new StateExchange(files, context.files, context.pages, context.index, limits);
+        exchange = new StateExchange(
+                files, context.files, pages -> context.pages.apply(pages.writes(writes)), context.index, limits);
         openLogAndState();
         superblock.saveLife(superblock.life() + 1);
         if (config.cluster().forcesNew()) {

@@ -9,8 +9,8 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 
 /**
- * Writes checkpoints beside the node's thread, one slice at a time: how much of the disk's time they take is its idle
- * strategy's to say.
+ * Writes checkpoints beside the node's thread, one range at a time. Its idle strategy rests between them as the
+ * {@link BackgroundBudget} requires.
  *
  * <p>One checkpoint is under way at a time. The node's agent hands it over with {@link #submit} and takes it back
  * when it is durable, with {@link #pollDone}.
@@ -18,13 +18,13 @@ import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 public final class CheckpointAgent implements Agent {
     private final Wal wal;
     private final NanoClock clock;
+    private final BackgroundBudget budget;
     private final Durations steps = Durations.ofDisk();
     private final OneToOneConcurrentArrayQueue<Runnable> retired = new OneToOneConcurrentArrayQueue<>(64);
     private Wakeable node = Wakeable.NEVER_ASLEEP;
     private Wakeable self = Wakeable.NEVER_ASLEEP;
     private volatile Checkpoint submitted;
     private volatile Checkpoint done;
-    private volatile boolean isUrgent;
     private volatile StorageException damage;
     private volatile PageStore incoming;
     private volatile Checkpoint incomingSubmitted;
@@ -33,7 +33,8 @@ public final class CheckpointAgent implements Agent {
 
     private StorageException incomingFailure;
 
-    public CheckpointAgent(Wal wal, NanoClock clock) {
+    public CheckpointAgent(Wal wal, NanoClock clock, BackgroundBudget budget) {
+        this.budget = budget;
         this.clock = clock;
         this.wal = wal;
     }
@@ -99,17 +100,6 @@ public final class CheckpointAgent implements Agent {
         return checkpoint == null ? 1 : checkpoint.progress();
     }
 
-    /** Node thread: whether writes may be waiting for the checkpoint, which then takes no rests. */
-    public void urgent(boolean value) {
-        if (isUrgent != value) { // called in every duty cycle, and a volatile store is not free
-            isUrgent = value;
-        }
-    }
-
-    public boolean isUrgent() {
-        return isUrgent;
-    }
-
     /** Does what is left to be given back, when no thread runs this agent any more. */
     public void finishRetired() {
         retired.drain(Runnable::run);
@@ -146,7 +136,7 @@ public final class CheckpointAgent implements Agent {
             boolean hasMore = checkpoint.step();
             steps.record(clock.nanoTime() - beganNs);
             if (hasMore) {
-                if (isUrgent) {
+                if (budget.isCheckpointUrgent()) {
                     node.wake();
                 }
                 return workCount + 1;

@@ -137,6 +137,7 @@ final class MetricsPage {
         page.gauge("stele_disk_free_bytes", "Free bytes on the data disk.", state.diskFreeBytes());
         page.counter("stele_scrub_bytes_total", "Bytes of the page file verified by the scrub.", state.scrubbedBytes());
         page.counter("stele_scrub_passes_total", "Completed scrubs of the page file.", state.scrubPassCount());
+        StorageMetrics.write(page, state.storageFigures());
     }
 
     private void requests() {

@@ -4,7 +4,6 @@ import io.stele.server.machine.StateMachine;
 import io.stele.server.machine.kv.HistoryHash;
 import io.stele.server.machine.kv.Pulse;
 import io.stele.server.machine.kv.ReplyEncoder;
-import io.stele.server.node.agent.BackgroundPace;
 import io.stele.server.node.agent.CheckpointAgent;
 import io.stele.server.node.agent.Durations;
 import io.stele.server.node.agent.SpaceAgent;
@@ -23,12 +22,6 @@ import org.slf4j.LoggerFactory;
 public final class StateStore implements StateView, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateStore.class);
 
-    /** Background steps taken at once: compacted versions, pages. */
-    private static final int BACKGROUND_STEPS = 8;
-
-    /** Removals that one step may cause: two versions, in two trees. */
-    private static final int REMOVALS_PER_STEP = 4;
-
     private final StateExchange exchange;
     private final SpaceGuard space;
     private final CheckpointAgent checkpointAgent;
@@ -36,8 +29,7 @@ public final class StateStore implements StateView, AutoCloseable {
     private final NanoClock clock;
     private final StateIntegrity integrity;
     private final DigestHistory digests = new DigestHistory();
-    private final BackgroundPace pace;
-    private final BackgroundScrub scrub;
+    private final BackgroundWork background;
     private OpenState current;
     private PageStore store;
     private StateMachine machine;
@@ -51,6 +43,7 @@ public final class StateStore implements StateView, AutoCloseable {
             SpaceGuard space,
             CheckpointAgent checkpointAgent,
             SpaceAgent spaceAgent,
+            BackgroundWork background,
             NanoClock clock,
             Superblock superblock,
             OpenState recovered) {
@@ -60,8 +53,7 @@ public final class StateStore implements StateView, AutoCloseable {
         this.spaceAgent = spaceAgent;
         this.clock = clock;
         integrity = new StateIntegrity(superblock);
-        pace = new BackgroundPace(clock.nanoTime());
-        scrub = new BackgroundScrub(clock);
+        this.background = background;
         adopt(recovered);
         durableMemberChanges = machine.members().changeCount();
     }
@@ -110,7 +102,7 @@ public final class StateStore implements StateView, AutoCloseable {
 
     @Override
     public long spaceUsed() {
-        return store.spaceUsed();
+        return store.spaceUsed() - machine.compactedBytes();
     }
 
     @Override
@@ -146,13 +138,28 @@ public final class StateStore implements StateView, AutoCloseable {
     }
 
     @Override
+    public StorageFigures storageFigures() {
+        return new StorageFigures(
+                store.writes(),
+                background.budget(),
+                machine.compactedBytes(),
+                store.spaceAwaiting(),
+                store.spaceFree(),
+                store.spaceReleased(),
+                store.spaceCut(),
+                store.isConverting(),
+                store.pageCache().isCold(),
+                clock.nanoTime());
+    }
+
+    @Override
     public long scrubbedBytes() {
-        return scrub.verifiedBytes();
+        return background.scrubbedBytes();
     }
 
     @Override
     public long scrubPassCount() {
-        return scrub.passCount();
+        return background.scrubPassCount();
     }
 
     public StateIntegrity integrity() {
@@ -200,7 +207,7 @@ public final class StateStore implements StateView, AutoCloseable {
 
     /** Whether the running checkpoint should take no rests. */
     public void hurryCheckpoint(boolean isUrgent) {
-        checkpointAgent.urgent(isUrgent);
+        background.budget().checkpointUrgent(isUrgent);
     }
 
     /** False during another checkpoint, and while a snapshot is about to be installed. */
@@ -261,21 +268,18 @@ public final class StateStore implements StateView, AutoCloseable {
             spaceAgent.wake();
         }
         if (isNodeBusy) {
-            pace.onWork(nowNs);
+            background.budget().onForegroundWork(nowNs);
         }
-        if (isFenced() || !pace.isDue(nowNs)) {
-            return pace.mustStayAwake() ? 1 : 0;
+        if (isFenced()) {
+            background.suspend();
+            return 0;
         }
-        scrub.poll(nowNs);
-        long beginNs = clock.nanoTime();
-        int budget = BACKGROUND_STEPS;
-        if (space.isExhausted()) {
-            // A removal copies pages before it frees any. If they do not fit, the next checkpoint frees some.
-            budget = store.ensureSpace(REMOVALS_PER_STEP, 0) ? 1 : 0;
-        }
-        int steps = budget == 0 ? 0 : machine.doBackgroundWork(budget) + reclaim(budget, nowNs);
-        pace.onDone(beginNs, clock.nanoTime(), steps, machine.isCompacting());
-        return steps;
+        return background.doWork(space.isExhausted(), nowNs);
+    }
+
+    /** The time after which {@link #doBackgroundWork} should be called again; 0 if it can wait for the next tick. */
+    public long backgroundDelayNs() {
+        return background.delayNs();
     }
 
     /** Writes a checkpoint on the calling thread, after the agents have stopped. */
@@ -292,17 +296,10 @@ public final class StateStore implements StateView, AutoCloseable {
         current.close();
     }
 
-    private int reclaim(int budget, long nowNs) {
-        pace.onApplied(machine.appliedIndex(), nowNs);
-        return pace.isFullSpeed(store.pageCache().isCold())
-                ? 0
-                : store.reclaim(budget);
-    }
-
     private void adopt(OpenState state) {
         current = state;
         store = state.store();
-        scrub.restart(store);
+        background.restart(state);
         machine = state.machine();
         machine.pulse(applyYield);
         digests.clear();

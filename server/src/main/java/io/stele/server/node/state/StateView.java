@@ -25,7 +25,7 @@ public interface StateView {
     /** Bytes of the page file. */
     long fileLength();
 
-    /** Bytes of the page file that hold data. */
+    /** Bytes of the page file that hold data, without compacted versions that are still stored. */
     long spaceUsed();
 
     /** Bytes that the page store can still allocate. */
@@ -50,6 +50,8 @@ public interface StateView {
 
     /** The time of each write and sync of the page file. */
     Durations commitDurations();
+
+    StorageFigures storageFigures();
 
     /** Bytes that the background scrub has verified since the start. */
     long scrubbedBytes();

@@ -1,0 +1,121 @@
+package io.stele.server.node.state;
+
+import io.stele.server.machine.StateMachine;
+import io.stele.server.node.agent.BackgroundBudget;
+import io.stele.server.node.agent.BackgroundBudget.Task;
+import io.stele.storage.page.PageStore;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
+
+/** Runs the sweep, relocation and the scrub on the node's thread, a short step at a time, within their budget. */
+public final class BackgroundWork {
+    /** Versions or pages in one step. */
+    private static final int STEP_ITEMS = 8;
+
+    /** Removals that one item may cause: two versions, in two trees. */
+    private static final int REMOVALS_PER_ITEM = 4;
+
+    /** How long the node may sleep while a task rests. */
+    private static final long RESTING_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** How often the store is asked whether there is something to relocate. */
+    private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** A store that is not written to is purged once compacted versions take a 16th of it. */
+    private static final int PURGED_SHARE = 16;
+
+    private final BackgroundBudget budget;
+    private final NanoClock clock;
+    private final long growthWindowNs;
+    private final BackgroundScrub scrub = new BackgroundScrub();
+    private PageStore store;
+    private StateMachine machine;
+    private GrowthForecast forecast;
+    private long nextPollNs;
+    private boolean isSweeping;
+    private boolean isRelocating;
+
+    /** {@code growthWindowNs}: see {@link GrowthForecast}. */
+    public BackgroundWork(BackgroundBudget budget, NanoClock clock, long growthWindowNs) {
+        this.budget = budget;
+        this.clock = clock;
+        this.growthWindowNs = growthWindowNs;
+    }
+
+    void restart(OpenState state) {
+        long nowNs = clock.nanoTime();
+        store = state.store();
+        machine = state.machine();
+        forecast = new GrowthForecast(growthWindowNs, machine.compactRevision(), nowNs);
+        store.expectGrowth(GrowthForecast.UNKNOWN);
+        scrub.restart(store, nowNs);
+        nextPollNs = nowNs;
+    }
+
+    /** Returns the work done. The scrub reports none, so that it only runs in duty cycles that happen anyway. */
+    int doWork(boolean isDiskFull, long nowNs) {
+        if (nowNs - nextPollNs >= 0) {
+            nextPollNs = nowNs + POLL_INTERVAL_NS;
+            poll(isDiskFull, nowNs);
+        }
+        if (scrub.isInPass(nowNs) && budget.allows(Task.SCRUB, nowNs)) {
+            long beginNs = clock.nanoTime();
+            scrub.step(nowNs);
+            budget.charge(Task.SCRUB, beginNs, clock.nanoTime());
+        }
+        // A removal copies pages before it frees any. If they do not fit, the next checkpoint frees some.
+        if (isDiskFull && !store.ensureSpace(REMOVALS_PER_ITEM, 0)) {
+            suspend();
+            return 0;
+        }
+        int items = isDiskFull ? 1 : STEP_ITEMS;
+        isSweeping = machine.isCompacting() || (isDiskFull && machine.compactedBytes() > 0);
+        int workCount = 0;
+        if (isSweeping && budget.allows(Task.SWEEP, nowNs)) {
+            long beginNs = clock.nanoTime();
+            workCount += machine.doBackgroundWork(items, isDiskFull);
+            budget.charge(Task.SWEEP, beginNs, clock.nanoTime());
+        }
+        if (isRelocating && budget.allows(Task.RELOCATION, nowNs)) {
+            long beginNs = clock.nanoTime();
+            int pages = store.reclaim(items);
+            budget.charge(Task.RELOCATION, beginNs, clock.nanoTime());
+            isRelocating = pages > 0;
+            workCount += pages;
+        }
+        return workCount;
+    }
+
+    /** No task can proceed, so none needs a wake-up. */
+    void suspend() {
+        isSweeping = false;
+        isRelocating = false;
+    }
+
+    /** The time after which the node should wake up to continue; 0 if it need not. */
+    long delayNs() {
+        return isSweeping || isRelocating ? RESTING_SLEEP_NS : 0;
+    }
+
+    private void poll(boolean isDiskFull, long nowNs) {
+        long growth = forecast.update(machine.appendedBytes(), machine.compactRevision(), nowNs);
+        store.expectGrowth(isDiskFull ? 0 : growth);
+        if (growth == 0 && machine.compactedBytes() * PURGED_SHARE > store.spaceUsed()) {
+            machine.purgeCompacted();
+        }
+        isRelocating = true;
+    }
+
+    public BackgroundBudget budget() {
+        return budget;
+    }
+
+    /** Bytes that the scrub has verified since the start. */
+    public long scrubbedBytes() {
+        return scrub.verifiedBytes();
+    }
+
+    public long scrubPassCount() {
+        return scrub.passCount();
+    }
+}

@@ -1,0 +1,27 @@
+package io.stele.server.node.state;
+
+import io.stele.server.node.agent.BackgroundBudget;
+import io.stele.storage.file.DiskWrites;
+
+/**
+ * What the metrics say of a member's storage.
+ *
+ * @param compactedBytes of compacted versions that are still stored
+ * @param awaitingBytes that a checkpoint or an open read view still refers to
+ * @param freeBytes in the page file
+ * @param releasedBytes that have become free for reuse since the page file was opened
+ * @param cutBytes that have been returned to the file system since then
+ * @param isConverting whether values of an older format may still have to be moved into extents
+ * @param nowNs when the figures were taken
+ */
+public record StorageFigures(
+        DiskWrites writes,
+        BackgroundBudget budget,
+        long compactedBytes,
+        long awaitingBytes,
+        long freeBytes,
+        long releasedBytes,
+        long cutBytes,
+        boolean isConverting,
+        boolean isPageCacheCold,
+        long nowNs) {}
