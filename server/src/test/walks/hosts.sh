@@ -25,6 +25,7 @@ if [[ ${STELE_ISOLATED:-} != "$$" ]]; then
 fi
 
 unset http_proxy https_proxy all_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY
+export STELE_WARM_UP_TIMEOUT=${STELE_WARM_UP_TIMEOUT:-0}
 mount -t tmpfs run /run # ip keeps the names of its namespaces there
 mount -t tmpfs shm /dev/shm
 ip link set lo up

@@ -47,6 +47,7 @@ final class SteleCluster implements AutoCloseable {
                         "--election-timeout=" + ELECTION_TIMEOUT_MS,
                         "--listen-peer-urls=http://127.0.0.1:" + ports[i],
                         "--initial-advertise-peer-urls=http://127.0.0.1:" + ports[i],
+                        "--warm-up-timeout=0",
                         "--initial-cluster=" + cluster));
             }
             starts.add(CompletableFuture.runAsync(() -> members[member] = new SteleProcess(flags)));

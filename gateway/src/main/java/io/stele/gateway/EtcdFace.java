@@ -10,6 +10,7 @@ import io.stele.transport.client.ClientFace;
 import io.stele.transport.client.FaceContext;
 import io.stele.transport.client.PortProtocol;
 import io.stele.transport.client.PortUse;
+import io.stele.transport.client.SampleClient;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -74,6 +75,11 @@ public final class EtcdFace implements ClientFace {
         threads = started;
         started.start();
         opening = warmingUp.thenApplyAsync(warm -> new Gateway(context, started), opener);
+    }
+
+    @Override
+    public List<SampleClient> sampleClients(long seed) {
+        return List.of(new GrpcSampleClient(seed));
     }
 
     @Override

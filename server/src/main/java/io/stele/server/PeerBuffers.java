@@ -84,6 +84,10 @@ final class PeerBuffers implements AutoCloseable {
                 // not there, then
             }
         }
+        return openOnDisk(dataDirectory);
+    }
+
+    static PeerBuffers openOnDisk(Path dataDirectory) {
         return new PeerBuffers(onDisk(dataDirectory), null, null);
     }
 
@@ -152,7 +156,7 @@ final class PeerBuffers implements AutoCloseable {
         }
     }
 
-    private static void deleteTree(Path tree) throws IOException {
+    static void deleteTree(Path tree) throws IOException {
         if (!Files.isDirectory(tree, NOFOLLOW_LINKS)) {
             return;
         }

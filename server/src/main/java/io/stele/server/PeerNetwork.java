@@ -44,9 +44,11 @@ final class PeerNetwork implements AutoCloseable {
     }
 
     /** The caller closes the link. */
-    AeronPeerLink openLink(PeerIdentity identity) {
+    AeronPeerLink openLink(PeerIdentity identity, boolean mayUseSharedMemory) {
         ClusterConfig cluster = config.cluster();
-        buffers = PeerBuffers.open(config.dataDirectory());
+        buffers = mayUseSharedMemory
+                ? PeerBuffers.open(config.dataDirectory())
+                : PeerBuffers.openOnDisk(config.dataDirectory());
         link = new AeronPeerLink(new PeerLinkContext()
                 .identity(identity)
                 .listen(addresses(cluster.listenPeerUrls()))

@@ -24,6 +24,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -59,6 +60,7 @@ public final class Server implements AutoCloseable {
             + " probably from a copy of the data directory; to add a member, run 'stelectl member add' and"
             + " start it with an empty --data-dir and --initial-cluster-state existing";
     private static final long READY_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long WARM_UP_POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final ServerConfig config;
     private final Node node;
@@ -68,8 +70,10 @@ public final class Server implements AutoCloseable {
     private final NettyClientLink link;
     private final PeerNetwork peers;
     private final ServerTls tls;
+    private final WarmUp warmUp;
 
     private Server(Launch launch, Node node, NodeThreads threads) {
+        warmUp = launch.warmUp;
         config = launch.config;
         this.node = node;
         this.threads = threads;
@@ -82,8 +86,39 @@ public final class Server implements AutoCloseable {
 
     /** Starts a node and returns when it serves. When it cannot, throws with one clear line and leaves nothing open. */
     public static Server launch(ServerConfig config, FailStop failStop) {
-        Launch launch = new Launch(config, failStop);
-        return launch.run();
+        return launch(config, failStop, 0);
+    }
+
+    /**
+     * Likewise, but a member with peers first warms up for at most {@code warmUpTimeoutNs}. Its client ports may still
+     * be closed when this returns: call {@link #awaitWarmUp} on the same thread.
+     */
+    public static Server launch(ServerConfig config, FailStop failStop, long warmUpTimeoutNs) {
+        return new Launch(config, failStop, warmUpTimeoutNs, false).run();
+    }
+
+    /** Starts a member of a {@link ScratchCluster}, with its client ports closed, and does not wait for a leader. */
+    static Server openScratch(ServerConfig config, FailStop failStop) {
+        return new Launch(config, failStop, 0, true).open();
+    }
+
+    /**
+     * Waits until the warm-up is over and opens the client ports; false if the member has to stop first.
+     *
+     * @throws java.io.UncheckedIOException if another process has taken a client port
+     */
+    public boolean awaitWarmUp(BooleanSupplier isStopRequested) {
+        while (!warmUp.poll()) {
+            if (isStopRequested.getAsBoolean() || isRemoved() || isClone()) {
+                return false;
+            }
+            LockSupport.parkNanos(WARM_UP_POLL_NS);
+        }
+        return true;
+    }
+
+    NettyClientLink link() {
+        return link;
     }
 
     /** Whether the file system that holds the peer buffers by default has no space left. */
@@ -143,6 +178,7 @@ public final class Server implements AutoCloseable {
     public void close() {
         removal.close();
         handOver();
+        warmUp.close();
         listeners.close();
         sendClientsAway();
         threads.close();
@@ -152,9 +188,17 @@ public final class Server implements AutoCloseable {
         LOG.info("closed data directory {}", config.dataDirectory());
     }
 
+    /** Closes everything without a leadership transfer or a checkpoint. */
+    void abandon() {
+        CloseHelper.closeAll(warmUp, listeners, removal, threads, node, peers, tls);
+    }
+
     private static final class Launch {
         private final ServerConfig config;
         private final FailStop failStop;
+        private final long warmUpTimeoutNs;
+        private final boolean isScratch;
+        private WarmUp warmUp;
         private ServerTls tls;
         private PeerNetwork peers;
         private ClientListeners listeners;
@@ -162,9 +206,11 @@ public final class Server implements AutoCloseable {
         private ParkingIdleStrategy idle;
         private volatile boolean failed;
 
-        Launch(ServerConfig config, FailStop failStop) {
+        Launch(ServerConfig config, FailStop failStop, long warmUpTimeoutNs, boolean isScratch) {
             this.config = config;
             this.failStop = failStop;
+            this.warmUpTimeoutNs = config.cluster().isListening() ? warmUpTimeoutNs : 0;
+            this.isScratch = isScratch;
         }
 
         private Node openNode(boolean dedicated) {
@@ -195,7 +241,8 @@ public final class Server implements AutoCloseable {
                     .files(files)
                     .index(this::keyIndex)
                     .clients(this::listen)
-                    .peers(peers::openLink)
+                    .peers(identity -> peers.openLink(identity, !isScratch))
+                    .ballastBytes(isScratch ? 0 : -1)
                     .joining(new ClusterInquiry(config.cluster(), config.name(), peers.dialer())::ask)
                     .forcesForLoneWriter(!dedicated) // else a core of its own waits for the log
                     .walRetainedBytes(config.cluster().isListening() ? WAL_RETAINED_BYTES : 0)
@@ -218,27 +265,36 @@ public final class Server implements AutoCloseable {
             return threads.isCurrentThreadCpuTimeSupported() ? threads::getCurrentThreadCpuTime : () -> 0;
         }
 
-        Server run() {
-            long startNs = System.nanoTime();
+        Server open() {
             boolean dedicated = config.threadingMode() == ThreadingMode.DEDICATED;
             Node node = openNode(dedicated);
-            NodeThreads threads = new NodeThreads(node, idle, dedicated, this::onFailure);
-            Server server = new Server(this, node, threads);
-            NodeStatus status = node.status();
-            while (!status.ready() && !server.isRemoved() && !status.duplicate() && !failed) {
+            warmUp = new WarmUp(config, node, warmUpTimeoutNs, link::reopenClientPorts);
+            return new Server(this, node, new NodeThreads(node, idle, dedicated, this::onFailure));
+        }
+
+        private void awaitReady(Server server) {
+            NodeStatus status;
+            do {
+                warmUp.poll();
                 LockSupport.parkNanos(READY_POLL_NS);
-                status = node.status();
-            }
+                status = server.node.status();
+            } while (!status.ready() && !server.isRemoved() && !status.duplicate() && !failed);
             if (!status.ready() || status.duplicate()) {
-                CloseHelper.closeAll(listeners, server.removal, threads, node, peers, tls);
                 throw failed
                         ? new IllegalStateException(FAILED)
                         : new NoPlaceException(status.duplicate() ? CLONE : REMOVED);
             }
+            listeners.awaitReady();
+        }
+
+        Server run() {
+            long startNs = System.nanoTime();
+            Server server = open();
+            Node node = server.node;
             try {
-                listeners.awaitReady();
+                awaitReady(server);
             } catch (RuntimeException | Error e) {
-                CloseHelper.quietCloseAll(listeners, server.removal, threads, node, peers, tls);
+                CloseHelper.close(e::addSuppressed, server::abandon);
                 throw e;
             }
             LOG.info(
@@ -283,6 +339,9 @@ public final class Server implements AutoCloseable {
             NodeSleep sleep = new NodeSleep(context, config.ioThreads(), yieldNs, sleepNsMax, peers.sockets());
             idle = sleep.idle();
             link = sleep.link();
+            if (warmUpTimeoutNs > 0 || isScratch) {
+                link.closeClientPorts(); // opening them first has shown that they are free
+            }
             listeners.start(link, identity.clusterId(), identity.memberId());
             return link;
         }

@@ -100,6 +100,7 @@ final class ClusterProcesses implements AutoCloseable {
                 "--name=m" + member,
                 "--listen-peer-urls=" + listenPeerUrl,
                 "--initial-advertise-peer-urls=" + peerUrl(member),
+                "--warm-up-timeout=0",
                 "--initial-cluster=" + cluster));
         all.addAll(flags);
         return all;

@@ -18,7 +18,9 @@ record Build(String name, Path home, String serverPath, String ctlPath, String l
                 classPath,
                 mainClass));
         command.addAll(arguments);
-        return new ProcessBuilder(command);
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().put("STELE_WARM_UP_TIMEOUT", "0"); // older releases would reject the flag
+        return builder;
     }
 
     ProcessBuilder stele(List<String> arguments) {

@@ -138,6 +138,7 @@ final class LocalCluster implements AutoCloseable {
                 flags.add("--listen-peer-urls=" + peerUrl(i));
                 flags.add("--initial-advertise-peer-urls=" + peerUrl(i));
                 flags.add("--initial-cluster=" + initial);
+                flags.add("--warm-up-timeout=0");
             }
             members.add(new LocalMember(name(i), flags, log));
         }

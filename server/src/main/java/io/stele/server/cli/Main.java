@@ -18,6 +18,7 @@ import io.stele.transport.client.DirectMemory;
 import io.stele.transport.snapshot.SnapshotException;
 import io.stele.transport.tls.TlsException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -223,6 +224,7 @@ public final class Main implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         ServerConfig config = options.toConfig();
+        long warmUpTimeoutNs = options.warmUpTimeoutNs();
         List<String> ignored = EtcdFlags.ignored(command.commandLine().getParseResult());
         logOptions.apply();
         LogSetup.level(config.logLevel());
@@ -241,7 +243,7 @@ public final class Main implements Callable<Integer> {
         }
         CountDownLatch ended = new CountDownLatch(1);
         try {
-            return serve(config, ended);
+            return serve(config, warmUpTimeoutNs, ended);
         } finally {
             LogSetup.close();
             ended.countDown();
@@ -280,21 +282,21 @@ public final class Main implements Callable<Integer> {
         }
     }
 
-    private int serve(ServerConfig config, CountDownLatch ended) throws InterruptedException {
+    private int serve(ServerConfig config, long warmUpTimeoutNs, CountDownLatch ended) throws InterruptedException {
         CountDownLatch stopRequested = new CountDownLatch(1);
         String notifySocket = System.getenv(SystemdNotifier.VARIABLE);
-        Server server = launch(config);
+        Server server = launch(config, warmUpTimeoutNs);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopGracefully(stopRequested, ended)));
         try (server) {
-            LOG.info("serving client requests on {}", server.clientUrls());
-            if (!server.httpUrls().isEmpty()) {
-                LOG.info("serving HTTP requests on {}", server.httpUrls());
+            try {
+                if (server.awaitWarmUp(() -> stopRequested.getCount() == 0)) {
+                    announce(server, notifySocket);
+                }
+            } catch (UncheckedIOException e) {
+                LOG.error("stopping: {}", e.getMessage());
+                exitCode = FAILED;
+                return exitCode;
             }
-            if (!server.metricsUrls().isEmpty()) {
-                LOG.info("serving health and metrics on {}", server.metricsUrls());
-            }
-            LOG.info(READY);
-            SystemdNotifier.send(notifySocket, "READY=1");
             while (!server.isRemoved()
                     && !server.isClone()
                     && !stopRequested.await(ENDED_POLL_MS, TimeUnit.MILLISECONDS)) {
@@ -310,10 +312,22 @@ public final class Main implements Callable<Integer> {
         return exitCode;
     }
 
+    private static void announce(Server server, String notifySocket) {
+        LOG.info("serving client requests on {}", server.clientUrls());
+        if (!server.httpUrls().isEmpty()) {
+            LOG.info("serving HTTP requests on {}", server.httpUrls());
+        }
+        if (!server.metricsUrls().isEmpty()) {
+            LOG.info("serving health and metrics on {}", server.metricsUrls());
+        }
+        LOG.info(READY);
+        SystemdNotifier.send(notifySocket, "READY=1");
+    }
+
     /** An error would leave the threads that did start running, and so the process alive without serving. */
-    private static Server launch(ServerConfig config) {
+    private static Server launch(ServerConfig config, long warmUpTimeoutNs) {
         try {
-            return Server.launch(config, Main::halt);
+            return Server.launch(config, Main::halt, warmUpTimeoutNs);
         } catch (Error e) {
             halt("start-up", e);
             throw e;

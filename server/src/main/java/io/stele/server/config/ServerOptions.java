@@ -143,6 +143,14 @@ public final class ServerOptions {
     private long keyIndexBytes;
 
     @Option(
+            names = "--warm-up-timeout",
+            defaultValue = "10s",
+            paramLabel = "DURATION",
+            description = "Longest time for which a starting cluster member runs sample requests against scratch data"
+                    + " before it opens its client ports. 0 disables the warm-up (default: ${DEFAULT-VALUE}).")
+    private String warmUpTimeout;
+
+    @Option(
             names = "--quota-backend-bytes",
             defaultValue = "-1",
             paramLabel = "BYTES",
@@ -306,6 +314,11 @@ public final class ServerOptions {
                         warningUnaryRequestDuration,
                         defaults.warningUnaryRequestDurationNs()))
                 .build();
+    }
+
+    /** Not part of {@link #toConfig}: only the {@code stele} command warms up, embedded servers do not. */
+    public long warmUpTimeoutNs() {
+        return durationNs("--warm-up-timeout", warmUpTimeout, 0);
     }
 
     /** As in etcd, 0 or less selects the default. */

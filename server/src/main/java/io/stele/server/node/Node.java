@@ -11,6 +11,7 @@ import io.stele.server.node.agent.SpaceAgent;
 import io.stele.server.node.agent.SyncAgent;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.diagnostics.Diagnostics;
+import io.stele.server.node.health.WarmUpPolicy;
 import io.stele.server.node.log.RaftSetup;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.PeerRegistry;
@@ -172,6 +173,11 @@ public final class Node implements AutoCloseable {
     /** Asks it to make another member lead, if it does; any thread. */
     public void handOver() {
         nodeAgent.transferLeadership();
+    }
+
+    /** For the thread that warms this member up. */
+    public WarmUpPolicy warmUp() {
+        return nodeAgent.warmUp();
     }
 
     /** How far it is; any thread. */

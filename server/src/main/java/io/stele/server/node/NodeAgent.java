@@ -15,6 +15,7 @@ import io.stele.server.node.health.IndexBuilder;
 import io.stele.server.node.health.LeaderHealth;
 import io.stele.server.node.health.LeadershipTransfer;
 import io.stele.server.node.health.StateRecovery;
+import io.stele.server.node.health.WarmUpPolicy;
 import io.stele.server.node.log.LogListener;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.IncarnationHandshake;
@@ -62,6 +63,7 @@ public final class NodeAgent implements Agent {
     private final StateRecovery recovery;
     private final LeaderHealth health;
     private final LeadershipTransfer transfer;
+    private final WarmUpPolicy warmUp;
     private final AutoCompactor compactor;
     private final AlarmKeeper alarms;
     private final IndexBuilder indexBuilder;
@@ -101,6 +103,8 @@ public final class NodeAgent implements Agent {
         health = new LeaderHealth(log, state, handshake, cpuClock, config.electionTimeoutNs(), nowNs);
         transfer =
                 new LeadershipTransfer(log.leadership(), state, peers, health, diagnostics.leadership(), config, nowNs);
+        warmUp = new WarmUpPolicy(
+                raft, state, peers, health, diagnostics.counters().snapshots(), nowNs);
         compactor = new AutoCompactor(raft, state, pipeline, config.server().autoCompaction(), nowNs);
         alarms = new AlarmKeeper(raft, state, state.integrity(), pipeline.quota(), pipeline);
         indexBuilder = new IndexBuilder(raft, state, pipeline, nowNs);
@@ -206,6 +210,7 @@ public final class NodeAgent implements Agent {
     private int runTimers(long nowNs) {
         areTimersDue = false;
         diagnostics.onTick(nowNs);
+        warmUp.onTick(nowNs);
         return pipeline.expire(nowNs) + compactor.doWork(nowNs) + provisionalPeers.doWork() + upgrade.onTick(nowNs);
     }
 
@@ -287,6 +292,10 @@ public final class NodeAgent implements Agent {
     /** Requests a leadership transfer; any thread. {@link NodeStatus#leads} shows when it is done. */
     void transferLeadership() {
         transfer.request();
+    }
+
+    WarmUpPolicy warmUp() {
+        return warmUp;
     }
 
     /** As of the last tick; any thread. */

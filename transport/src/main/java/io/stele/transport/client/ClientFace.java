@@ -19,6 +19,11 @@ public interface ClientFace extends AutoCloseable {
     /** Blocks until this front end can serve requests. Throws if its loading has failed. */
     default void awaitReady() {}
 
+    /** New clients of its protocols, with which a member warms up. */
+    default List<SampleClient> sampleClients(long seed) {
+        return List.of();
+    }
+
     /** Ends its connections and its threads; the node still runs. */
     @Override
     void close();

@@ -1,5 +1,6 @@
 package io.stele.transport.client;
 
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
 
@@ -14,5 +15,12 @@ import java.util.List;
 record ListenPoint(SocketAddress address, PortUse use, List<PortProtocol> protocols, PortSecurity security) {
     boolean isPeerPort() {
         return use == PortUse.MEMBERS;
+    }
+
+    /** The same with the port that it was bound to. */
+    ListenPoint withPort(int port) {
+        return address instanceof InetSocketAddress inet
+                ? new ListenPoint(new InetSocketAddress(inet.getAddress(), port), use, protocols, security)
+                : this;
     }
 }

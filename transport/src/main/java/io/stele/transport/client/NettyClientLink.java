@@ -16,6 +16,7 @@ import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -58,7 +59,10 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     /** The link's own threads, then those of others who connect from within the process. */
     private volatile NetworkLoop[] loops;
 
-    private final List<Channel> listeners = new ArrayList<>();
+    /** One for each listen point, like {@link #ports}. */
+    private final List<Channel> listeners = new CopyOnWriteArrayList<>();
+
+    private final int[] ports;
     private final ConnectionLimit clientLimit;
     private final ConnectionLimit peerLimit;
     private final ConnectionLimit metricsLimit;
@@ -116,6 +120,32 @@ public final class NettyClientLink implements ClientLink, LocalLink {
             close();
             throw e;
         }
+        ports = listeners.stream()
+                .mapToInt(listener -> listener.localAddress() instanceof InetSocketAddress inet ? inet.getPort() : 0)
+                .toArray();
+    }
+
+    /** Refuses new connections on the client ports. Existing ones, and the peer and metrics ports, are not affected. */
+    public void closeClientPorts() {
+        for (int i = 0; i < ports.length; i++) {
+            if (isClientPort(context.listenPoints.get(i))) {
+                listeners.get(i).close().awaitUninterruptibly();
+            }
+        }
+    }
+
+    /** Listens again on the ports that {@link #closeClientPorts} closed, or throws {@link UncheckedIOException}. */
+    public void reopenClientPorts() {
+        for (int i = 0; i < ports.length; i++) {
+            ListenPoint point = context.listenPoints.get(i);
+            if (isClientPort(point) && !listeners.get(i).isOpen()) {
+                listeners.set(i, listen(point.withPort(ports[i])));
+            }
+        }
+    }
+
+    private static boolean isClientPort(ListenPoint point) {
+        return !point.isPeerPort() && point.use() != PortUse.METRICS;
     }
 
     private int listenerCount(PortUse use) {
@@ -216,11 +246,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     /** The ports listened on, in the order of the context's addresses; 0 for a Unix domain socket. */
     public int[] ports() {
-        int[] ports = new int[listeners.size()];
-        for (int i = 0; i < ports.length; i++) {
-            ports[i] = listeners.get(i).localAddress() instanceof InetSocketAddress inet ? inet.getPort() : 0;
-        }
-        return ports;
+        return ports.clone();
     }
 
     /** Connections there are now, in whatever state. */

@@ -54,6 +54,7 @@ public final class LeaderHealth {
     private long lastDurable;
     private long ledNs;
     private boolean isStopping;
+    private boolean isWarmingUp;
 
     public LeaderHealth(
             ReplicatedLog log,
@@ -96,6 +97,10 @@ public final class LeaderHealth {
         isStopping = true;
     }
 
+    void warmingUp(boolean value) {
+        isWarmingUp = value;
+    }
+
     private Fitness fitness(long nowNs) {
         if (raft.leaderId() != 0) {
             ledNs = nowNs;
@@ -107,7 +112,7 @@ public final class LeaderHealth {
             // It may be the only one within reach whose log has all: then it leads until another one has that too.
             return nowNs - ledNs < leaderlessMaxNs ? Fitness.UNFIT : Fitness.RELUCTANT;
         }
-        return reason() == null && !isStopping ? Fitness.FIT : Fitness.RELUCTANT;
+        return reason() == null && !isStopping && !isWarmingUp ? Fitness.FIT : Fitness.RELUCTANT;
     }
 
     private void onCycle(long nowNs, long gapNs) {

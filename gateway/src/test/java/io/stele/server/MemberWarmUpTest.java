@@ -1,0 +1,171 @@
+package io.stele.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.server.config.ConfigException;
+import io.stele.server.config.ServerConfig;
+import io.stele.server.config.ServerOptions;
+import io.stele.server.node.agent.FailStop;
+import io.stele.server.warmup.WarmUpLoad;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/** The server's warm-up. It is tested in this module because the load includes the gateway's gRPC client. */
+@Tag("slow")
+@Timeout(120)
+class MemberWarmUpTest {
+    private static final String HOST = "127.0.0.1";
+    private static final long FOR_EVER_NS = TimeUnit.HOURS.toNanos(1);
+    private static final int REQUEST_COUNT = 600;
+
+    private final List<Throwable> failures = new CopyOnWriteArrayList<>();
+    private final FailStop failStop = (agent, cause) -> failures.add(cause);
+    private final int[] peerPorts = FreePorts.find(2);
+
+    @TempDir
+    private Path directory;
+
+    @AfterEach
+    void checkNothingFailed() {
+        assertEquals(List.of(), failures);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "https"})
+    void shouldServeAllSampleRequestsAndLeaveNothingBehind(String scheme) throws IOException {
+        ServerConfig real = config(
+                "real",
+                "--listen-client-urls=" + scheme + "://127.0.0.1:0",
+                "--auto-tls",
+                "--listen-peer-urls=" + scheme + "://127.0.0.1:1",
+                "--peer-auto-tls");
+        Path scratch = directory.resolve("scratch");
+
+        try (ScratchCluster cluster = new ScratchCluster(real, scratch);
+                WarmUpLoad load = new WarmUpLoad()) {
+            assertTrue(cluster.start(load, failStop, () -> false));
+            load.run(REQUEST_COUNT, () -> false);
+
+            // A stall of this JVM may cost the scratch leader its term, and with it one batch.
+            assertTrue(load.succeededCount() >= REQUEST_COUNT * 9 / 10, "succeeded: " + load.succeededCount());
+        }
+        assertFalse(Files.exists(scratch));
+    }
+
+    @Test
+    void shouldReplicateBehindClosedPortsUntilTheClusterNeedsIt() throws Exception {
+        CompletableFuture<Server> other = CompletableFuture.supplyAsync(() -> Server.launch(member(0), failStop));
+        try (Server cold = Server.launch(member(1), failStop, FOR_EVER_NS);
+                Server warm = other.join()) {
+            int port = cold.clientUrls().get(0).port();
+            assertThrows(ConnectException.class, () -> new Socket(InetAddress.getLoopbackAddress(), port).close());
+            new Socket(
+                            InetAddress.getLoopbackAddress(),
+                            cold.metricsUrls().get(0).port())
+                    .close();
+
+            assertTrue(post(warm, "put", "{\"key\":\"aw==\"}").contains("\"revision\":\"2\""));
+            assertTrue(cold.awaitWarmUp(() -> false));
+
+            String all = post(cold, "range", "{\"key\":\"AA==\",\"range_end\":\"AA==\"}");
+            assertTrue(all.contains("\"count\":\"1\"") && all.contains("\"revision\":\"2\""), all);
+        }
+        assertFalse(Files.exists(directory.resolve("m1").resolve(WarmUp.DIRECTORY)));
+    }
+
+    @Test
+    void shouldOpenItsPortsAtTheTimeout() throws IOException {
+        CompletableFuture<Server> other = CompletableFuture.supplyAsync(() -> Server.launch(member(0), failStop));
+        try (Server cold = Server.launch(member(1), failStop, 1);
+                Server warm = other.join()) {
+            new Socket(
+                            InetAddress.getLoopbackAddress(),
+                            cold.clientUrls().get(0).port())
+                    .close();
+            assertTrue(warm.node().status().led());
+        }
+    }
+
+    @Test
+    void shouldNotWarmUpAloneAndDeleteWhatAKilledProcessLeft() throws IOException {
+        ServerConfig alone =
+                config("m0", "--listen-client-urls=http://127.0.0.1:0", "--listen-peer-urls=" + peerUrl(0));
+        Path leftover = Files.createDirectories(
+                alone.dataDirectory().resolve(WarmUp.DIRECTORY).resolve("m1"));
+
+        try (Server server = Server.launch(alone, failStop, FOR_EVER_NS)) {
+            new Socket(
+                            InetAddress.getLoopbackAddress(),
+                            server.clientUrls().get(0).port())
+                    .close();
+            assertFalse(Files.exists(leftover.getParent()));
+        }
+    }
+
+    @Test
+    void shouldParseTheTimeout() {
+        assertEquals(TimeUnit.SECONDS.toNanos(10), options().warmUpTimeoutNs());
+        assertEquals(0, options("--warm-up-timeout=0").warmUpTimeoutNs());
+        assertThrows(ConfigException.class, options("--warm-up-timeout=soon")::warmUpTimeoutNs);
+    }
+
+    private static String post(Server server, String call, String json) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create(server.clientUrls().get(0) + "/v3/kv/" + call))
+                .version(HttpClient.Version.HTTP_1_1)
+                .POST(HttpRequest.BodyPublishers.ofString(json))
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+
+    private String peerUrl(int member) {
+        return "http://" + HOST + ":" + peerPorts[member];
+    }
+
+    private ServerConfig member(int number) {
+        return config(
+                "m" + number,
+                "--listen-client-urls=http://127.0.0.1:0",
+                "--listen-metrics-urls=http://127.0.0.1:0",
+                "--election-timeout=1000",
+                "--listen-peer-urls=" + peerUrl(number),
+                "--initial-cluster=m0=" + peerUrl(0) + ",m1=" + peerUrl(1));
+    }
+
+    private ServerConfig config(String name, String... flags) {
+        Stream<String> common =
+                Stream.of("--name=" + name, "--data-dir=" + directory.resolve(name), "--wal-segment-bytes=4194304");
+        return options(Stream.concat(common, Stream.of(flags)).toArray(String[]::new))
+                .toConfig();
+    }
+
+    private static ServerOptions options(String... flags) {
+        return CommandLine.populateCommand(new ServerOptions(), flags);
+    }
+}
