@@ -127,8 +127,10 @@ public final class Main implements Callable<Integer> {
         CommandLine.ITypeConverter<Boolean> booleans = GoBoolean::parse;
         commandLine.registerConverter(Boolean.class, booleans);
         commandLine.registerConverter(Boolean.TYPE, booleans);
-        commandLine.registerConverter(Integer.class, GoInteger::parseInt);
-        commandLine.registerConverter(Integer.TYPE, GoInteger::parseInt);
+        // Java 17 crashes while archiving two equal lambdas of an interface as old as picocli's (JDK-8274944).
+        CommandLine.ITypeConverter<Integer> integers = GoInteger::parseInt;
+        commandLine.registerConverter(Integer.class, integers);
+        commandLine.registerConverter(Integer.TYPE, integers);
         commandLine.registerConverter(Long.TYPE, GoInteger::parseLong);
         commandLine.setOverwrittenOptionsAllowed(true); // the last one counts, as etcd has it: wrappers append theirs
         commandLine.setAllowSubcommandsAsOptionParameters(true); // a member may be called local
