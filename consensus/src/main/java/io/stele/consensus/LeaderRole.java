@@ -5,6 +5,7 @@ import io.stele.consensus.log.RaftLog;
 import io.stele.consensus.membership.MembershipChange;
 import io.stele.consensus.progress.Progress;
 import io.stele.consensus.progress.ProgressTable;
+import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -221,19 +222,21 @@ final class LeaderRole {
         replicator.wake();
         transfer.endUnless(raft.membership());
         if (!raft.membership().isVoter(config.memberId())) {
-            transferTo(successor()); // a removed leader leads without a vote until then (§4.2.2 of the dissertation)
+            // A removed leader leads without a vote until the transfer is done (§4.2.2 of the dissertation).
+            transferTo(successor(memberId -> true));
         }
         onOwnDurable();
     }
 
     /** See {@link Leadership#successor}. */
-    long successor() {
+    long successor(LongPredicate isReachable) {
         Progress best = null;
         for (int i = 0; i < progress.count(); i++) {
             Progress member = progress.at(i);
             boolean isEligible = member.isIncomingVoter()
                     && member.memberId() != config.memberId()
-                    && member.silentTicks() <= config.electionTicks();
+                    && member.silentTicks() <= config.electionTicks()
+                    && isReachable.test(member.memberId());
             if (isEligible && (best == null || isBetterSuccessor(member, best))) {
                 best = member;
             }

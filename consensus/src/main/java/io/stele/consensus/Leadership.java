@@ -1,15 +1,18 @@
 package io.stele.consensus;
 
+import java.util.function.LongPredicate;
+
 /** The Raft operations that influence which member leads. */
 public interface Leadership extends RaftStatus {
     /** Hands leadership over to a voter, or asks the leader to. It may fail silently: watch the leader. */
     void transferLeadership(long target);
 
     /**
-     * The voter to transfer leadership to; 0 if this member does not lead, or no other voter has replied within an
-     * election timeout. One that keeps up with the log is preferred, then one that is fit, then the longest log.
+     * The voter to transfer leadership to; 0 if this member does not lead, or no other reachable voter has replied within
+     * an election timeout. One that keeps up with the log is preferred, then one that is fit, then the
+     * longest log.
      */
-    long successor();
+    long successor(LongPredicate isReachable);
 
     /** Becomes a follower without a leadership transfer. */
     void stepDown();

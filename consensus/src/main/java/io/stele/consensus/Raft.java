@@ -6,6 +6,7 @@ import io.stele.consensus.log.RaftLog;
 import io.stele.consensus.membership.Membership;
 import io.stele.consensus.membership.MembershipChange;
 import io.stele.consensus.progress.Progress;
+import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
@@ -559,8 +560,8 @@ public final class Raft implements Leadership, Proposer {
     }
 
     @Override
-    public long successor() {
-        return role == Role.LEADER ? leader.successor() : 0;
+    public long successor(LongPredicate isReachable) {
+        return role == Role.LEADER ? leader.successor(isReachable) : 0;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.stele.server.node.member.Peers;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.StateView;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +25,7 @@ public final class LeadershipTransfer {
     private final Leadership raft;
     private final StateView state;
     private final Peers peers;
+    private final LongPredicate isConnected;
     private final LeaderHealth health;
     private final LeadershipLog changes;
     private final long patienceNs;
@@ -48,6 +50,7 @@ public final class LeadershipTransfer {
         this.raft = raft;
         this.state = state;
         this.peers = peers;
+        isConnected = peers::isConnected;
         this.health = health;
         this.changes = changes;
         patienceNs = config.electionTimeoutNs();
@@ -142,7 +145,6 @@ public final class LeadershipTransfer {
     }
 
     private long successor() {
-        long memberId = raft.successor();
-        return peers.isConnected(memberId) ? memberId : 0;
+        return raft.successor(isConnected);
     }
 }
