@@ -8,9 +8,9 @@ public interface Leadership extends RaftStatus {
     void transferLeadership(long target);
 
     /**
-     * The voter to transfer leadership to; 0 if this member does not lead, or no other reachable voter has replied within
-     * an election timeout. One that keeps up with the log is preferred, then one that is fit, then the
-     * longest log.
+     * The voter to transfer leadership to; 0 if this member does not lead, or no other reachable voter has replied
+     * within an election timeout. One that keeps up with the log is preferred, then one that is fit, then the longest
+     * log.
      */
     long successor(LongPredicate isReachable);
 
