@@ -4,6 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.stele.transport.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
@@ -72,7 +74,8 @@ final class PeerBuffers implements AutoCloseable {
                     // 1. What our predecessor left must not be cleared away by others while we use it.
                     // 2. A lock counts only if its file is still there: others may have got it before us.
                     if (sweep(sharedMemory, name + ".", pid)) {
-                        FileChannel channel = FileChannel.open(lockFile, CREATE, WRITE, NOFOLLOW_LINKS);
+                        FileChannel channel = FileChannel.open(
+                                lockFile, Set.of(CREATE, WRITE, NOFOLLOW_LINKS), PrivateFiles.fileMode(lockFile));
                         if (channel.tryLock() != null && Files.exists(lockFile)) {
                             return new PeerBuffers(sharedMemory.resolve(name), lockFile, channel);
                         }

@@ -1,5 +1,6 @@
 package io.stele.client.cli;
 
+import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -64,8 +65,8 @@ final class TerminalLines implements LineSource, AutoCloseable {
                 environment.getOrDefault("XDG_STATE_HOME", environment.getOrDefault("HOME", "") + "/.local/state");
         Path directory = Path.of(state, "stele");
         try {
-            Files.createDirectories(directory);
-            return Files.isWritable(directory) ? directory.resolve("stelectl_history") : null;
+            PrivateFiles.createDirectories(directory);
+            return Files.isWritable(directory) ? PrivateFiles.touch(directory.resolve("stelectl_history")) : null;
         } catch (IOException e) {
             return null;
         }

@@ -2,6 +2,7 @@ package io.stele.server.cli;
 
 import io.stele.server.FreePorts;
 import io.stele.server.config.ConfigException;
+import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.UncheckedIOException;
@@ -98,7 +99,7 @@ final class LocalCluster implements AutoCloseable {
             ports.setProperty("client." + name(i), Integer.toString(clientPorts[i]));
             ports.setProperty("peer." + name(i), Integer.toString(peerPorts[i]));
         }
-        try (Writer writer = Files.newBufferedWriter(file)) {
+        try (Writer writer = Files.newBufferedWriter(PrivateFiles.touch(file))) {
             ports.store(writer, "ports of a cluster that 'stele local' has started");
         }
     }

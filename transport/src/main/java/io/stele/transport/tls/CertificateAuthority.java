@@ -1,9 +1,9 @@
 package io.stele.transport.tls;
 
 import io.netty.util.NetUtil;
+import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -157,7 +157,7 @@ public final class CertificateAuthority {
                         hosts.stream().map(CertificateAuthority::hostName).toArray(GeneralName[]::new);
                 builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
             }
-            Files.createDirectories(directory);
+            PrivateFiles.createDirectories(directory);
             if (!isCa) {
                 KeyPurposeId[] purposes = {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
                 builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purposes));
