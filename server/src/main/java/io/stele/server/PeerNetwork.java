@@ -5,6 +5,7 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
 import io.stele.transport.client.KeyExchangeProtocol;
+import io.stele.transport.client.LinuxUdpOffload;
 import io.stele.transport.peer.AeronPeerLink;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerDialer;
@@ -61,6 +62,7 @@ final class PeerNetwork implements AutoCloseable {
                 .frameLengthMax(FRAME_LENGTH_MAX)
                 .dedicated(config.threadingMode() == ThreadingMode.DEDICATED)
                 .sockets(sockets)
+                .offload(new LinuxUdpOffload())
                 .info(LOG::info)
                 .log(LOG::warn));
         return link;

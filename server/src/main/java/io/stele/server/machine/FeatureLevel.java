@@ -19,6 +19,9 @@ public final class FeatureLevel {
     /** Page format 3: immutable values in extents. */
     public static final int VALUE_EXTENTS = 3;
 
+    /** Peers with TLS authenticate every datagram. */
+    public static final int AUTHENTICATED_DATAGRAMS = 3;
+
     /** The highest level that this build supports. */
     public static final int CURRENT = Stamp.FEATURE_LEVEL_MAX;
 

@@ -60,7 +60,7 @@ final class SocketWatch {
      * The number under which the system knows a socket; -1 if the JDK does not tell. There is no other way to it: the
      * JVM is started with this package opened.
      */
-    private static int descriptor(DatagramChannel channel) {
+    static int descriptor(DatagramChannel channel) {
         try {
             Method method = Class.forName("sun.nio.ch.SelChImpl").getMethod("getFDVal");
             method.setAccessible(true);

@@ -3,22 +3,20 @@ package io.stele.transport.peer;
 import io.aeron.Image;
 import io.aeron.exceptions.AeronException;
 import io.aeron.logbuffer.Header;
-import io.aeron.protocol.SetupFlyweight;
 import io.aeron.status.PublicationErrorFrame;
 import io.stele.transport.SendResult;
-import java.net.Inet6Address;
 import java.net.InetSocketAddress;
-import java.nio.channels.DatagramChannel;
+import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongArrayList;
-import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
 /**
  * The peer port over UDP.
@@ -27,25 +25,27 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
  * said in every frame, so the port, the sender's address and the order of joining mean nothing. The media driver runs
  * within {@link #poll} and {@link #flush}, on the polling thread, unless it is told to have one of its own.
  *
- * <p>With https peer URLs the frames are encrypted: see {@link PeerKeys} and {@link KeyExchange}. Aeron's own headers
- * and control frames are not. Forging them can stall streams and use up memory, but not deliver or reveal a frame.
+ * <p>With https peer URLs the frames are encrypted: see {@link PeerKeys} and {@link KeyExchange}. From feature level 3
+ * the {@link DatagramLayer} also authenticates each datagram, Aeron's control frames included.
  *
  * <p>Nothing is launched before there is a peer.
  */
 public final class AeronPeerLink implements PeerLink {
-    private static final int URGENT_TERM_LENGTH = 256 * 1024;
-    private static final int BULK_TERM_LENGTH = 4 * 1024 * 1024;
     /** Part of the wire protocol. */
     private static final String CLONE = "another process is this member";
 
-    private static final int ABSENCES_MAX = 64; // what finds no room shows again
     private static final long CARE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** For what nobody tells of: that there is room to send again, that a packet was lost, that a host is gone. */
+    /** For the driver's timers, and for a socket that had no room to send. */
     private static final long LOOK_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(200);
+
+    /** For a socket whose watch could not be registered. */
+    private static final long READ_ALL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private static final long LAUNCH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private record Peer(PeerRoute route, PeerKeys keys, KeyRenewal renewal) {}
+
+    private record Destination(long memberId, InetSocketAddress address) {}
 
     private final PeerLinkContext context;
     private final PeerCounters counters = new PeerCounters();
@@ -57,33 +57,35 @@ public final class AeronPeerLink implements PeerLink {
     private final FrameAuthenticator authenticator;
     private final KeyExchange keyExchange;
     private final PeerListeners listeners;
-    private final SocketReads reads = new SocketReads();
+    private final IncomingStreams incoming = new IncomingStreams(this::onPiece, this::reset);
+    private final DatagramLayer datagrams;
+    private final Consumer<InetSocketAddress> absences = this::onAbsent;
     private final BufferBacking backing = new BufferBacking(this::onError);
     private final Long2ObjectHashMap<Peer> peers = new Long2ObjectHashMap<>();
     private final List<Peer> inOrder = new ArrayList<>();
-    private final ManyToOneConcurrentArrayQueue<InetSocketAddress> absences =
-            new ManyToOneConcurrentArrayQueue<>(ABSENCES_MAX);
     private PeerDriver driver;
     private final LongArrayList takenForClone = new LongArrayList();
+    private final LongArrayList resetPublications = new LongArrayList();
     private PeerHandler handler;
     private Image speaking;
     private RuntimeException failure; // of the handler, in this poll
     private long nowNs;
     private long nextCareNs;
     private long nextLookNs;
+    private long nextReadAllNs;
     private long nextLaunchNs;
     private int streamsOpened;
 
     /**
-     * By place, the number of an attempt that has opened nothing yet. The driver keeps the socket that it opened for
-     * it, and would keep another one for each further number.
+     * By destination, the number of an attempt that has opened nothing yet. The driver keeps the socket that it opened
+     * for it, and would keep another one for each further number.
      */
-    private final Map<InetSocketAddress, Integer> unusedAttempts = new HashMap<>();
+    private final Map<Destination, Integer> unusedAttempts = new HashMap<>();
 
     private boolean isOwnUrlSecure;
     private boolean wasLaunched;
-    private boolean isWatched; // somebody says when packets come: known from the first time
-    private boolean hasArrivals;
+    private boolean authenticatesDatagrams;
+    private boolean hasMoreWork; // the driver was stopped before it was idle
     private boolean hasUnflushed;
     private boolean isClosed;
 
@@ -91,14 +93,16 @@ public final class AeronPeerLink implements PeerLink {
         this.context = context;
         refusalLog = new RefusalLog(context.log, context.clock);
         sealer = new FrameSealer(context.identity);
-        gate = new FrameGate(context.identity, context.frameLengthMax, counters, refusalLog, new Doorstep());
-        sessions = new PeerSessions(context.identity, BULK_TERM_LENGTH);
+        gate = new FrameGate(context.identity, context.frameLengthMax, counters, this::onRefused, new Doorstep());
+        sessions = new PeerSessions(context.identity);
+        datagrams = new DatagramLayer(context, counters, refusalLog, sessions, this::onSetup);
         authenticator = new FrameAuthenticator(gate, this::keysOf);
         keyExchange = new KeyExchange(context.identity, context.clock, context.dialer::isRevoked);
-        listeners = new PeerListeners(context.listen, this::onPiece, this::onError);
+        listeners = new PeerListeners(context.listen, incoming, this::onError);
         listeners.advertise(context.advertise);
         nextCareNs = context.clock.nanoTime();
         nextLookNs = nextCareNs;
+        nextReadAllNs = nextCareNs;
     }
 
     /** To be served on the https peer ports. */
@@ -113,6 +117,12 @@ public final class AeronPeerLink implements PeerLink {
         for (Peer peer : inOrder) {
             peer.keys.onUrls(isOwnUrlSecure, peer.route.isSecure(), context.clock.nanoTime());
         }
+    }
+
+    @Override
+    public void authenticateDatagrams() {
+        authenticatesDatagrams = true;
+        inOrder.forEach(peer -> peer.keys.offerDatagramAuthentication());
     }
 
     @Override
@@ -139,6 +149,9 @@ public final class AeronPeerLink implements PeerLink {
     private Peer register(long memberId) {
         gate.addPeer(memberId);
         PeerKeys keys = new PeerKeys(context.dialer.hasCertificate(), () -> gate.acceptedBootId(memberId));
+        if (authenticatesDatagrams) {
+            keys.offerDatagramAuthentication();
+        }
         PeerStream[] streams = {
             new PeerStream(memberId, PeerLane.URGENT, sealer, encrypter, keys),
             new PeerStream(memberId, PeerLane.BULK, sealer, encrypter, keys)
@@ -148,12 +161,8 @@ public final class AeronPeerLink implements PeerLink {
         peers.put(memberId, peer);
         inOrder.add(peer);
         keyExchange.addPeer(memberId, keys);
-        sessions.allow(memberIds());
+        datagrams.addPeer(memberId, keys);
         return peer;
-    }
-
-    private long[] memberIds() {
-        return inOrder.stream().mapToLong(peer -> peer.route.memberId()).toArray();
     }
 
     PeerKeys keysOf(long memberId) {
@@ -167,7 +176,8 @@ public final class AeronPeerLink implements PeerLink {
         if (peer != null) {
             inOrder.remove(peer);
             peer.route.close();
-            sessions.allow(memberIds());
+            datagrams.removePeer(memberId);
+            unusedAttempts.keySet().removeIf(destination -> destination.memberId == memberId);
             keyExchange.removePeer(memberId);
             refusalLog.removePeer(memberId);
             gate.removePeer(memberId);
@@ -175,20 +185,17 @@ public final class AeronPeerLink implements PeerLink {
     }
 
     private void launch() {
-        Map<Integer, DatagramChannel> wildcards = new HashMap<>();
         try {
-            driver = PeerDriver.launch(
-                    context,
-                    (channel, dispatcher, status, own) -> new PeerReceiveEndpoint(
-                            channel, dispatcher, status, own, wildcards, this::admit, this::watch, reads),
-                    (channel, status, own) ->
-                            new PeerSendEndpoint(channel, status, own, absences::offer, this::watch, reads),
-                    this::onError,
-                    this::onPublicationError);
+            driver = PeerDriver.launch(context, datagrams, this::onError, this::onPublicationError);
             listeners.open(driver.aeron(), nowNs);
             wasLaunched = true;
         } catch (Exception e) { // also what no signature tells of, such as a disk without room
             closeDriver();
+            if (e instanceof FileSystemException && canMoveToDisk()) { // another user may have taken the name
+                moveToDisk("cannot use shared memory (" + e + ")");
+                launch();
+                return;
+            }
             String reason = e instanceof AeronException ? e.getMessage() : e.toString();
             throw new IllegalStateException(
                     "cannot listen for peers on " + PeerAddress.join(context.listen) + ": " + reason, e);
@@ -208,19 +215,21 @@ public final class AeronPeerLink implements PeerLink {
      * that it has for this address until some time after the last stream on it has ended.
      */
     private void openStreams(PeerStream[] streams, InetSocketAddress place) {
-        int attempt = unusedAttempts.computeIfAbsent(place, none -> streamsOpened++);
+        Destination destination = new Destination(streams[0].receiver(), place);
+        int attempt = unusedAttempts.computeIfAbsent(destination, none -> streamsOpened++);
+        int overhead = context.dialer.hasCertificate() ? AuthenticatedDatagramDescriptor.OVERHEAD : 0;
         for (PeerStream stream : streams) {
             if (!stream.isConnected()) {
-                boolean urgent = stream.lane() == PeerLane.URGENT;
                 String channel = PeerDriver.channel(place)
-                        .mtu(PeerDriver.datagramLength(place.getAddress(), context.pathMtu))
-                        .controlEndpoint(place.getAddress() instanceof Inet6Address ? "[::]:0" : "0.0.0.0:0")
+                        .mtu(PeerDriver.datagramLength(context.pathMtu) - overhead)
+                        .controlEndpoint(PeerTarget.endpoint(context.dialer.sourceFor(place.getAddress())))
                         .tags((long) attempt, null)
+                        .alias(Long.toString(stream.receiver()))
                         .sessionId(sessions.outgoing(stream.receiver(), stream.lane(), attempt))
-                        .termLength(urgent ? URGENT_TERM_LENGTH : BULK_TERM_LENGTH)
+                        .termLength(PeerDriver.termLength(stream.lane()))
                         .build();
                 stream.open(driver.aeron().addExclusivePublication(channel, PeerDriver.streamId(stream.lane())));
-                unusedAttempts.remove(place);
+                unusedAttempts.remove(destination);
                 backing.onNewStream();
             }
         }
@@ -242,16 +251,18 @@ public final class AeronPeerLink implements PeerLink {
             return 0;
         }
         int workCount = 0;
-        if (!isWatched || hasArrivals || hasUnflushed || nowNs - nextLookNs >= 0) {
-            workCount = drive();
+        // Arrivals are not reported during the long work in which only URGENT frames are polled.
+        boolean readsAll = !datagrams.reads().isWatched() || last == PeerLane.URGENT || nowNs - nextReadAllNs >= 0;
+        if (readsAll || hasArrivals() || hasUnflushed || nowNs - nextLookNs >= 0) {
+            workCount = drive(readsAll);
         }
         handler = newHandler;
         workCount += listeners.poll(last, limit);
-        handler = null;
         speaking = null;
         throwFailure();
         tellTakenForClone(newHandler);
-        workCount += absences.isEmpty() ? 0 : tellAbsences(newHandler);
+        workCount += datagrams.drainAbsences(absences);
+        handler = null;
         for (int i = 0; i < inOrder.size(); i++) {
             Peer peer = inOrder.get(i);
             if (peer.keys.hasAdded()) {
@@ -265,45 +276,47 @@ public final class AeronPeerLink implements PeerLink {
         return workCount;
     }
 
-    /** Asks every socket for packets, which costs more than the rest of a cycle that finds none. */
-    private int drive() {
+    private int drive(boolean readsAll) {
         hasUnflushed = false;
         nextLookNs = nowNs + LOOK_INTERVAL_NS;
-        int workCount = driver.drive(reads, false);
-        hasArrivals = workCount >= PeerDriver.ROUNDS_MAX; // there may be more
+        if (readsAll) {
+            nextReadAllNs = nowNs + READ_ALL_INTERVAL_NS;
+        }
+        int workCount = driver.drive(readsAll ? SocketReads.Scope.ALL : SocketReads.Scope.NOTIFIED);
+        hasMoreWork = workCount >= PeerDriver.ROUNDS_MAX;
         return workCount;
-    }
-
-    private Runnable watch(DatagramChannel socket) {
-        Runnable end = context.sockets.watch(socket, this::onPacket);
-        return () -> {
-            if (socket.isOpen()) { // the driver's end closes all a second time
-                end.run();
-            }
-        };
-    }
-
-    private void onPacket() {
-        isWatched = true;
-        hasArrivals = true;
     }
 
     @Override
     public boolean hasArrivals() {
-        return hasArrivals;
+        return hasMoreWork || datagrams.reads().hasArrivals();
     }
 
-    private int tellAbsences(PeerHandler newHandler) {
-        int count = 0;
-        for (InetSocketAddress absent = absences.poll(); absent != null; absent = absences.poll()) {
-            for (int i = 0; i < inOrder.size(); i++) {
-                if (inOrder.get(i).route.leadsTo(absent)) {
-                    newHandler.onGone(inOrder.get(i).route.memberId());
-                }
+    private void onAbsent(InetSocketAddress address) {
+        for (int i = 0; i < inOrder.size(); i++) {
+            if (inOrder.get(i).route.leadsTo(address)) {
+                handler.onGone(inOrder.get(i).route.memberId());
             }
-            count++;
         }
-        return count;
+    }
+
+    private void onRefused(PeerRefusal reason, long claimedSender, long claimedCluster) {
+        refusalLog.onRefused(reason, claimedSender, claimedCluster);
+        if (reason.isDamage() && speaking != null) {
+            incoming.onDamaged(speaking, reason.text());
+        }
+    }
+
+    private void reset(Image image, String damage) {
+        DatagramPeer sender =
+                datagrams.senderOf(PeerDriver.lane(image.subscription().streamId()), image.sessionId());
+        counters.onStreamReset();
+        refusalLog.onReset(sender == null ? 0 : sender.memberId(), damage);
+        try {
+            image.reject(IncomingStreams.RESET);
+        } catch (AeronException e) { // the stream has ended meanwhile
+            onError(e);
+        }
     }
 
     private void onPiece(DirectBuffer buffer, int offset, int length, Header header) {
@@ -351,6 +364,9 @@ public final class AeronPeerLink implements PeerLink {
     /** A peer has closed a stream of ours; in the client's conductor, on the polling thread. */
     private void onPublicationError(PublicationErrorFrame error) {
         String message = error.errorMessage();
+        if (message.equals(IncomingStreams.RESET)) {
+            resetPublications.addLong(error.registrationId());
+        }
         if (!message.startsWith(CLONE)) {
             return;
         }
@@ -378,13 +394,18 @@ public final class AeronPeerLink implements PeerLink {
         if (!ensureDriver()) {
             return;
         }
+        while (!resetPublications.isEmpty()) { // not in the conductor's callback, which must not call the client
+            long registrationId = resetPublications.removeAt(0);
+            inOrder.forEach(peer -> peer.route.onReset(registrationId));
+        }
+        incoming.onTick();
         for (int i = 0; i < inOrder.size(); i++) {
             inOrder.get(i).route.onTick(nowNs);
             inOrder.get(i).renewal.onTick(nowNs);
         }
         listeners.onTick(nowNs);
         if (context.inMemory) {
-            backing.onTick(context.directory, inOrder.size());
+            backing.onTick(PeerDriver.buffersIn(context.directory), inOrder.size());
         }
     }
 
@@ -393,15 +414,23 @@ public final class AeronPeerLink implements PeerLink {
         if (driver.isDead()) {
             context.log.accept("the peer transport stopped, or its buffers in " + context.directory
                     + " were deleted; restarting it");
-        } else if (context.inMemory && context.fallbackDirectory != null && driver.isLowOnSpace()) {
-            context.log.accept("shared memory is nearly full; moving the peer buffers from " + context.directory
-                    + " to " + context.fallbackDirectory + " until the next start");
-            context.directory(context.fallbackDirectory).inMemory(false);
+        } else if (canMoveToDisk() && driver.isLowOnSpace()) {
+            moveToDisk("shared memory is nearly full");
         } else {
             return true;
         }
         closeDriver();
         return launchAgain();
+    }
+
+    private boolean canMoveToDisk() {
+        return context.inMemory && context.fallbackDirectory != null;
+    }
+
+    private void moveToDisk(String cause) {
+        context.log.accept(cause + "; moving the peer buffers from " + context.directory + " to "
+                + context.fallbackDirectory + " until the next start");
+        context.directory(context.fallbackDirectory).inMemory(false);
     }
 
     /** What was in the way at first may have gone: without this the member would stay alone. */
@@ -446,11 +475,11 @@ public final class AeronPeerLink implements PeerLink {
             for (int i = 0; i < inOrder.size(); i++) {
                 inOrder.get(i).route.goOn();
             }
-            if (isWatched) {
+            if (datagrams.reads().isWatched()) {
                 hasUnflushed = false;
-                hasArrivals |= driver.drive(reads, true) >= PeerDriver.ROUNDS_MAX; // there may be more to send
+                hasMoreWork |= driver.drive(SocketReads.Scope.NONE) >= PeerDriver.ROUNDS_MAX;
             } else {
-                drive();
+                drive(true);
             }
         }
     }
@@ -480,16 +509,10 @@ public final class AeronPeerLink implements PeerLink {
         return counters;
     }
 
-    /** Decides on a new incoming stream; on the driver's thread. */
-    private boolean admit(SetupFlyweight setup, InetSocketAddress source) {
-        if (sessions.isAllowed(setup.sessionId(), setup.termLength(), setup.mtuLength())) {
-            listeners.refreshSoon();
-            backing.onNewStream();
-            return true;
-        }
-        counters.onRefused(PeerRefusal.UNKNOWN_STREAM);
-        refusalLog.onStreamRefused(source);
-        return false;
+    /** A peer begins a stream; on the driver's thread. */
+    private void onSetup() {
+        listeners.refreshSoon();
+        backing.onNewStream();
     }
 
     private void onError(Throwable error) {

@@ -92,8 +92,8 @@ public final class KeyExchange {
         if (peer == null) {
             return refusal(Status.UNKNOWN_SENDER);
         }
-        SessionKeys keys = new SessionKeys(
-                KeyOffer.generate(identity, offer.sender()), offer, () -> isRevoked.test(chain), clock.nanoTime());
+        SessionKeys keys =
+                new SessionKeys(newOffer(offer.sender(), peer), offer, () -> isRevoked.test(chain), clock.nanoTime());
         if (!peer.add(keys)) {
             return refusal(Status.BUSY);
         }
@@ -106,7 +106,7 @@ public final class KeyExchange {
         List<X509Certificate> chain = Stream.of(socket.getSession().getPeerCertificates())
                 .map(X509Certificate.class::cast)
                 .toList();
-        KeyOffer own = KeyOffer.generate(identity, memberId);
+        KeyOffer own = newOffer(memberId, peer);
         socket.getOutputStream().write(own.bytes());
         int code = socket.getInputStream().read();
         if (code < 0) {
@@ -120,6 +120,11 @@ public final class KeyExchange {
         keys.confirm();
         require(peer.add(keys) ? Status.OK : Status.BUSY);
         socket.getOutputStream().write(Status.OK.code);
+    }
+
+    private KeyOffer newOffer(long memberId, PeerKeys peer) {
+        KeyOffer offer = KeyOffer.generate(identity, memberId);
+        return peer.offersDatagramAuthentication() ? offer.offerDatagramAuthentication() : offer;
     }
 
     private Status check(KeyOffer offer) {

@@ -15,6 +15,9 @@ import javax.crypto.spec.SecretKeySpec;
  *   48  AES-256 key        80  duplicate token, 16 bytes
  * </pre>
  *
+ * <p>From feature level 3, a key ID whose high half is "AUTH" offers to authenticate datagrams. Earlier releases draw
+ * all of it at random, and attach no meaning to it. A pair authenticates its datagrams if both offers say so.
+ *
  * <p>Each process draws its own sending keys and never stores them, so neither a restart nor a peer can make it repeat
  * a nonce.
  */
@@ -23,6 +26,7 @@ final class KeyOffer {
     static final int LENGTH = 96;
 
     private static final int VERSION = 1;
+    private static final int AUTHENTICATES_DATAGRAMS = 0x41555448;
     private static final int VERSION_OFFSET = 4;
     private static final int CLUSTER_OFFSET = 8;
     private static final int SENDER_OFFSET = 16;
@@ -51,6 +55,15 @@ final class KeyOffer {
                 .putLong(RECEIVER_OFFSET, receiver)
                 .putLong(BOOT_OFFSET, sender.bootId());
         return offer;
+    }
+
+    KeyOffer offerDatagramAuthentication() {
+        fields.putInt(KEY_ID_OFFSET, AUTHENTICATES_DATAGRAMS);
+        return this;
+    }
+
+    boolean offersDatagramAuthentication() {
+        return fields.getInt(KEY_ID_OFFSET) == AUTHENTICATES_DATAGRAMS;
     }
 
     boolean isWellFormed() {
@@ -90,7 +103,7 @@ final class KeyOffer {
 
     /**
      * The secret that the receiver must quote to tell the sender that it is a duplicate member. That message stops the
-     * sender's process and travels in an Aeron error frame, which is not authenticated otherwise.
+     * sender's process and travels in an Aeron error frame, which is not authenticated below feature level 3.
      */
     String duplicateToken() {
         return HexFormat.of().formatHex(bytes, TOKEN_OFFSET, LENGTH);

@@ -2,6 +2,8 @@ package io.stele.transport.peer;
 
 import io.stele.transport.tls.TlsFailures;
 import java.io.IOException;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 
@@ -23,6 +25,8 @@ final class KeyRenewal {
     private final PeerLinkContext context;
     private final BackgroundTask task;
     private volatile String failure;
+    private volatile boolean isPortClosed;
+    private boolean wasConnected;
     private boolean isRenewing;
     private long retryNs;
     private long nextAttemptNs;
@@ -40,11 +44,14 @@ final class KeyRenewal {
         plaintextSinceNs = context.clock.nanoTime();
     }
 
-    /** Dials only while the streams are connected: the peer is then running, and knows this member. */
+    /** Does not wait for the streams: authenticated ones cannot connect before there are keys. */
     void onTick(long nowNs) {
         boolean isDialling = task.isRunning(); // read first: a task that has ended has added its keys
         keys.update(nowNs);
-        if (!route.isConnected() || !keys.needsExchange(nowNs)) {
+        keys.onConnection(route.isConnected(), nowNs);
+        isRenewing &= wasConnected || !route.isConnected(); // the peer has come up: no more backoff
+        wasConnected = route.isConnected();
+        if (route.target() == null || !keys.needsExchange(nowNs)) {
             isRenewing = false;
             logState(nowNs);
             return;
@@ -56,7 +63,9 @@ final class KeyRenewal {
             nextAttemptNs = nowNs;
             nextWarningNs = nowNs + FAILURE_QUIET_NS;
         }
-        if (failure != null && nowNs - nextWarningNs >= 0) {
+        if (isPortClosed && !route.isConnected()) { // the route logs that the peer is unreachable
+            nextWarningNs = nowNs + FAILURE_QUIET_NS;
+        } else if (failure != null && nowNs - nextWarningNs >= 0) {
             nextWarningNs = nowNs + WARNING_INTERVAL_NS;
             logFailure(nowNs);
         }
@@ -70,8 +79,10 @@ final class KeyRenewal {
 
     private void dial(PeerTarget target) {
         try (SSLSocket socket = context.dialer.connectTls(target, TIMEOUT_MS)) {
+            isPortClosed = false;
             exchange.request(socket, route.memberId(), keys);
         } catch (IOException e) {
+            isPortClosed = e instanceof SocketException || e instanceof SocketTimeoutException;
             failure = TlsFailures.describe(e);
         }
     }

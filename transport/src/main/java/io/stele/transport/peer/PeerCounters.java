@@ -1,10 +1,11 @@
 package io.stele.transport.peer;
 
 import java.util.EnumMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.MutableLong;
 
-/** What a link counts, written by the polling thread only. */
+/** What a link counts, written by the polling thread, and by the driver's thread for datagrams. */
 public final class PeerCounters {
     private final EnumMap<PeerRefusal, MutableLong> refused = new EnumMap<>(PeerRefusal.class);
     private final Long2ObjectHashMap<OfPeer> peers = new Long2ObjectHashMap<>();
@@ -13,6 +14,8 @@ public final class PeerCounters {
     private long framesSent;
     private long bytesSent;
     private long backPressured;
+    private long streamResets;
+    private final AtomicLong idleReads = new AtomicLong();
 
     public PeerCounters() {
         for (PeerRefusal reason : PeerRefusal.values()) {
@@ -59,6 +62,37 @@ public final class PeerCounters {
         peers.get(memberId).sendFailures++;
     }
 
+    void onIdleRead() {
+        idleReads.incrementAndGet();
+    }
+
+    void onStreamReset() {
+        streamResets++;
+    }
+
+    /** The datagrams exchanged with a member; none if it is not known. */
+    public DatagramCounts datagrams(long memberId) {
+        OfPeer peer = peers.get(memberId);
+        return peer == null ? new DatagramCounts() : peer.datagrams;
+    }
+
+    /** Socket reads that returned nothing from any peer. */
+    public long idleReads() {
+        return idleReads.get();
+    }
+
+    /** Datagrams that were dropped before Aeron saw them. */
+    public long rejectedDatagrams() {
+        return refused(PeerRefusal.UNKNOWN_STREAM)
+                + refused(PeerRefusal.MALFORMED_DATAGRAM)
+                + refused(PeerRefusal.UNAUTHENTIC_DATAGRAM);
+    }
+
+    /** Incoming streams that were reset because they had gone wrong. */
+    public long streamResets() {
+        return streamResets;
+    }
+
     /** Frames for the member that were dropped because it was not connected. Back pressure is not a failure. */
     public long sendFailures(long memberId) {
         OfPeer peer = peers.get(memberId);
@@ -96,6 +130,7 @@ public final class PeerCounters {
     }
 
     private static final class OfPeer {
+        private final DatagramCounts datagrams = new DatagramCounts();
         private long sendFailures;
         private long rejectedFrames;
     }

@@ -2,6 +2,8 @@ package io.stele.transport.peer;
 
 import io.stele.transport.tls.TlsContext;
 import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
@@ -16,10 +18,34 @@ public final class PeerDialer {
     private static final int PROBE_TIMEOUT_MS = 1_800;
 
     private final TlsContext tls;
+    private final InetAddress localAddress;
 
     /** @param tls null if this member has no peer certificate */
     public PeerDialer(TlsContext tls) {
+        this(tls, null);
+    }
+
+    /** @param localAddress the source address of all traffic to peers; null leaves it to the routing table */
+    public PeerDialer(TlsContext tls, InetAddress localAddress) {
         this.tls = tls;
+        this.localAddress = localAddress;
+    }
+
+    /** The first IP literal among the URLs that is neither loopback nor a wildcard; null if there is none. */
+    public static InetAddress firstRoutable(List<PeerAddress> urls) {
+        return PeerTarget.literals(urls).stream()
+                .map(target -> target.address().getAddress())
+                .filter(ip -> !ip.isLoopbackAddress() && !ip.isAnyLocalAddress())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The address to bind for traffic to a destination, with any port. */
+    InetSocketAddress sourceFor(InetAddress destination) {
+        boolean isIpv6 = destination instanceof Inet6Address;
+        return localAddress != null && (localAddress instanceof Inet6Address) == isIpv6
+                ? new InetSocketAddress(localAddress, 0)
+                : new InetSocketAddress(isIpv6 ? "::" : "0.0.0.0", 0);
     }
 
     /** Connects to the first of the URL's addresses that works, with TLS if it is https. Reads time out too. */
@@ -58,7 +84,7 @@ public final class PeerDialer {
         return tls.isRevoked(chain);
     }
 
-    static boolean isOpen(InetSocketAddress address) {
+    boolean isOpen(InetSocketAddress address) {
         try (Socket socket = connectTcp(address, PROBE_TIMEOUT_MS)) {
             return socket.isConnected();
         } catch (IOException e) {
@@ -66,11 +92,14 @@ public final class PeerDialer {
         }
     }
 
-    private static Socket connectTcp(InetSocketAddress address, int timeoutMs) throws IOException {
+    private Socket connectTcp(InetSocketAddress address, int timeoutMs) throws IOException {
         Socket socket = new Socket();
         try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(timeoutMs);
+            if (localAddress != null) {
+                socket.bind(sourceFor(address.getAddress()));
+            }
             socket.connect(address, timeoutMs);
             return socket;
         } catch (IOException e) {

@@ -5,30 +5,32 @@ import io.aeron.ChannelUriStringBuilder;
 import io.aeron.CommonContext;
 import io.aeron.PublicationErrorFrameHandler;
 import io.aeron.driver.MediaDriver;
-import io.aeron.driver.ReceiveChannelEndpointSupplier;
-import io.aeron.driver.SendChannelEndpointSupplier;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.driver.reports.LossReportUtil;
 import io.aeron.exceptions.StorageSpaceException;
 import io.aeron.logbuffer.FrameDescriptor;
+import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
-import org.agrona.IoUtil;
 import org.agrona.concurrent.AgentInvoker;
-import org.agrona.concurrent.BusySpinIdleStrategy;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
@@ -45,8 +47,9 @@ final class PeerDriver implements AutoCloseable {
     private static final long PATIENCE_MS = TimeUnit.DAYS.toMillis(1);
 
     private static final int FIRST_STREAM_ID = 1;
+    private static final int URGENT_TERM_LENGTH = 256 * 1024;
+    private static final int BULK_TERM_LENGTH = 4 * 1024 * 1024;
     private static final int IPV6_AND_UDP_HEADER_LENGTH = 48;
-    private static final int LOOPBACK_DATAGRAM_LENGTH = 8192;
     private static final int WINDOW_MAX = 1024 * 1024;
     private static final int SOCKET_BUFFER_MAX = 2 * 1024 * 1024;
     private static final int CONTROL_BUFFER_LENGTH = 1024 * 1024;
@@ -60,12 +63,16 @@ final class PeerDriver implements AutoCloseable {
     /** So often the driver is run in a row while it finds something to do: each time it moves a packet of a stream. */
     static final int ROUNDS_MAX = 64;
 
+    private final Path directory;
+    private final DatagramLayer layer;
     private final MediaDriver driver;
     private final Aeron aeron;
     private final AgentInvoker driverInvoker;
     private final AgentInvoker clientInvoker;
 
-    private PeerDriver(MediaDriver driver, Aeron aeron) {
+    private PeerDriver(Path directory, DatagramLayer layer, MediaDriver driver, Aeron aeron) {
+        this.directory = directory;
+        this.layer = layer;
         this.driver = driver;
         this.aeron = aeron;
         driverInvoker = driver.sharedAgentInvoker();
@@ -74,27 +81,36 @@ final class PeerDriver implements AutoCloseable {
 
     static PeerDriver launch(
             PeerLinkContext context,
-            ReceiveChannelEndpointSupplier receiving,
-            SendChannelEndpointSupplier sending,
+            DatagramLayer layer,
             ErrorHandler errorHandler,
-            PublicationErrorFrameHandler refusals) {
+            PublicationErrorFrameHandler refusals)
+            throws IOException {
         // What finds no room in the driver's log would go to the standard error, each time that it happens. We log it.
         if (System.getProperty(CommonContext.FALLBACK_LOGGER_PROP_NAME) == null) {
             System.setProperty(CommonContext.FALLBACK_LOGGER_PROP_NAME, "no_op");
         }
-        IoUtil.delete(context.directory.toFile(), true); // what a killed process has left
+        delete(context.directory); // what a killed process has left
         long room = context.directory.toAbsolutePath().getParent().toFile().getUsableSpace();
         if (room < ROOM_MIN) {
             throw new StorageSpaceException("not enough space for peer buffers in " + context.directory + ": " + room
                     + " bytes free, " + ROOM_MIN + " needed");
         }
-        MediaDriver driver = MediaDriver.launch(driverContext(context, errorHandler)
-                .receiveChannelEndpointSupplier(receiving)
-                .sendChannelEndpointSupplier(sending));
+        PrivateFiles.createDirectory(context.directory); // fails if another user has made it since
+        Map<Integer, DatagramChannel> wildcards = new HashMap<>();
+        EpochClock clock = steadyClock();
+        MediaDriver driver = null;
         try {
+            driver = MediaDriver.launch(driverContext(context, errorHandler)
+                    .epochClock(clock)
+                    .sharedIdleStrategy(new Spinning(layer))
+                    .receiveChannelEndpointSupplier((channel, dispatcher, status, own) ->
+                            new PeerReceiveEndpoint(channel, dispatcher, status, own, wildcards, layer))
+                    .sendChannelEndpointSupplier(
+                            (channel, status, own) -> new PeerSendEndpoint(channel, status, own, layer)));
             fillLossReport(context);
             Aeron.Context clientContext = new Aeron.Context()
-                    .aeronDirectoryName(context.directory.toString())
+                    .aeronDirectoryName(buffersIn(context.directory).toString())
+                    .epochClock(clock)
                     .errorHandler(errorHandler)
                     .publicationErrorFrameHandler(refusals)
                     .driverTimeoutMs(PATIENCE_MS) // it sees an old sign of life right after a pause of the process
@@ -102,16 +118,40 @@ final class PeerDriver implements AutoCloseable {
             if (!context.dedicated) {
                 clientContext.driverAgentInvoker(driver.sharedAgentInvoker());
             }
-            return new PeerDriver(driver, Aeron.connect(clientContext));
+            return new PeerDriver(context.directory, layer, driver, Aeron.connect(clientContext));
         } catch (RuntimeException e) {
             CloseHelper.close(driver);
+            delete(context.directory);
             throw e;
         }
     }
 
+    /** Aeron creates its own directory with the default permissions, so that one lies within a private one. */
+    static Path buffersIn(Path directory) {
+        return directory.resolve("aeron");
+    }
+
+    /** Follows no symbolic link. */
+    private static void delete(Path directory) throws IOException {
+        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
+            try (Stream<Path> paths = Files.walk(directory)) {
+                for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.deleteIfExists(path);
+                }
+            }
+        }
+    }
+
+    /** The driver and its client time each other out by this clock, so it must not follow steps of the wall clock. */
+    private static EpochClock steadyClock() {
+        long startMs = System.currentTimeMillis();
+        long startNs = System.nanoTime();
+        return () -> startMs + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+    }
+
     /** It is mapped without having been written: on a full disk the first loss of a packet would end the process. */
     private static void fillLossReport(PeerLinkContext context) {
-        Path report = context.directory.resolve(LossReportUtil.LOSS_REPORT_FILE_NAME);
+        Path report = buffersIn(context.directory).resolve(LossReportUtil.LOSS_REPORT_FILE_NAME);
         try (FileChannel file = FileChannel.open(report, StandardOpenOption.WRITE)) {
             ByteBuffer zeros = ByteBuffer.allocate((int) file.size());
             while (zeros.hasRemaining()) {
@@ -125,12 +165,11 @@ final class PeerDriver implements AutoCloseable {
     private static MediaDriver.Context driverContext(PeerLinkContext context, ErrorHandler errorHandler) {
         int receiveBuffer = grantedReceiveBuffer();
         return new MediaDriver.Context()
-                .aeronDirectoryName(context.directory.toString())
+                .aeronDirectoryName(buffersIn(context.directory).toString())
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true)
                 .warnIfDirectoryExists(false)
                 .threadingMode(context.dedicated ? ThreadingMode.SHARED : ThreadingMode.INVOKER)
-                .sharedIdleStrategy(new BusySpinIdleStrategy())
                 .asyncExecutorEnabled(false)
                 .errorHandler(errorHandler)
                 .streamSessionLimit(SESSIONS_MAX)
@@ -180,21 +219,19 @@ final class PeerDriver implements AutoCloseable {
         return FIRST_STREAM_ID + lane.code();
     }
 
-    /** The longest UDP payload that reaches a destination without IP fragments. */
-    static int datagramLength(InetAddress destination, int pathMtu) {
-        int length = destination.isLoopbackAddress()
-                ? Math.min(LOOPBACK_DATAGRAM_LENGTH, loopbackMtu(pathMtu) - IPV6_AND_UDP_HEADER_LENGTH)
-                : pathMtu - IPV6_AND_UDP_HEADER_LENGTH;
-        return length & -FrameDescriptor.FRAME_ALIGNMENT;
+    /** Null if the stream is no lane's. */
+    static PeerLane lane(int streamId) {
+        return PeerLane.of(streamId - FIRST_STREAM_ID);
     }
 
-    private static int loopbackMtu(int fallback) {
-        try {
-            NetworkInterface loopback = NetworkInterface.getByInetAddress(InetAddress.getLoopbackAddress());
-            return loopback == null ? fallback : Math.max(fallback, loopback.getMTU());
-        } catch (SocketException e) {
-            return fallback;
-        }
+    /** The same in every release. */
+    static int termLength(PeerLane lane) {
+        return lane == PeerLane.URGENT ? URGENT_TERM_LENGTH : BULK_TERM_LENGTH;
+    }
+
+    /** The longest UDP payload that needs no IP fragments. */
+    static int datagramLength(int pathMtu) {
+        return (pathMtu - IPV6_AND_UDP_HEADER_LENGTH) & -FrameDescriptor.FRAME_ALIGNMENT;
     }
 
     Aeron aeron() {
@@ -202,19 +239,19 @@ final class PeerDriver implements AutoCloseable {
     }
 
     /** Moves packets; returns how much was done, {@link #ROUNDS_MAX} or more if there may be others. */
-    int drive(SocketReads reads, boolean isSendOnly) {
-        if (driverInvoker == null) {
-            return clientInvoker.invoke();
-        }
-        reads.beginRun(isSendOnly);
+    int drive(SocketReads.Scope scope) {
+        layer.reads().beginRun(driverInvoker == null ? null : scope);
         try {
             int workCount = clientInvoker.invoke();
-            for (int round = 0; round < ROUNDS_MAX && driverInvoker.invoke() > 0; round++) {
+            for (int round = 0; driverInvoker != null && round < ROUNDS_MAX; round++) {
+                if (driverInvoker.invoke() + layer.afterCycle() == 0) {
+                    break;
+                }
                 workCount++;
             }
             return workCount;
         } finally {
-            reads.endRun();
+            layer.reads().endRun();
         }
     }
 
@@ -233,6 +270,24 @@ final class PeerDriver implements AutoCloseable {
 
     @Override
     public void close() {
-        CloseHelper.closeAll(aeron, driver);
+        CloseHelper.closeAll(aeron, driver, () -> delete(directory));
+    }
+
+    /** For a driver with a thread of its own, which calls this after each duty cycle. */
+    private record Spinning(DatagramLayer layer) implements IdleStrategy {
+        @Override
+        public void idle(int workCount) {
+            if (workCount + layer.afterCycle() == 0) {
+                idle();
+            }
+        }
+
+        @Override
+        public void idle() {
+            Thread.onSpinWait();
+        }
+
+        @Override
+        public void reset() {}
     }
 }

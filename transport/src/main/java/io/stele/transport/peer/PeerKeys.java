@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
 /**
  * The keys shared with one member, and whether its traffic must be encrypted. Used by the polling thread only, except
- * for {@link #add}.
+ * where a method says so.
  *
  * <p>Encryption is required
  *
@@ -26,6 +28,9 @@ import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
  * <p>Without keys nothing is then sent or accepted: a failed exchange never leads to plaintext. A pair that is
  * exchanging plaintext when the requirement begins has {@link #SWITCH_NS} to switch, so that no request is lost.
  *
+ * <p>Where encryption is required, datagrams must be authenticated too, from feature level 3 on. The exception is a
+ * peer whose latest exchange did not offer it, because it has not reached that level yet.
+ *
  * <p>Several sets of keys are valid at once: during a rekey, when both sides dial, and when two processes claim to be
  * the member.
  */
@@ -35,6 +40,9 @@ final class PeerKeys {
 
     /** After an exchange, frames under earlier keys are still on their way and show nothing. */
     private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** When a pair begins to authenticate its datagrams, earlier ones are still on their way. */
+    private static final long DATAGRAM_SWITCH_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final boolean hasCertificate;
     private final LongSupplier acceptedBootId;
@@ -53,6 +61,14 @@ final class PeerKeys {
     private boolean isSwitching;
     private long switchDeadlineNs;
     private boolean isOutOfSync;
+    private long unauthenticatedUntilNs;
+
+    /** The sessions and those that were added, newest first. */
+    private volatile SessionKeys[] valid = {};
+
+    private volatile boolean offersDatagramAuthentication;
+    private volatile boolean allowsUnauthenticatedDatagrams;
+    private volatile boolean hasRejectedDatagram;
 
     /** @param acceptedBootId the boot ID of the process that is accepted as the member; 0 if there is none yet */
     PeerKeys(boolean hasCertificate, LongSupplier acceptedBootId) {
@@ -67,8 +83,58 @@ final class PeerKeys {
     }
 
     /** Hands over the result of an exchange, from any thread. Returns false if too many are waiting. */
-    boolean add(SessionKeys keys) {
-        return added.offer(keys);
+    synchronized boolean add(SessionKeys keys) {
+        if (!added.offer(keys)) {
+            return false;
+        }
+        valid = Stream.concat(Stream.of(keys), Stream.of(valid)).toArray(SessionKeys[]::new);
+        return true;
+    }
+
+    private synchronized void drop(int index) {
+        valid = ArrayUtil.remove(valid, sessions.remove(index));
+    }
+
+    /** Any thread. All keys that are accepted, newest first. */
+    SessionKeys[] valid() {
+        return valid;
+    }
+
+    /** Any thread. The newest confirmed keys of a process, or with 0 of any; null if there are none. */
+    SessionKeys newestOf(long bootId) {
+        for (SessionKeys keys : valid) {
+            if (keys.isConfirmed() && (bootId == 0 || keys.peer().bootId() == bootId)) {
+                return keys;
+            }
+        }
+        return null;
+    }
+
+    void offerDatagramAuthentication() {
+        offersDatagramAuthentication = true;
+    }
+
+    /** Any thread. */
+    boolean offersDatagramAuthentication() {
+        return offersDatagramAuthentication;
+    }
+
+    /** Any thread. */
+    boolean allowsUnauthenticatedDatagrams() {
+        return allowsUnauthenticatedDatagrams;
+    }
+
+    /** Any thread. A datagram in the peer's name had no valid tag: the peer may have restarted without keys. */
+    void onRejectedDatagram() {
+        hasRejectedDatagram = true;
+    }
+
+    /** Rejected datagrams prompt an exchange only while the peer is not connected, since any host can send them. */
+    void onConnection(boolean isConnected, long nowNs) {
+        if (hasRejectedDatagram) {
+            hasRejectedDatagram = false;
+            isOutOfSync |= !isConnected && isSettled(nowNs);
+        }
     }
 
     boolean hasAdded() {
@@ -80,7 +146,7 @@ final class PeerKeys {
         for (SessionKeys keys = added.poll(); keys != null; keys = added.poll()) {
             if (sessions.size() == SESSIONS_MAX) {
                 int oldest = SESSIONS_MAX - 1;
-                sessions.remove(sessions.get(oldest).equals(forSending()) ? oldest - 1 : oldest);
+                drop(sessions.get(oldest).equals(forSending()) ? oldest - 1 : oldest);
             }
             sessions.add(0, keys);
             hasExchanged = true;
@@ -88,7 +154,7 @@ final class PeerKeys {
         }
         for (int i = sessions.size() - 1; i >= 0; i--) {
             if (sessions.get(i).isExpired(nowNs)) {
-                sessions.remove(i);
+                drop(i);
             }
         }
         boolean wasRequired = isRequired;
@@ -99,6 +165,13 @@ final class PeerKeys {
             Arrays.fill(isLanePlaintext, isSwitching);
         }
         isSwitching &= nowNs - switchDeadlineNs < 0;
+        SessionKeys newest = newestOf(0);
+        if (allowsPlaintext() || (newest == null ? !offersDatagramAuthentication : newest.datagrams() == null)) {
+            unauthenticatedUntilNs = nowNs + DATAGRAM_SWITCH_NS;
+            allowsUnauthenticatedDatagrams = true;
+        } else if (nowNs - unauthenticatedUntilNs >= 0) {
+            allowsUnauthenticatedDatagrams = false;
+        }
     }
 
     boolean allowsPlaintext() {
@@ -159,8 +232,8 @@ final class PeerKeys {
             isOutOfSync |= isSettled(nowNs);
             return isSwitching && isLanePlaintext[lane.code()];
         }
-        if (isSettled(nowNs)) {
-            sessions.clear(); // the URLs are http again, and the peer has restarted without keys
+        while (!sessions.isEmpty() && isSettled(nowNs)) {
+            drop(0); // the URLs are http again, and the peer has restarted without keys
         }
         isLanePlaintext[lane.code()] = true;
         return true;
@@ -176,7 +249,10 @@ final class PeerKeys {
             return false;
         }
         SessionKeys keys = forSending();
-        return keys == null || isOutOfSync || keys.needsRekey(nowNs);
+        return keys == null
+                || isOutOfSync
+                || keys.needsRekey(nowNs)
+                || (offersDatagramAuthentication && !keys.own().offersDatagramAuthentication());
     }
 
     /** Whether a notice that this process is a duplicate comes from the peer; see {@link KeyOffer#duplicateToken}. */

@@ -30,6 +30,9 @@ public interface PeerLink extends AutoCloseable {
     /** Sets this member's own peer URLs as the member list has them. Called before the peers of that list are added. */
     default void ownAddresses(List<PeerAddress> addresses) {}
 
+    /** Lets pairs that encrypt their frames authenticate their datagrams too. Needs feature level 3. */
+    default void authenticateDatagrams() {}
+
     /** Forgets a member: nothing is taken from it any more. */
     void removePeer(long memberId);
 

@@ -32,6 +32,7 @@ public final class PeerLinkContext {
     long patienceNs = TimeUnit.SECONDS.toNanos(10); // tests have less
     Consumer<String> log = line -> {};
     Consumer<String> info = line -> {};
+    UdpOffload offload = UdpOffload.NONE;
     SocketWatcher sockets = (channel, onPacket) -> () -> {};
 
     public PeerLinkContext identity(PeerIdentity value) {
@@ -54,13 +55,13 @@ public final class PeerLinkContext {
     /** Connects to the peers' TCP ports, to exchange keys and to probe their addresses. */
     public PeerLinkContext dialer(PeerDialer value) {
         dialer = value;
-        tcpProbe = PeerDialer::isOpen;
+        tcpProbe = value::isOpen;
         return this;
     }
 
     /**
-     * Where the buffers are; best in memory. It is deleted at the beginning and in the end, so it must be this
-     * process' own for sure.
+     * Where the buffers are; best in memory. It is deleted at the start and the end, so it must be this process's
+     * alone. Other users cannot enter it.
      */
     public PeerLinkContext directory(Path value) {
         directory = value;
@@ -82,7 +83,7 @@ public final class PeerLinkContext {
         return this;
     }
 
-    /** Bytes of the longest IP packet to another host, headers included. */
+    /** Bytes of the longest IP packet to a peer, headers included. */
     public PeerLinkContext pathMtu(int value) {
         pathMtu = value;
         return this;
@@ -102,6 +103,12 @@ public final class PeerLinkContext {
     /** Told of every socket, so that a thread can sleep until something comes. */
     public PeerLinkContext sockets(SocketWatcher value) {
         sockets = value;
+        return this;
+    }
+
+    /** Lets one system call move many datagrams. */
+    public PeerLinkContext offload(UdpOffload value) {
+        offload = value;
         return this;
     }
 

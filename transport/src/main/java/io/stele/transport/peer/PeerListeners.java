@@ -1,10 +1,8 @@
 package io.stele.transport.peer;
 
 import io.aeron.Aeron;
-import io.aeron.FragmentAssembler;
 import io.aeron.Subscription;
 import io.aeron.exceptions.AeronException;
-import io.aeron.logbuffer.FragmentHandler;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -28,10 +26,10 @@ import java.util.function.Consumer;
 final class PeerListeners {
     private static final long REFRESH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
-    private record Listener(PeerLane lane, Subscription subscription, FragmentAssembler assembler) {}
+    private record Listener(PeerLane lane, Subscription subscription) {}
 
     private final List<PeerAddress> urls;
-    private final FragmentHandler pieces;
+    private final IncomingStreams streams;
     private final Consumer<Throwable> errors;
     private final BackgroundTask resolver;
     private final List<Listener> listeners = new ArrayList<>();
@@ -43,9 +41,9 @@ final class PeerListeners {
     private long nextRefreshNs;
     private Aeron aeron;
 
-    PeerListeners(List<PeerAddress> urls, FragmentHandler pieces, Consumer<Throwable> errors) {
+    PeerListeners(List<PeerAddress> urls, IncomingStreams streams, Consumer<Throwable> errors) {
         this.urls = urls;
-        this.pieces = pieces;
+        this.streams = streams;
         this.errors = errors;
         resolver = new BackgroundTask("stele-resolve", errors);
     }
@@ -118,10 +116,12 @@ final class PeerListeners {
         }
         String channel = PeerDriver.channel(address).build();
         for (PeerLane lane : PeerLane.values()) {
-            FragmentAssembler assembler = new FragmentAssembler(pieces);
             Subscription subscription = aeron.addSubscription(
-                    channel, PeerDriver.streamId(lane), null, image -> assembler.freeSessionBuffer(image.sessionId()));
-            listeners.add(lane == PeerLane.URGENT ? 0 : listeners.size(), new Listener(lane, subscription, assembler));
+                    channel,
+                    PeerDriver.streamId(lane),
+                    image -> streams.onAvailable(image, aeron.countersReader()),
+                    streams::onUnavailable);
+            listeners.add(lane == PeerLane.URGENT ? 0 : listeners.size(), new Listener(lane, subscription));
         }
         bound.add(address);
     }
@@ -132,7 +132,7 @@ final class PeerListeners {
         for (int i = 0; i < listeners.size(); i++) {
             Listener listener = listeners.get(i);
             if (listener.lane.code() <= last.code()) {
-                workCount += listener.subscription.poll(listener.assembler, limit);
+                workCount += listener.subscription.poll(streams, limit);
             }
         }
         return workCount;
@@ -152,6 +152,7 @@ final class PeerListeners {
     }
 
     void onDriverClosed() {
+        streams.clear();
         listeners.clear();
         bound.clear();
         wildcardPorts.clear();

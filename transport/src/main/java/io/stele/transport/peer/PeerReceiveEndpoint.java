@@ -1,56 +1,69 @@
 package io.stele.transport.peer;
 
+import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.FLOW_REPLY;
+import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.OVERHEAD;
+
 import io.aeron.driver.DataPacketDispatcher;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.exceptions.AeronException;
+import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.ErrorFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.status.ChannelEndpointStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.DatagramChannel;
 import java.util.Map;
-import java.util.function.BiPredicate;
-import java.util.function.Function;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /**
- * The driver's end of one listening UDP socket. It admits only the streams of known peers. Runs on the driver's thread.
+ * The driver's end of one listening UDP socket. Aeron gets only what has passed the {@link DatagramFilter}. Runs on the
+ * driver's thread.
  *
  * <p>It opens its socket itself, so that a wildcard takes both address families, as in etcd, and so that an address can
  * be bound beside a wildcard on the same port; see {@link PeerListeners}.
  */
 final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
+    private static final int READS_MAX = 64;
+    private static final int READ_LENGTH_MAX = 64 * 1024;
+    private static final int REPLY_LENGTH_MAX = ErrorFlyweight.MAX_ERROR_FRAME_LENGTH + OVERHEAD;
+
+    /** Status messages, NAKs and errors have their session and stream in the same place. */
+    private static final int REPLY_SESSION_OFFSET = 8;
+
+    private static final int REPLY_STREAM_OFFSET = 12;
+
     private final Map<Integer, DatagramChannel> wildcards;
-    private final BiPredicate<SetupFlyweight, InetSocketAddress> admission;
-    private final Function<DatagramChannel, Runnable> sockets;
+    private final DatagramLayer layer;
     private final SocketReads.Socket reads;
+    private final ByteBuffer received = ByteBuffer.allocateDirect(READ_LENGTH_MAX);
+    private final UnsafeBuffer receivedView = new UnsafeBuffer(received);
+    private final ByteBuffer authenticatedReply = ByteBuffer.allocateDirect(REPLY_LENGTH_MAX);
+    private final UnsafeBuffer reply = new UnsafeBuffer(0, 0);
+    private final DataHeaderFlyweight data = new DataHeaderFlyweight();
+    private final SetupFlyweight setup = new SetupFlyweight();
+    private final DatagramFilter.Sink sink = this::onPacket;
     private Runnable closing = () -> {};
 
-    /**
-     * @param wildcards the driver's wildcard sockets by port
-     * @param admission decides on a new stream, given its source
-     * @param sockets told of the socket; returns what must run before it is closed
-     */
+    /** @param wildcards the driver's wildcard sockets by port */
     PeerReceiveEndpoint(
             UdpChannel channel,
             DataPacketDispatcher dispatcher,
             AtomicCounter statusIndicator,
             MediaDriver.Context context,
             Map<Integer, DatagramChannel> wildcards,
-            BiPredicate<SetupFlyweight, InetSocketAddress> admission,
-            Function<DatagramChannel, Runnable> sockets,
-            SocketReads reads) {
+            DatagramLayer layer) {
         super(channel, dispatcher, statusIndicator, context);
         this.wildcards = wildcards;
-        this.admission = admission;
-        this.sockets = sockets;
-        this.reads = reads.newSocket();
+        this.layer = layer;
+        reads = layer.reads().newSocket();
     }
 
     @Override
@@ -75,7 +88,8 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         }
         sendDatagramChannel = socket;
         receiveDatagramChannel = socket;
-        closing = sockets.apply(socket);
+        layer.offload().coalesce(socket); // if it is refused, each read returns one datagram
+        closing = layer.watch(socket, reads);
     }
 
     /** The port is shared only for the moment of binding, so other processes still find it taken. */
@@ -94,21 +108,49 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         }
     }
 
+    /** Hands the packets to Aeron itself and returns null, because the driver's poller takes one packet a cycle. */
     @Override
-    public InetSocketAddress receive(ByteBuffer buffer) {
-        InetSocketAddress source = reads.mayRead() ? super.receive(buffer) : null;
-        if (source == null) {
-            reads.onEmpty();
+    public InetSocketAddress receive(ByteBuffer unused) {
+        for (int i = 0; i < READS_MAX && reads.mayRead(); i++) {
+            InetSocketAddress source = super.receive(received);
+            reads.onRead(source == null);
+            if (source == null) {
+                layer.onIdleRead();
+                break;
+            }
+            layer.onReceived();
+            layer.filter().onRead(receivedView, received.position(), source, sink);
         }
-        return source;
+        return null;
+    }
+
+    private void onPacket(UnsafeBuffer packet, int length, InetSocketAddress source) {
+        if (AeronFrames.isSetup(packet, 0)) {
+            setup.wrap(packet);
+            onSetupMessage(setup, packet, length, source, 0);
+        } else {
+            data.wrap(packet);
+            onDataPacket(data, packet, length, source, 0);
+        }
     }
 
     @Override
-    public void onSetupMessage(
-            SetupFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress source, int transportIndex) {
-        if (admission.test(header, source)) {
-            super.onSetupMessage(header, buffer, length, source, transportIndex);
+    public int sendTo(ByteBuffer buffer, InetSocketAddress destination) {
+        int length = buffer.remaining();
+        reply.wrap(buffer, buffer.position(), length);
+        int sessionId = reply.getInt(REPLY_SESSION_OFFSET, ByteOrder.LITTLE_ENDIAN);
+        PeerLane lane = PeerDriver.lane(reply.getInt(REPLY_STREAM_OFFSET, ByteOrder.LITTLE_ENDIAN));
+        DatagramPeer peer = layer.senderOf(lane, sessionId);
+        DatagramKeys keys = layer.filter().replyKeys(sessionId);
+        if (keys != null) {
+            keys.wrap(FLOW_REPLY, buffer, buffer.position(), length, authenticatedReply.clear(), 0);
         }
+        boolean isSent =
+                super.sendTo(keys == null ? buffer : authenticatedReply.limit(length + OVERHEAD), destination) > 0;
+        if (peer != null) {
+            peer.counts().onSendCall(isSent ? 1 : 0);
+        }
+        return isSent ? length : 0;
     }
 
     @Override

@@ -23,7 +23,12 @@ public enum PeerRefusal {
     PLAINTEXT(true, "not encrypted; check that the sender has an https:// peer URL and a peer certificate"),
     UNKNOWN_KEY(true, "unknown or expired key; check both members' logs for failed key exchanges"),
     NOT_AUTHENTIC(false, "authentication failed; the frame was altered or forged"),
-    REPLAY(false, "replayed or out of order");
+    REPLAY(false, "replayed or out of order"),
+    MALFORMED_DATAGRAM(false, "malformed datagram"),
+    UNAUTHENTIC_DATAGRAM(
+            true,
+            "the datagram is not authentic, is a replay, or has an unknown key; if the sender is a member, check both"
+                    + " members' logs for failed key exchanges");
 
     private final boolean isTransient;
     private final String text;
@@ -36,6 +41,11 @@ public enum PeerRefusal {
     /** Whether it is normal for a moment when a member starts, restarts or leaves. */
     boolean isTransient() {
         return isTransient;
+    }
+
+    /** Whether no member can have sent the piece, so that its stream holds bytes from elsewhere. */
+    boolean isDamage() {
+        return this == MALFORMED || this == CHECKSUM || this == NOT_AUTHENTIC;
     }
 
     /** The reason, for a log line. */

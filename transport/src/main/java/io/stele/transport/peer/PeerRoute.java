@@ -110,6 +110,15 @@ final class PeerRoute {
         return streams[0].isPublication(registrationId) || streams[1].isPublication(registrationId);
     }
 
+    /** The peer has reset a stream; the next tick opens another. */
+    void onReset(long registrationId) {
+        for (PeerStream stream : streams) {
+            if (stream.isPublication(registrationId)) {
+                stream.close();
+            }
+        }
+    }
+
     boolean isConnected() {
         return streams[0].isConnected() && streams[1].isConnected();
     }
@@ -179,8 +188,12 @@ final class PeerRoute {
         String cause;
         if (target == null) {
             cause = "its host name does not resolve";
+        } else if (openCount == 0 && streams[0].awaitsKeys()) {
+            cause = "no response over TCP, which the key exchange needs; it is stopped or cut off by the network";
         } else if (openCount == 0) {
             cause = "no response over UDP or TCP; it is stopped or cut off by the network";
+        } else if (openCount >= OPEN_COUNT_MIN && streams[0].awaitsKeys()) {
+            cause = "its TCP port is open but the TLS key exchange fails; see both members' logs";
         } else if (openCount >= OPEN_COUNT_MIN) {
             cause = "its TCP port is open but UDP gets no response. Stele replicates over UDP: allow UDP on the peer"
                     + " port in the firewall. If UDP is not blocked, the peer is paused, belongs to another cluster"

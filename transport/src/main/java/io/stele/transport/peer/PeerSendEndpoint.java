@@ -1,95 +1,196 @@
 package io.stele.transport.peer;
 
+import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.FLOW_REPLY;
+import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.OVERHEAD;
+
+import io.aeron.CommonContext;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
+import io.aeron.protocol.HeaderFlyweight;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.ClosedChannelException;
-import java.nio.channels.DatagramChannel;
-import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.concurrent.TimeUnit;
 import org.agrona.LangUtil;
+import org.agrona.SystemUtil;
+import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /**
- * The driver's end of what goes to one address. A host answers a packet for a port on which nobody listens, and the
- * kernel says so with the next call on the socket; the driver passes over that. Here it is passed on: a peer whose
- * process has ended is known about a packet later, while its silence would be noticed much later.
+ * The socket for the streams to one peer, whose member ID is the channel's alias. Runs on the driver's thread.
  *
- * <p>What comes back tells that there is room to send again, or that a packet was lost: that too must end a sleep.
+ * <p>Datagrams are authenticated with the keys of the process that replies here. While none does, the peer may have
+ * restarted, so each process that has exchanged keys gets a copy that it can verify.
+ *
+ * <p>A host answers a packet for a closed port, and the kernel reports that with the next call on the socket. Aeron
+ * ignores it; here it is passed on, because it shows the end of a peer's process much sooner than silence does.
  */
 final class PeerSendEndpoint extends SendChannelEndpoint {
-    private final Consumer<InetSocketAddress> absences;
-    private final Function<DatagramChannel, Runnable> sockets;
+    /** A peer sends a status message every 100 ms. */
+    private static final long SILENCE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private static final int READS_MAX = 64;
+
+    private final DatagramLayer layer;
+    private final DatagramPeer peer;
+    private final DatagramWriter writer;
     private final SocketReads.Socket reads;
+    private final NanoClock clock;
+    private final UnsafeBuffer reply = new UnsafeBuffer(0, 0);
     private Runnable closing = () -> {};
 
-    /**
-     * What is told is told on the driver's thread.
-     *
-     * @param absences told of an address on which nobody listens, each time that it shows
-     * @param sockets told of the socket; gives what is to be run before it is closed
-     */
+    /** Of the process that last replied; 0 if the reply had no tag. */
+    private long replierBootId;
+
+    private long repliedNs;
+
     PeerSendEndpoint(
-            UdpChannel channel,
-            AtomicCounter statusIndicator,
-            MediaDriver.Context context,
-            Consumer<InetSocketAddress> absences,
-            Function<DatagramChannel, Runnable> sockets,
-            SocketReads reads) {
+            UdpChannel channel, AtomicCounter statusIndicator, MediaDriver.Context context, DatagramLayer layer) {
         super(channel, statusIndicator, context);
-        this.absences = absences;
-        this.sockets = sockets;
-        this.reads = reads.newSocket();
+        this.layer = layer;
+        peer = layer.peer(Long.parseLong(channel.channelUri().get(CommonContext.ALIAS_PARAM_NAME)));
+        reads = layer.reads().newSocket();
+        clock = context.senderCachedNanoClock();
+        repliedNs = clock.nanoTime() - SILENCE_NS;
+        int mtu = (int) SystemUtil.parseSize("mtu", channel.channelUri().get(CommonContext.MTU_LENGTH_PARAM_NAME));
+        writer = new DatagramWriter(new Socket(), mtu, peer.counts(), clock);
     }
 
     @Override
     public void openChannel() {
         super.openChannel();
-        closing = sockets.apply(sendDatagramChannel);
+        closing = layer.watch(sendDatagramChannel, reads);
+        layer.add(writer);
+    }
+
+    @Override
+    public void unregisterForSend(NetworkPublication publication) {
+        writer.release();
+        super.unregisterForSend(publication);
     }
 
     @Override
     public void close() {
+        layer.remove(writer);
+        writer.close();
         closing.run();
         super.close();
     }
 
     @Override
     public int send(ByteBuffer buffer) {
-        try {
-            return sendDatagramChannel.isConnected() ? sendDatagramChannel.write(buffer) : 0;
-        } catch (PortUnreachableException e) {
-            absences.accept(udpChannel().remoteData());
-        } catch (IOException e) {
-            onSendError(e, connectAddress, errorHandler);
+        int at = buffer.position();
+        int length = buffer.remaining();
+        SessionKeys keys = peer.keys().newestOf(replierBootId);
+        keys = keys == null ? peer.keys().newestOf(0) : keys;
+        DatagramKeys tagging = keys == null ? null : keys.datagrams();
+        if (keys == null && !peer.keys().allowsUnauthenticatedDatagrams()) {
+            return length; // lost, as it would be at the peer
         }
-        return 0;
+        if (!writer.send(buffer, at, length, tagging)) {
+            return 0;
+        }
+        if (keys != null && clock.nanoTime() - repliedNs >= SILENCE_NS) {
+            sendCopies(buffer, at, length, keys);
+        }
+        return length;
+    }
+
+    private void sendCopies(ByteBuffer buffer, int at, int length, SessionKeys used) {
+        for (SessionKeys keys : peer.keys().valid()) {
+            if (keys.datagrams() != null
+                    && !keys.equals(used)
+                    && keys.equals(peer.keys().newestOf(keys.peer().bootId()))) {
+                writer.send(buffer, at, length, keys.datagrams());
+            }
+        }
+        if (used.datagrams() != null && peer.keys().allowsUnauthenticatedDatagrams()) {
+            writer.send(buffer, at, length, null);
+        }
     }
 
     @Override
     public InetSocketAddress receive(ByteBuffer buffer) {
-        InetSocketAddress source = reads.mayRead() ? read(buffer) : null;
-        if (source == null) {
-            reads.onEmpty();
+        for (int i = 0; i < READS_MAX && reads.mayRead(); i++) {
+            InetSocketAddress source = read(buffer);
+            reads.onRead(source == null);
+            if (source != null && unwrap(buffer)) {
+                repliedNs = clock.nanoTime();
+                peer.counts().onReceiveCall(1);
+                return source;
+            }
+            layer.onIdleRead();
+            if (source == null) {
+                break;
+            }
+            layer.refuse(PeerRefusal.UNAUTHENTIC_DATAGRAM, source);
         }
-        return source;
+        return null;
+    }
+
+    /** Leaves Aeron's datagram before the buffer's position; false if it is rejected. */
+    private boolean unwrap(ByteBuffer buffer) {
+        reply.wrap(buffer);
+        int length = buffer.position() - OVERHEAD;
+        boolean hasTrailer = length > 0
+                && reply.getInt(HeaderFlyweight.FRAME_LENGTH_FIELD_OFFSET, ByteOrder.LITTLE_ENDIAN) == length
+                && AuthenticatedDatagramDescriptor.isTrailer(reply, length, buffer.position());
+        SessionKeys keys = hasTrailer ? peer.verify(FLOW_REPLY, reply, 0, length) : null;
+        if (keys != null) {
+            buffer.position(length);
+            replierBootId = keys.peer().bootId();
+        } else if (!hasTrailer && peer.keys().allowsUnauthenticatedDatagrams()) {
+            replierBootId = 0;
+        } else {
+            return false;
+        }
+        return true;
     }
 
     private InetSocketAddress read(ByteBuffer buffer) {
-        buffer.clear();
-        try {
-            return receiveDatagramChannel.isOpen() ? (InetSocketAddress) receiveDatagramChannel.receive(buffer) : null;
-        } catch (PortUnreachableException e) {
-            absences.accept(udpChannel().remoteData());
-        } catch (ClosedChannelException e) {
-            // it is being closed: nothing comes any more
-        } catch (IOException e) {
-            LangUtil.rethrowUnchecked(e);
+        for (int i = 0; i < READS_MAX; i++) {
+            try {
+                return (InetSocketAddress) receiveDatagramChannel.receive(buffer.clear());
+            } catch (PortUnreachableException e) { // datagrams may wait behind it
+                layer.onAbsent(udpChannel().remoteData());
+            } catch (ClosedChannelException e) {
+                break; // the endpoint is being closed
+            } catch (IOException e) {
+                LangUtil.rethrowUnchecked(e);
+            }
         }
         return null;
+    }
+
+    private final class Socket implements DatagramWriter.Socket {
+        @Override
+        public boolean write(ByteBuffer bytes) throws IOException {
+            return sendDatagramChannel.isConnected() && sendDatagramChannel.write(bytes) > 0;
+        }
+
+        @Override
+        public boolean segment(int datagramLength) {
+            return layer.offload().segment(sendDatagramChannel, datagramLength);
+        }
+
+        @Override
+        public void onFailure(IOException failure) {
+            if (failure instanceof PortUnreachableException) {
+                layer.onAbsent(udpChannel().remoteData());
+            } else {
+                onSendError(failure, connectAddress, errorHandler);
+            }
+        }
+
+        @Override
+        public void onSegmentationRefused(IOException refusal) {
+            layer.onSegmentationRefused(connectAddress, refusal);
+        }
     }
 }

@@ -1,13 +1,11 @@
 package io.stele.transport.peer;
 
-import java.util.Arrays;
-
 /**
  * Which streams may come in: a stream costs memory before its first frame is seen, so it is looked at before.
  *
  * <p>A sender chooses its session id so that its upper bits follow from cluster, sender, receiver and lane; a receiver
- * knows the ids that its peers may choose and drops the setup of any other, or of one that asks for longer buffers than
- * ours. That keeps out what strays, and makes guessing costly; it is no secret.
+ * knows the ids that its peers may choose and drops the packets of any other. That keeps out what strays, and makes
+ * guessing costly; it is no secret.
  *
  * <pre>
  *    31          12 11           0
@@ -21,31 +19,15 @@ final class PeerSessions {
     private static final int TAG_MASK = 0xFFFFF000;
 
     private final PeerIdentity identity;
-    private final int termLengthMax;
-    private volatile int[] allowedTags = {};
 
-    PeerSessions(PeerIdentity identity, int termLengthMax) {
+    PeerSessions(PeerIdentity identity) {
         this.identity = identity;
-        this.termLengthMax = termLengthMax;
     }
 
     /** A session id for the stream to a peer. */
     int outgoing(long receiver, PeerLane lane, int attempt) {
         int life = (int) mix(identity.bootId() + attempt);
         return tag(identity.memberId(), receiver, lane) | (life & ~TAG_MASK);
-    }
-
-    /** From now on these peers may send, and nobody else. */
-    void allow(long[] memberIds) {
-        int[] tags = new int[memberIds.length * PeerLane.values().length];
-        int count = 0;
-        for (long memberId : memberIds) {
-            for (PeerLane lane : PeerLane.values()) {
-                tags[count++] = tag(memberId, identity.memberId(), lane);
-            }
-        }
-        Arrays.sort(tags);
-        allowedTags = tags;
     }
 
     private int tag(long sender, long receiver, PeerLane lane) {
@@ -56,12 +38,6 @@ final class PeerSessions {
     private static long mix(long value) {
         long mixed = (value ^ (value >>> 32)) * 0x9E3779B97F4A7C15L;
         return mixed ^ (mixed >>> 29);
-    }
-
-    boolean isAllowed(int sessionId, int termLength, int mtu) {
-        return termLength <= termLengthMax
-                && mtu <= 64 * 1024
-                && Arrays.binarySearch(allowedTags, sessionId & TAG_MASK) >= 0;
     }
 
     /** Whether a peer has chosen the id for its stream to this member. */

@@ -58,6 +58,11 @@ final class PeerStream {
         return publication != null && publication.isConnected();
     }
 
+    /** Whether no datagram can be exchanged with the peer until a key exchange succeeds. */
+    boolean awaitsKeys() {
+        return !keys.canSend() && !keys.allowsUnauthenticatedDatagrams();
+    }
+
     /** Whether the peer is there and nothing can be sent to it now. */
     boolean isBackPressured() {
         return isUnfinished || (isConnected() && publication.availableWindow() <= 0);

@@ -21,7 +21,8 @@ record PeerTarget(PeerAddress url, InetSocketAddress address) {
 
     /** An address as an Aeron channel has it. */
     static String endpoint(InetSocketAddress address) {
-        return new PeerAddress(address.getAddress().getHostAddress(), address.getPort()).toString();
+        String host = address.getAddress().getHostAddress();
+        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + address.getPort();
     }
 
     private static Stream<PeerTarget> resolveOne(PeerAddress url) {

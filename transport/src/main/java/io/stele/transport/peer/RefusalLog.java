@@ -26,6 +26,7 @@ final class RefusalLog implements FrameGate.RefusalListener {
     private final Long2ObjectHashMap<Source> peers = new Long2ObjectHashMap<>();
     private final Map<PeerRefusal, Series> others = new EnumMap<>(PeerRefusal.class);
     private final Series errors = new Series();
+    private final Series resets = new Series();
 
     RefusalLog(Consumer<String> log, NanoClock clock) {
         this.log = log;
@@ -52,10 +53,20 @@ final class RefusalLog implements FrameGate.RefusalListener {
         }
     }
 
-    synchronized void onStreamRefused(InetSocketAddress source) {
-        long count = count(others, PeerRefusal.UNKNOWN_STREAM);
+    synchronized void onDatagramRefused(PeerRefusal reason, InetSocketAddress source) {
+        long count = count(others, reason);
         if (count > 0) {
-            log(count, PeerTarget.endpoint(source), PeerRefusal.UNKNOWN_STREAM);
+            log(count, PeerTarget.endpoint(source), reason);
+        }
+    }
+
+    synchronized void onReset(long memberId, String damage) {
+        Source peer = peers.get(memberId);
+        long count = resets.add(clock.nanoTime(), false);
+        if (count > 0) {
+            log.accept("reset a stream from " + (peer == null ? "a removed member" : peer.label) + " (" + count
+                    + " since the last report): " + damage + "; check the network, and what else can reach the peer"
+                    + " port");
         }
     }
 

@@ -15,7 +15,8 @@ import javax.crypto.spec.SecretKeySpec;
 
 /**
  * The result of one key exchange between two processes: a key for each direction, with its sequence numbers. Created on
- * the thread of the exchange, then used by the polling thread only, except for {@link #confirm}.
+ * the thread of the exchange, then used by the polling thread only, except for the offers, the confirmation and
+ * {@link #datagrams}.
  */
 final class SessionKeys {
     static final long REKEY_AGE_NS = TimeUnit.MINUTES.toNanos(5);
@@ -34,8 +35,9 @@ final class SessionKeys {
     private final KeyOffer peer;
     private final SecretKeySpec sendKey;
     private final SecretKeySpec receiveKey;
-    private final Cipher encryption;
-    private final Cipher decryption;
+    private final Cipher encryption = newCipher();
+    private final Cipher decryption = newCipher();
+    private final DatagramKeys datagrams;
     private final byte[] nonce = new byte[NONCE_LENGTH];
     private final BooleanSupplier isRevoked;
     private final long createdNs;
@@ -55,9 +57,13 @@ final class SessionKeys {
         sendKey = own.key();
         receiveKey = peer.key();
         createdNs = nowNs;
+        boolean isAgreed = own.offersDatagramAuthentication() && peer.offersDatagramAuthentication();
+        datagrams = isAgreed ? new DatagramKeys(own, peer) : null;
+    }
+
+    static Cipher newCipher() {
         try {
-            encryption = Cipher.getInstance(TRANSFORMATION);
-            decryption = Cipher.getInstance(TRANSFORMATION);
+            return Cipher.getInstance(TRANSFORMATION);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this Java runtime has no " + TRANSFORMATION, e);
         }
@@ -69,6 +75,11 @@ final class SessionKeys {
 
     KeyOffer peer() {
         return peer;
+    }
+
+    /** Null if one of the two processes did not offer to authenticate datagrams. */
+    DatagramKeys datagrams() {
+        return datagrams;
     }
 
     /** Records that the peer has these keys too, so that they can be used for sending. */

@@ -1,28 +1,43 @@
 package io.stele.transport.peer;
 
 /**
- * Decides which of the media driver's socket reads reach the kernel. The driver moves one datagram per duty cycle and
+ * Decides which of the media driver's socket reads reach the kernel. The driver sends one datagram per duty cycle and
  * reads every socket in each, so most of its system calls would find nothing.
  *
- * <p>Where the driver has a thread of its own, no run begins and every read passes.
+ * <p>Where the driver has a thread of its own, every read passes.
  */
 final class SocketReads {
-    private static final long UNRESTRICTED = 0;
+    /** The sockets that a run of the driver reads, each until it is empty once. */
+    enum Scope {
+        NONE,
+        /** Those at which the {@link SocketWatcher} has seen a packet arrive. */
+        NOTIFIED,
+        ALL
+    }
 
-    private long runCount;
-    private long run = UNRESTRICTED;
-    private boolean isSendOnly;
+    private Scope scope;
+    private long run;
+    private boolean isWatched;
+    private boolean hasArrivals;
 
     /** The state of one socket. */
     final class Socket {
         private long emptyInRun = -1;
+        private boolean isEmpty;
 
         boolean mayRead() {
-            return !isSendOnly && (run == UNRESTRICTED || emptyInRun != run);
+            return scope == null || (scope != Scope.NONE && !isEmpty) || (scope == Scope.ALL && emptyInRun != run);
         }
 
-        void onEmpty() {
-            emptyInRun = run;
+        void onRead(boolean wasEmpty) {
+            isEmpty = wasEmpty;
+            emptyInRun = wasEmpty ? run : -1;
+        }
+
+        void onArrival() {
+            isEmpty = false;
+            isWatched = true;
+            hasArrivals = true;
         }
     }
 
@@ -30,14 +45,24 @@ final class SocketReads {
         return new Socket();
     }
 
-    /** Until {@link #endRun}, a socket is read until it is empty once, or with {@code sendOnly} not at all. */
-    void beginRun(boolean sendOnly) {
-        run = ++runCount;
-        isSendOnly = sendOnly;
+    /** Whether arrivals are reported; known from the first one. */
+    boolean isWatched() {
+        return isWatched;
+    }
+
+    /** Whether a packet has arrived since the last run that read. */
+    boolean hasArrivals() {
+        return hasArrivals;
+    }
+
+    /** @param newScope null if the driver has a thread of its own */
+    void beginRun(Scope newScope) {
+        run++;
+        scope = newScope;
+        hasArrivals &= newScope == Scope.NONE;
     }
 
     void endRun() {
-        run = UNRESTRICTED;
-        isSendOnly = false;
+        scope = null;
     }
 }

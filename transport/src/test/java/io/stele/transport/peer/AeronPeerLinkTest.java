@@ -1,11 +1,14 @@
 package io.stele.transport.peer;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.stele.transport.SendResult;
+import io.stele.transport.client.LinuxUdpOffload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
@@ -15,13 +18,18 @@ import java.nio.channels.DatagramChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.IoUtil;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AeronPeerLinkTest extends PeerLinkContract {
     private static final String LOOPBACK = "127.0.0.1";
@@ -50,6 +58,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
                 .identity(identity)
                 .listen(List.of(address))
                 .directory(directory.resolve("aeron-" + linkCount++))
+                .offload(new LinuxUdpOffload())
                 .log(said::add);
         context.livenessNs = TimeUnit.SECONDS.toNanos(10);
         return context;
@@ -84,12 +93,12 @@ class AeronPeerLinkTest extends PeerLinkContract {
     }
 
     @Test
-    void shouldTakeNothingBeforeThereIsAPeerAndLeaveNothingBehind() {
+    void shouldTakeNothingBeforeThereIsAPeerAndLeaveNothingBehind() throws IOException {
         Member one = open(new PeerIdentity(CLUSTER, 1, 11));
         Path buffers = directory.resolve("aeron-0");
         assertFalse(Files.exists(buffers));
         one.link.addPeer(2, new PeerAddress(LOOPBACK, freePort(LOOPBACK)));
-        assertTrue(Files.exists(buffers));
+        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(buffers)));
         one.link.close();
         assertFalse(Files.exists(buffers));
     }
@@ -239,7 +248,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
         try (one.link;
                 two.link) {
             two.link.addPeer(1, one.address);
-            Path images = directory.resolve("aeron-1").resolve("images");
+            Path images = PeerDriver.buffersIn(directory.resolve("aeron-1")).resolve("images");
             Path aside = Files.move(images, directory.resolve("aside"));
             one.link.addPeer(2, two.address);
             for (long round = 0; said.isEmpty(); round++) {
@@ -342,6 +351,41 @@ class AeronPeerLinkTest extends PeerLinkContract {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1, false", "::1, false", "127.0.0.1, true"})
+    void shouldSendTheDatagramsOfALongFrameInBatches(String host, boolean isDedicated) throws IOException {
+        assumeTrue(hasAddress(host), "no such address here");
+        try (DatagramChannel probe = DatagramChannel.open()) {
+            assumeTrue(new LinuxUdpOffload().coalesce(probe), "no UDP offload here");
+        }
+        PeerAddress address = new PeerAddress(host, freePort(host));
+        PeerIdentity identity = new PeerIdentity(CLUSTER, 1, 11);
+        Member one = new Member(
+                identity, new AeronPeerLink(context(identity, address).dedicated(isDedicated)), address);
+        Member two = open(new PeerIdentity(CLUSTER, 2, 22), new PeerAddress(host, freePort(host)));
+        try (one.link;
+                two.link) {
+            one.link.addPeer(2, two.address);
+            two.link.addPeer(1, one.address);
+            byte[] frame = new byte[9_000_000];
+            new Random(1).nextBytes(frame);
+            boolean isSent = false;
+            for (long round = 0; two.received.frames.isEmpty(); round++) {
+                assertFalse(isTimeUp(round), "nothing arrives");
+                isSent = isSent
+                        || one.link.send(2, PeerLane.BULK, new UnsafeBuffer(frame), 0, frame.length)
+                                == SendResult.QUEUED;
+                one.link.poll(one.received, 100);
+                two.link.poll(two.received, 100);
+            }
+            assertArrayEquals(frame, two.received.frames.get(0));
+            DatagramCounts sent = one.link.counters().datagrams(2);
+            DatagramCounts received = two.link.counters().datagrams(1);
+            assertTrue(sent.sent() - sent.sendCalls() > 6000, sent.sent() + " in " + sent.sendCalls());
+            assertTrue(received.received() - received.receiveCalls() > 6000, "read one by one");
+        }
+    }
+
     @Test
     void shouldListenOnEveryUrl() {
         PeerAddress second = new PeerAddress(LOOPBACK, freePort(LOOPBACK));
@@ -374,25 +418,22 @@ class AeronPeerLinkTest extends PeerLinkContract {
     }
 
     @Test
-    void shouldFitDatagramsIntoTheSmallestIpv6Packet() throws IOException {
-        InetAddress remote = InetAddress.getByAddress(new byte[] {10, 0, 0, 1});
-        assertEquals(1216, PeerDriver.datagramLength(remote, PeerLinkContext.PATH_MTU_DEFAULT));
+    void shouldFitDatagramsIntoTheSmallestIpv6Packet() {
+        assertEquals(1216, PeerDriver.datagramLength(PeerLinkContext.PATH_MTU_DEFAULT));
     }
 
     @Test
     void shouldOnlyLetItsPeersStreamsIn() {
-        PeerSessions one = new PeerSessions(new PeerIdentity(CLUSTER, 1, 11), 4096);
-        PeerSessions two = new PeerSessions(new PeerIdentity(CLUSTER, 2, 22), 4096);
+        PeerSessions one = new PeerSessions(new PeerIdentity(CLUSTER, 1, 11));
+        PeerSessions two = new PeerSessions(new PeerIdentity(CLUSTER, 2, 22));
         int session = two.outgoing(1, PeerLane.BULK, 0);
-        assertFalse(one.isAllowed(session, 4096, 1408));
-        one.allow(new long[] {2, 3});
-        assertTrue(one.isAllowed(session, 4096, 1408));
-        assertFalse(one.isAllowed(session, 8192, 1408), "buffers too long");
-        assertTrue(one.isAllowed(two.outgoing(1, PeerLane.URGENT, 7), 4096, 1408));
-        assertFalse(one.isAllowed(two.outgoing(3, PeerLane.BULK, 0), 4096, 1408), "meant for another");
+        assertTrue(one.isFrom(2, PeerLane.BULK, session));
+        assertFalse(one.isFrom(3, PeerLane.BULK, session));
+        assertTrue(one.isFrom(2, PeerLane.URGENT, two.outgoing(1, PeerLane.URGENT, 7)));
+        assertFalse(one.isFrom(2, PeerLane.BULK, two.outgoing(3, PeerLane.BULK, 0)), "meant for another");
         int let = 0;
         for (int i = 0; i < 100_000; i++) {
-            let += one.isAllowed(i * 0x9E3779B9, 4096, 1408) ? 1 : 0;
+            let += one.isFrom(2, PeerLane.BULK, i * 0x9E3779B9) ? 1 : 0;
         }
         assertTrue(let < 10, "guessed " + let);
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.KeyExchangeProtocol;
+import io.stele.transport.client.LinuxUdpOffload;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.client.PortSecurity;
 import io.stele.transport.client.PortUse;
@@ -21,6 +22,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -35,6 +37,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real links that exchange keys over real TLS, with a tap on their UDP ports. */
 class EncryptedPeerLinkTest {
@@ -49,6 +53,7 @@ class EncryptedPeerLinkTest {
     private final AtomicLong skippedNs = new AtomicLong();
     private CertificateAuthority ca;
     private long lastBootId;
+    private boolean authenticatesDatagrams = true;
 
     @BeforeEach
     void createAuthority() {
@@ -60,8 +65,10 @@ class EncryptedPeerLinkTest {
         CloseHelper.closeAll(List.copyOf(members));
     }
 
-    @Test
-    void shouldHideFramesFromConversionThroughRekeyAndRestart() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldHideFramesFromConversionThroughRekeyAndRestart(boolean atLevelThree) throws IOException {
+        authenticatesDatagrams = atLevelThree;
         Member one = new Member(1, trusted("one"), freePort());
         Member two = new Member(2, trusted("two"), freePort());
         introduce(one, two, false);
@@ -98,6 +105,70 @@ class EncryptedPeerLinkTest {
         });
         assertEquals(List.of(), restarted.received.takenForCloneBy);
         assertFalse(one.tap.hasSeen("secret") || two.tap.hasSeen("secret") || restarted.tap.hasSeen("secret"));
+    }
+
+    @Test
+    void shouldRejectAlteredReplayedAndUntaggedDatagramsBeforeAeronSeesThem() throws IOException {
+        Member one = new Member(1, trusted("one"), freePort());
+        Member two = new Member(2, trusted("two"), freePort());
+        introduce(one, two, true);
+        deliver(one, two, "before");
+        deliver(two, one, "before");
+        List<byte[]> genuine = List.copyOf(two.tap.relayed());
+        Random random = new Random(3);
+
+        for (byte[] datagram : genuine) {
+            assertTrue(hasTrailer(datagram));
+            int length = datagram.length - AuthenticatedDatagramDescriptor.OVERHEAD;
+            byte[] altered = datagram.clone();
+            altered[length + 14]++; // a sequence number that has not been used
+            altered[random.nextInt(length)] ^= 1;
+            byte[] untagged = Arrays.copyOf(datagram, length);
+            for (byte[] bad : List.of(altered, untagged)) {
+                long before = two.link.counters().rejectedDatagrams();
+                two.tap.inject(bad);
+                until(() -> two.link.counters().rejectedDatagrams() > before);
+                long repliesBefore = one.link.counters().rejectedDatagrams();
+                two.tap.injectReply(bad);
+                until(() -> one.link.counters().rejectedDatagrams() > repliesBefore);
+            }
+        }
+        byte[] accepted = genuine.get(genuine.size() - 1);
+        long before = two.link.counters().rejectedDatagrams();
+        two.tap.inject(accepted);
+        until(() -> two.link.counters().rejectedDatagrams() > before);
+
+        deliver(one, two, "after");
+        assertEquals(0, two.link.counters().streamResets());
+    }
+
+    @Test
+    void shouldAuthenticateDatagramsOnceBothMembersOfferIt() throws IOException {
+        Member one = new Member(1, trusted("one"), freePort());
+        authenticatesDatagrams = false;
+        Member two = new Member(2, trusted("two"), freePort());
+        introduce(one, two, true);
+        deliver(one, two, "mixed");
+        deliver(two, one, "mixed");
+        assertTrue(
+                two.tap.relayed().stream().noneMatch(EncryptedPeerLinkTest::hasTrailer),
+                "an older peer cannot read it");
+
+        two.link.authenticateDatagrams();
+        until(() -> !one.link.keysOf(2).allowsUnauthenticatedDatagrams()
+                && !two.link.keysOf(1).allowsUnauthenticatedDatagrams());
+        deliver(one, two, "authenticated");
+        deliver(two, one, "authenticated");
+
+        two.close();
+        Member emptied = new Member(2, two.tls, two.port);
+        introduce(one, emptied, true);
+        until(() -> {
+            emptied.send(1, "without a state");
+            one.send(2, "a snapshot");
+            return one.received.events.contains("2: without a state")
+                    && emptied.received.events.contains("1: a snapshot");
+        });
     }
 
     @Test
@@ -138,6 +209,15 @@ class EncryptedPeerLinkTest {
         assertEquals(SendResult.NOT_CONNECTED, one.send(2, "refused"));
         assertEquals(1, one.link.counters().sendFailures(2));
         assertFalse(one.received.events.contains("2: refused") || one.tap.hasSeen("refused"));
+    }
+
+    /** A trailer's zero bytes tell it from ciphertext, but for one chance in 2^32. */
+    private static boolean hasTrailer(byte[] datagram) {
+        int at = datagram.length
+                - AuthenticatedDatagramDescriptor.OVERHEAD
+                + AuthenticatedDatagramDescriptor.MARKER_OFFSET;
+        byte[] expected = {AuthenticatedDatagramDescriptor.MARKER, AuthenticatedDatagramDescriptor.FLOW_STREAM, 0, 0};
+        return Arrays.equals(datagram, at, at + expected.length, expected, 0, expected.length);
     }
 
     private boolean hasWarned(String subject, String cause) {
@@ -228,10 +308,14 @@ class EncryptedPeerLinkTest {
                     .directory(directory.resolve("aeron-" + lastBootId))
                     .inMemory(true)
                     .dialer(new PeerDialer(tls))
+                    .offload(new LinuxUdpOffload())
                     .log(warnings::add);
             context.clock = EncryptedPeerLinkTest.this::nowNs;
             context.livenessNs = TimeUnit.SECONDS.toNanos(10);
             link = new AeronPeerLink(context);
+            if (authenticatesDatagrams) {
+                link.authenticateDatagrams();
+            }
             listener = new NettyClientLink(new ClientLinkContext()
                     .identity(7, id, "m" + id, "test")
                     .address(

@@ -27,7 +27,6 @@ final class PeerFloodTest {
     private static final long CLUSTER = 0x5e1ec7;
     private static final int FORGED = 3_000;
     private static final int LANES = 2;
-    private static final int BULK_TERM_LENGTH = 4 * 1024 * 1024;
 
     /** A stream from which nothing comes ends after a second; its sparse buffers go some seconds later. */
     private static final int GENERATIONS = 8;
@@ -57,7 +56,7 @@ final class PeerFloodTest {
         PeerAddress address = new PeerAddress("127.0.0.1", freePort());
         PeerAddress other = new PeerAddress("127.0.0.1", freePort());
         PeerIdentity two = new PeerIdentity(CLUSTER, 2, 22);
-        PeerSessions forger = new PeerSessions(two, BULK_TERM_LENGTH);
+        PeerSessions forger = new PeerSessions(two);
         try (AeronPeerLink link = open(new PeerIdentity(CLUSTER, 1, 11), address, "one")) {
             link.addPeer(2, other);
             flood(link, address, i -> forger.outgoing(1, i % LANES == 0 ? PeerLane.URGENT : PeerLane.BULK, i));
@@ -139,7 +138,8 @@ final class PeerFloodTest {
     }
 
     private long imageCount(String name) throws IOException {
-        try (Stream<Path> files = Files.walk(directory.resolve(name).resolve("images"))) {
+        try (Stream<Path> files =
+                Files.walk(PeerDriver.buffersIn(directory.resolve(name)).resolve("images"))) {
             return files.filter(Files::isRegularFile).count();
         }
     }

@@ -181,7 +181,8 @@ public abstract class PeerLinkContract {
         assertEquals(SendResult.CLOSED, two.send(1, PeerLane.URGENT, "still there?"));
         until("the stranger was noticed", () -> {
             one.send(2, PeerLane.URGENT, "here I am");
-            return two.received.events.contains("1 is a stranger");
+            return two.received.events.contains("1 is a stranger")
+                    || two.link.counters().rejectedDatagrams() > 0;
         });
         assertTrue(two.received.frames.isEmpty());
         introduce(one, two);

@@ -12,21 +12,38 @@ class SocketReadsTest {
 
     @Test
     void shouldSkipAnEmptySocketOnlyUntilTheRunEnds() {
-        reads.beginRun(false);
-        first.onEmpty();
+        reads.beginRun(SocketReads.Scope.ALL);
+        first.onRead(true);
         assertFalse(first.mayRead());
         assertTrue(second.mayRead());
         reads.endRun();
-        reads.beginRun(false);
+        reads.beginRun(SocketReads.Scope.ALL);
         assertTrue(first.mayRead());
     }
 
     @Test
+    void shouldReadANotifiedSocketUntilItIsEmpty() {
+        first.onRead(true);
+        second.onRead(true);
+        first.onArrival();
+        reads.beginRun(SocketReads.Scope.NONE);
+        assertTrue(reads.hasArrivals());
+        reads.beginRun(SocketReads.Scope.NOTIFIED);
+        assertFalse(reads.hasArrivals());
+        assertFalse(second.mayRead());
+        first.onRead(false);
+        reads.beginRun(SocketReads.Scope.NOTIFIED);
+        assertTrue(first.mayRead());
+        first.onRead(true);
+        assertFalse(first.mayRead());
+    }
+
+    @Test
     void shouldReadEverySocketOutsideOfARun() {
-        reads.beginRun(true);
+        reads.beginRun(SocketReads.Scope.NONE);
         assertFalse(first.mayRead());
         reads.endRun();
-        first.onEmpty();
+        first.onRead(true);
         assertTrue(first.mayRead());
     }
 }

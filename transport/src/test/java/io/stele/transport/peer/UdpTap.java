@@ -8,7 +8,10 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.agrona.CloseHelper;
 
@@ -20,6 +23,8 @@ final class UdpTap implements AutoCloseable {
     private final ByteBuffer buffer = ByteBuffer.allocate(64 * 1024);
     private final StringBuilder seen = new StringBuilder();
 
+    private final List<byte[]> relayed = new ArrayList<>();
+
     UdpTap(int port, int memberPort) throws IOException {
         front = open(port);
         member = new InetSocketAddress(InetAddress.getLoopbackAddress(), memberPort);
@@ -29,11 +34,29 @@ final class UdpTap implements AutoCloseable {
         return seen.indexOf(text) >= 0;
     }
 
+    /** The datagrams that have gone to the member. */
+    List<byte[]> relayed() {
+        return relayed;
+    }
+
+    /** Sends a datagram to the member's listening socket. */
+    void inject(byte[] datagram) throws IOException {
+        front.send(ByteBuffer.wrap(datagram), member);
+    }
+
+    /** Sends a datagram to each socket that sends to the member, as if the member had replied. */
+    void injectReply(byte[] datagram) throws IOException {
+        for (SocketAddress sender : bySender.keySet()) {
+            front.send(ByteBuffer.wrap(datagram), sender);
+        }
+    }
+
     void relay() throws IOException {
         for (SocketAddress from = receive(front); from != null; from = receive(front)) {
             if (!bySender.containsKey(from)) {
                 bySender.put(from, open(0));
             }
+            relayed.add(Arrays.copyOf(buffer.array(), buffer.limit()));
             bySender.get(from).send(buffer, member);
         }
         for (Map.Entry<SocketAddress, DatagramChannel> back : bySender.entrySet()) {

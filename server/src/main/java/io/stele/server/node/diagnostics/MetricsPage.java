@@ -204,8 +204,48 @@ final class MetricsPage {
                 MetricType.GAUGE,
                 "To",
                 id -> raft.isLeader() ? raft.lastIndex() - Math.max(0, raft.matchIndex(id)) : 0);
+        datagrams(traffic);
         roundTrips();
         page.gauge("stele_client_connections", "Connections to the node.", counters.connectionCount());
+    }
+
+    private void datagrams(PeerCounters traffic) {
+        perPeer(
+                "stele_peer_sent_datagrams_total",
+                "UDP datagrams sent.",
+                MetricType.COUNTER,
+                "To",
+                id -> traffic.datagrams(id).sent());
+        perPeer(
+                "stele_peer_send_calls_total",
+                "System calls that sent them.",
+                MetricType.COUNTER,
+                "To",
+                id -> traffic.datagrams(id).sendCalls());
+        perPeer(
+                "stele_peer_received_datagrams_total",
+                "UDP datagrams received.",
+                MetricType.COUNTER,
+                "From",
+                id -> traffic.datagrams(id).received());
+        perPeer(
+                "stele_peer_receive_calls_total",
+                "System calls that received them.",
+                MetricType.COUNTER,
+                "From",
+                id -> traffic.datagrams(id).receiveCalls());
+        page.counter(
+                "stele_peer_idle_receive_calls_total",
+                "System calls that received nothing from a peer.",
+                traffic.idleReads());
+        page.counter(
+                "stele_peer_rejected_datagrams_total",
+                "Datagrams that were malformed, not authentic or of an unknown stream.",
+                traffic.rejectedDatagrams());
+        page.counter(
+                "stele_peer_stream_resets_total",
+                "Incoming streams that were reset after damage or a stall.",
+                traffic.streamResets());
     }
 
     private void roundTrips() {

@@ -2,6 +2,7 @@ package io.stele.server.node.member;
 
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ListenUrl;
+import io.stele.server.machine.FeatureLevel;
 import io.stele.server.machine.cluster.MemberTable;
 import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.node.state.StateView;
@@ -50,6 +51,7 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     private long removedSinceNs;
     private long graceEndNs;
     private long changesSeen;
+    private boolean authenticatesDatagrams;
 
     /** Connects to the members. {@code seedMembers} stand in for them until a joining member has a state. */
     public PeerRegistry(long selfId, PeerLink link, StateView state, List<MemberRecord> seedMembers, long nowNs) {
@@ -61,6 +63,10 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     }
 
     public int doWork(long nowNs) {
+        if (!authenticatesDatagrams && state.machine().featureLevel() >= FeatureLevel.AUTHENTICATED_DATAGRAMS) {
+            authenticatesDatagrams = true;
+            link.authenticateDatagrams();
+        }
         MemberTable members = state.machine().members();
         if (isSeen(members)) {
             return endRemovalGrace(nowNs);

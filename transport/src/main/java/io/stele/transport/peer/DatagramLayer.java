@@ -1,0 +1,153 @@
+package io.stele.transport.peer;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.DatagramChannel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.agrona.collections.ArrayUtil;
+import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
+
+/**
+ * What the sockets beneath Aeron share. They batch datagrams, and with peer TLS authenticate them: see
+ * {@link PeerSendEndpoint} and {@link PeerReceiveEndpoint}. The polling thread adds and removes peers and takes the
+ * absences; the rest is used by the driver's thread, which may be the same one.
+ */
+final class DatagramLayer {
+    private static final int ABSENCES_MAX = 64; // one that finds no room shows again
+
+    private final PeerLinkContext context;
+    private final PeerCounters counters;
+    private final RefusalLog refusalLog;
+    private final PeerSessions sessions;
+    private final Runnable onSetup;
+    private final DatagramFilter filter;
+    private final SocketReads reads = new SocketReads();
+    private final List<DatagramWriter> writers = new ArrayList<>();
+    private final ManyToOneConcurrentArrayQueue<InetSocketAddress> absences =
+            new ManyToOneConcurrentArrayQueue<>(ABSENCES_MAX);
+    private volatile DatagramPeer[] peers = {};
+    private boolean hasReceived;
+    private boolean hasLoggedFallback;
+
+    /** @param onSetup told of a setup frame that has passed, on the driver's thread */
+    DatagramLayer(
+            PeerLinkContext context,
+            PeerCounters counters,
+            RefusalLog refusalLog,
+            PeerSessions sessions,
+            Runnable onSetup) {
+        this.context = context;
+        this.counters = counters;
+        this.refusalLog = refusalLog;
+        this.sessions = sessions;
+        this.onSetup = onSetup;
+        filter = new DatagramFilter(this, sessions);
+    }
+
+    void addPeer(long memberId, PeerKeys keys) {
+        peers = ArrayUtil.add(peers, new DatagramPeer(memberId, keys, counters.datagrams(memberId)));
+    }
+
+    void removePeer(long memberId) {
+        peers = Stream.of(peers).filter(peer -> peer.memberId() != memberId).toArray(DatagramPeer[]::new);
+    }
+
+    DatagramPeer[] peers() {
+        return peers;
+    }
+
+    DatagramPeer peer(long memberId) {
+        return Stream.of(peers)
+                .filter(peer -> peer.memberId() == memberId)
+                .findAny()
+                .orElseThrow();
+    }
+
+    /** The sender of an incoming stream; null if it has been removed. */
+    DatagramPeer senderOf(PeerLane lane, int sessionId) {
+        for (DatagramPeer peer : peers) {
+            if (sessions.isFrom(peer.memberId(), lane, sessionId)) {
+                return peer;
+            }
+        }
+        return null;
+    }
+
+    DatagramFilter filter() {
+        return filter;
+    }
+
+    SocketReads reads() {
+        return reads;
+    }
+
+    UdpOffload offload() {
+        return context.offload;
+    }
+
+    /** Has a socket watched for arrivals; returns what must run before it is closed. */
+    Runnable watch(DatagramChannel socket, SocketReads.Socket state) {
+        Runnable end = context.sockets.watch(socket, state::onArrival);
+        return () -> {
+            if (socket.isOpen()) { // closing the driver closes every endpoint a second time
+                end.run();
+            }
+        };
+    }
+
+    void add(DatagramWriter writer) {
+        writers.add(writer);
+    }
+
+    void remove(DatagramWriter writer) {
+        writers.remove(writer);
+    }
+
+    /** Follows each duty cycle of the driver. Returns 1 if it was handed packets, which it does not count as work. */
+    int afterCycle() {
+        for (int i = 0; i < writers.size(); i++) {
+            writers.get(i).afterCycle();
+        }
+        int workCount = hasReceived ? 1 : 0;
+        hasReceived = false;
+        return workCount;
+    }
+
+    void onReceived() {
+        hasReceived = true;
+    }
+
+    void onSetup() {
+        onSetup.run();
+    }
+
+    void onIdleRead() {
+        counters.onIdleRead();
+    }
+
+    void refuse(PeerRefusal reason, InetSocketAddress source) {
+        counters.onRefused(reason);
+        refusalLog.onDatagramRefused(reason, source);
+    }
+
+    void onSegmentationRefused(InetSocketAddress destination, IOException refusal) {
+        if (!hasLoggedFallback) {
+            hasLoggedFallback = true;
+            context.log.accept("the route to " + PeerTarget.endpoint(destination) + " refuses UDP segmentation ("
+                    + refusal.getMessage() + "); sending one datagram per system call, which costs more CPU."
+                    + " Check that --peer-mtu is not above the route's MTU");
+        }
+    }
+
+    /** A host has reported that no process listens at the address. */
+    void onAbsent(InetSocketAddress address) {
+        absences.offer(address);
+    }
+
+    int drainAbsences(Consumer<InetSocketAddress> consumer) {
+        return absences.drain(consumer);
+    }
+}

@@ -1,0 +1,55 @@
+package io.stele.transport.peer;
+
+import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.KEY_ID_OFFSET;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import org.agrona.DirectBuffer;
+
+/** What the driver's thread knows of a peer. */
+final class DatagramPeer {
+    private final long memberId;
+    private final PeerKeys keys;
+    private final DatagramCounts counts;
+    private int datagramLength = Integer.MAX_VALUE;
+
+    DatagramPeer(long memberId, PeerKeys keys, DatagramCounts counts) {
+        this.memberId = memberId;
+        this.keys = keys;
+        this.counts = counts;
+    }
+
+    long memberId() {
+        return memberId;
+    }
+
+    PeerKeys keys() {
+        return keys;
+    }
+
+    DatagramCounts counts() {
+        return counts;
+    }
+
+    /** The keys under which a payload with its trailer is this peer's, authentic and no replay; else null. */
+    SessionKeys verify(byte flow, DirectBuffer buffer, int at, int length) {
+        int keyId = buffer.getInt(at + length + KEY_ID_OFFSET, LITTLE_ENDIAN);
+        for (SessionKeys session : keys.valid()) {
+            if ((int) session.peer().keyId() == keyId
+                    && session.datagrams() != null
+                    && session.datagrams().verify(flow, buffer, at, length)) {
+                session.confirm();
+                return session;
+            }
+        }
+        return null;
+    }
+
+    void onSetup(int mtu) {
+        datagramLength = mtu;
+    }
+
+    /** How many of the peer's datagrams carry so many adjacent bytes of a stream. */
+    int datagramCount(int length) {
+        return 1 + (length - 1) / datagramLength;
+    }
+}

@@ -1,0 +1,173 @@
+package io.stele.transport.peer;
+
+import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.FLOW_STREAM;
+import static io.stele.transport.peer.AuthenticatedDatagramDescriptor.OVERHEAD;
+
+import java.io.IOException;
+import java.net.PortUnreachableException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.TimeUnit;
+import org.agrona.BufferUtil;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Sends the datagrams of one connected socket in batches. The kernel cuts a write into datagrams of one length, so a
+ * batch is full datagrams and at most one shorter one: the fragments of a message. Unauthenticated datagrams are
+ * adjacent in Aeron's term buffer, and are sent from there. Used by the driver's thread only.
+ */
+final class DatagramWriter implements AutoCloseable {
+    /** The kernel's limits for one write. */
+    static final int BATCH_COUNT_MAX = 64;
+
+    static final int BATCH_LENGTH_MAX = 65_507;
+
+    /** A route that refused a batch may change. */
+    static final long RETRY_NS = TimeUnit.MINUTES.toNanos(1);
+
+    /** The socket, and what is to be done about its errors. */
+    interface Socket {
+        /** Writes all that remains, or returns false if there is no room for it now. */
+        boolean write(ByteBuffer bytes) throws IOException;
+
+        /** See {@link UdpOffload#segment}. */
+        boolean segment(int datagramLength);
+
+        void onFailure(IOException failure);
+
+        /** A write has failed with segmentation and worked without. */
+        void onSegmentationRefused(IOException refusal);
+    }
+
+    private final Socket socket;
+    private final int payloadLengthMax;
+    private final DatagramCounts counts;
+    private final NanoClock clock;
+    private ByteBuffer authenticated;
+
+    /** Holds the batch, from start to end; null if there is none. */
+    private ByteBuffer batch;
+
+    private int start;
+    private int end;
+    private boolean hasGrown;
+    private int segmentLength;
+    private boolean isSegmenting;
+    private long retryNs;
+
+    DatagramWriter(Socket socket, int payloadLengthMax, DatagramCounts counts, NanoClock clock) {
+        this.socket = socket;
+        this.payloadLengthMax = payloadLengthMax;
+        this.counts = counts;
+        this.clock = clock;
+    }
+
+    /**
+     * Sends a datagram, or keeps a full one for the batch; its bytes must then stay as they are. Changes the buffer's
+     * position and limit.
+     *
+     * @param keys null to send it without a tag
+     * @return false if it was not taken, and is to be offered again
+     */
+    @SuppressWarnings("ReferenceEquality") // the same memory is meant, not the same bytes
+    boolean send(ByteBuffer payload, int at, int length, DatagramKeys keys) {
+        int overhead = keys == null ? 0 : OVERHEAD;
+        boolean joins =
+                batch != null && hasRoom() && (keys == null ? batch == payload && end == at : batch == authenticated);
+        if (!joins) {
+            if (!flush()) {
+                return false;
+            }
+            configure(payloadLengthMax + overhead);
+            batch = keys == null ? payload : authenticated();
+            start = keys == null ? at : 0;
+            end = start;
+        }
+        if (keys != null) {
+            keys.wrap(FLOW_STREAM, payload.clear(), at, length, batch.clear(), end);
+        }
+        end += length + overhead;
+        hasGrown = true;
+        if ((length == payloadLengthMax && hasRoom()) || flush()) {
+            return true;
+        }
+        end -= length + overhead;
+        batch = start < end ? batch : null;
+        return false;
+    }
+
+    private boolean hasRoom() {
+        int next = end + segmentLength;
+        return isSegmenting && next - start <= BATCH_COUNT_MAX * segmentLength && next - start <= BATCH_LENGTH_MAX;
+    }
+
+    private ByteBuffer authenticated() {
+        if (authenticated == null) {
+            authenticated = ByteBuffer.allocateDirect(2 * BATCH_LENGTH_MAX); // a batch may have been sent in part
+        }
+        return authenticated;
+    }
+
+    private void configure(int length) {
+        if (length != segmentLength || (!isSegmenting && clock.nanoTime() - retryNs >= 0)) {
+            segmentLength = length;
+            isSegmenting = socket.segment(length);
+            retryNs = clock.nanoTime() + RETRY_NS;
+        }
+    }
+
+    /** Follows each duty cycle of the driver, which adds one datagram. Sends a batch that has stopped growing. */
+    void afterCycle() {
+        if (!hasGrown) {
+            flush();
+        }
+        hasGrown = false;
+    }
+
+    /** Returns false if part of the batch has to wait. */
+    boolean flush() {
+        IOException refusal = null;
+        while (batch != null) {
+            int length = isSegmenting ? end - start : Math.min(end - start, segmentLength);
+            try {
+                if (!socket.write(batch.limit(start + length).position(start))) {
+                    counts.onSendCall(0);
+                    return false;
+                }
+            } catch (IOException e) {
+                counts.onSendCall(0);
+                if (isSegmenting && !(e instanceof PortUnreachableException) && socket.segment(0)) {
+                    isSegmenting = false;
+                    refusal = e;
+                    continue;
+                }
+                if (refusal != null) {
+                    isSegmenting = socket.segment(segmentLength); // segmentation was not the cause
+                }
+                socket.onFailure(e);
+                return false;
+            }
+            counts.onSendCall(1 + (length - 1) / segmentLength);
+            if (refusal != null) {
+                retryNs = clock.nanoTime() + RETRY_NS;
+                socket.onSegmentationRefused(refusal);
+                refusal = null;
+            }
+            start += length;
+            batch = start < end ? batch : null;
+        }
+        return true;
+    }
+
+    /** Sends or drops the batch, because the memory that holds it may be unmapped. A NAK recovers what is dropped. */
+    void release() {
+        flush();
+        batch = null;
+    }
+
+    @Override
+    public void close() {
+        batch = null;
+        BufferUtil.free(authenticated);
+        authenticated = null;
+    }
+}
