@@ -12,6 +12,7 @@ import io.stele.transport.peer.PeerDialer;
 import io.stele.transport.peer.PeerIdentity;
 import io.stele.transport.peer.PeerLinkContext;
 import io.stele.transport.tls.TlsContext;
+import java.net.InetAddress;
 import java.util.List;
 import org.agrona.CloseHelper;
 import org.slf4j.Logger;
@@ -33,7 +34,21 @@ final class PeerNetwork implements AutoCloseable {
     /** @param tls null if this member has no peer certificate */
     PeerNetwork(ServerConfig config, TlsContext tls) {
         this.config = config;
-        dialer = new PeerDialer(tls);
+        dialer = new PeerDialer(tls, localAddress(config.cluster()));
+    }
+
+    /** As in etcd, the first advertised IP address that is neither loopback nor a wildcard; null for any. */
+    private static InetAddress localAddress(ClusterConfig cluster) {
+        if (!cluster.dialsFromAdvertised()) {
+            return null;
+        }
+        InetAddress address = PeerDialer.firstRoutable(addresses(cluster.advertisePeerUrls()));
+        if (address == null) {
+            LOG.warn("SetMemberLocalAddr has no effect: --initial-advertise-peer-urls has no IP address but loopback");
+        } else {
+            LOG.info("traffic to peers leaves from {}", address.getHostAddress());
+        }
+        return address;
     }
 
     PeerDialer dialer() {

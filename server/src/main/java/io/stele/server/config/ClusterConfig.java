@@ -17,7 +17,8 @@ import java.util.Set;
  * @param existing whether to join a cluster instead of beginning one
  * @param rules which changes of the members are carried out; counts always
  * @param forcesNew whether a member that has a cluster already goes on alone, without the others; counts always
- * @param peerMtu bytes of the longest IP packet that is sent to a peer on another host; counts always
+ * @param peerMtu bytes of the longest IP packet that is sent to a peer; counts always
+ * @param dialsFromAdvertised whether traffic to peers leaves from the advertised address; counts always
  */
 public record ClusterConfig(
         String token,
@@ -27,7 +28,8 @@ public record ClusterConfig(
         boolean existing,
         MemberRules rules,
         boolean forcesNew,
-        int peerMtu) {
+        int peerMtu,
+        boolean dialsFromAdvertised) {
     private static final int DEFAULT_PORT = 2380;
     private static final int PEER_MTU_MIN = 576;
     private static final int PEER_MTU_MAX = 16_384;
@@ -40,6 +42,19 @@ public record ClusterConfig(
             throw new ConfigException(
                     "--peer-mtu must be between " + PEER_MTU_MIN + " and " + PEER_MTU_MAX + ", got " + peerMtu);
         }
+    }
+
+    /** With the source address that the routing table prefers. */
+    public ClusterConfig(
+            String token,
+            List<ListenUrl> listenPeerUrls,
+            List<ListenUrl> advertisePeerUrls,
+            List<InitialMember> members,
+            boolean existing,
+            MemberRules rules,
+            boolean forcesNew,
+            int peerMtu) {
+        this(token, listenPeerUrls, advertisePeerUrls, members, existing, rules, forcesNew, peerMtu, false);
     }
 
     /** With the default MTU. */

@@ -95,6 +95,14 @@ final class ClusterOptions {
                     + " carries such packets (default: ${DEFAULT-VALUE}).")
     private int peerMtu;
 
+    @Option(
+            names = "--feature-gates",
+            paramLabel = "NAME=BOOL,...",
+            defaultValue = "",
+            description = "etcd's feature gates. With SetMemberLocalAddr=true, traffic to peers leaves from the first"
+                    + " IP address in --initial-advertise-peer-urls that is not loopback. Other gates have no effect.")
+    private String featureGates;
+
     /** {@code isFounded}: whether the member has a cluster already; then nobody is asked who belongs to it. */
     ClusterConfig toConfig(String name, boolean isFounded) {
         if (!initialClusterState.matches("new|existing")) {
@@ -137,7 +145,8 @@ final class ClusterOptions {
                 joins || (isByDns && isFounded),
                 new MemberRules(maxLearners, strictReconfigCheck),
                 forceNewCluster,
-                peerMtu);
+                peerMtu,
+                FeatureGates.isEnabled(featureGates, FeatureGates.SET_MEMBER_LOCAL_ADDR));
     }
 
     /** etcd does not read the flag after the first start, and scripts leave anything in it. Empty if unusable. */

@@ -226,6 +226,10 @@ public final class EtcdFlags {
         List<String> ignored = new ArrayList<>();
         for (OptionSpec option : parsed.commandSpec().options()) {
             String name = option.longestName().replaceFirst("^-+", "");
+            if (name.equals("feature-gates") && option.<Object>getValue() instanceof String gates) {
+                FeatureGates.ignored(gates).forEach(gate -> ignored.add("--feature-gates=" + gate));
+                continue;
+            }
             String value = option.hidden() && option.type() == String.class ? option.getValue() : null;
             if (value == null || value.isEmpty()) {
                 continue;

@@ -1,6 +1,7 @@
 package io.stele.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -30,6 +31,21 @@ class ClusterOptionsTest {
 
         assertThrows(ConfigException.class, () -> parse(false, converted));
         assertTrue(parse(true, converted).listenPeerUrls().get(0).isTls());
+    }
+
+    @Test
+    void shouldReadTheGateForTheSourceAddress() {
+        assertTrue(
+                parse(false, "--feature-gates=Other=x, SetMemberLocalAddr=true").dialsFromAdvertised());
+        assertTrue(parse(false, "--feature-gates=AllAlpha=true").dialsFromAdvertised());
+        assertFalse(parse(false, "--feature-gates=SetMemberLocalAddr=0,AllAlpha=true")
+                .dialsFromAdvertised());
+        assertFalse(parse(false).dialsFromAdvertised());
+        assertEquals(List.of("Other"), FeatureGates.ignored("Other=x,SetMemberLocalAddr=true,"));
+        assertEquals(
+                "--feature-gates: SetMemberLocalAddr must be true or false, got ''",
+                assertThrows(ConfigException.class, () -> parse(false, "--feature-gates=SetMemberLocalAddr"))
+                        .getMessage());
     }
 
     @Test
