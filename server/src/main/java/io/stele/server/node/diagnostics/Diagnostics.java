@@ -129,6 +129,8 @@ public final class Diagnostics {
             if (request.isExpired(nowNs)) {
                 quorum.onWriteTimedOut(nowNs);
             }
+        } else if (code == ErrorCode.OK && RequestStats.isWrite(request.type())) {
+            quorum.onWriteSucceeded(nowNs);
         }
     }
 

@@ -30,7 +30,9 @@ final class QuorumMonitor {
     private long healthyNs;
     private long reportedNs;
     private long timedOutNs;
+    private long succeededNs;
     private boolean hasTimedOut;
+    private boolean isForwardingLost;
     private boolean isLeaderStuck;
     private String problem;
 
@@ -41,6 +43,7 @@ final class QuorumMonitor {
         patienceNs = Math.max(PATIENCE_NS_MIN, config.leaderlessNs());
         commitIndex = raft.commitIndex();
         committedNs = nowNs;
+        succeededNs = nowNs;
         healthyNs = nowNs + START_UP_NS;
     }
 
@@ -54,12 +57,19 @@ final class QuorumMonitor {
         isLeaderStuck = cannotCommit;
     }
 
-    /** The only sign under a leader of the first release. */
+    /** The only sign under a leader of the first release, and of forwarded writes that are lost on the way. */
     void onWriteTimedOut(long nowNs) {
         if (nowNs - committedNs >= patienceNs) {
             hasTimedOut = true;
-            timedOutNs = nowNs;
+        } else if (nowNs - succeededNs >= Envelope.TIMEOUT_NS) {
+            isForwardingLost = true;
         }
+        timedOutNs = nowNs;
+    }
+
+    void onWriteSucceeded(long nowNs) {
+        succeededNs = nowNs;
+        isForwardingLost = false;
     }
 
     void onPause(long pauseNs) {
@@ -74,7 +84,10 @@ final class QuorumMonitor {
         }
         hasTimedOut &= !hasCommitted && nowNs - timedOutNs < Envelope.TIMEOUT_NS;
         isLeaderStuck &= !raft.isLeader();
-        if (hasCommitted || (raft.isLed() && commitIndex >= raft.lastIndex() && !hasTimedOut && !isLeaderStuck)) {
+        isForwardingLost &= isFollowing() && nowNs - timedOutNs < Envelope.TIMEOUT_NS;
+        boolean commits =
+                hasCommitted || (raft.isLed() && commitIndex >= raft.lastIndex() && !hasTimedOut && !isLeaderStuck);
+        if (commits && !isForwardingLost && !lacksStreamsToLeader()) {
             if (problem != null) {
                 LOG.info("no write is waiting for a quorum any more; the commit index is {}", commitIndex);
             }
@@ -82,12 +95,25 @@ final class QuorumMonitor {
             healthyNs = nowNs;
         } else if (hasTimedOut || nowNs - healthyNs >= patienceNs) {
             boolean isNew = problem == null;
-            problem = "cannot commit: " + reason(nowNs);
+            problem = "cannot commit: " + (commits || lacksStreamsToLeader() ? forwardingReason() : reason(nowNs));
             if (isNew || nowNs - reportedNs >= REPEAT_NS) {
                 reportedNs = nowNs;
                 LOG.warn("{}", problem);
             }
         }
+    }
+
+    private boolean isFollowing() {
+        return raft.isLed() && !raft.isLeader();
+    }
+
+    private boolean lacksStreamsToLeader() {
+        return isFollowing() && !(peers.isConnected(raft.leaderId()) && peers.isHeard(raft.leaderId()));
+    }
+
+    private String forwardingReason() {
+        return "this member hears leader " + peers.describe(raft.leaderId())
+                + " but cannot forward writes to it; check UDP traffic between the peer ports";
     }
 
     private String reason(long nowNs) {

@@ -37,10 +37,11 @@ final class DiagnosticsTest {
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private long bulkDelayNs;
     private long isolatedId;
+    private long bulkLostFromId;
     private final SimCluster cluster = new SimCluster(3, new SimPeerWeather() {
         @Override
         public long delayNs(long from, long to, PeerLane lane, int length) {
-            if (from == isolatedId || to == isolatedId) {
+            if (from == isolatedId || to == isolatedId || (from == bulkLostFromId && lane == PeerLane.BULK)) {
                 return -1;
             }
             return lane == PeerLane.BULK ? bulkDelayNs : 0;
@@ -151,6 +152,23 @@ final class DiagnosticsTest {
         cluster.rounds(500);
         assertMetric(follower, "stele_commit_stalled 0");
         assertMetric(third, "stele_commit_stalled 0");
+    }
+
+    @Test
+    void shouldReportAFollowerThatCannotForwardWhileOthersCommit() {
+        bulkLostFromId = follower.id();
+        follower.put(1, "key", "lost");
+        for (long endNs = cluster.nowNs + TimeUnit.SECONDS.toNanos(12); cluster.nowNs < endNs; cluster.rounds(200)) {
+            assertEquals("ok", leader.putNow("key", "value"));
+        }
+        assertEquals("etcdserver: request timed out", follower.answer());
+        find(Level.WARN, "cannot commit: this member hears leader " + leader.name + " .* but cannot forward writes.*");
+        assertMetric(follower, "stele_commit_stalled 1");
+        assertMetric(third, "stele_commit_stalled 0");
+        bulkLostFromId = 0;
+        assertEquals("ok", follower.putNow("key", "value"));
+        cluster.rounds(100);
+        assertMetric(follower, "stele_commit_stalled 0");
     }
 
     @Test
