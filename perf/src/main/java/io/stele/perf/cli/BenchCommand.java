@@ -59,6 +59,7 @@ public final class BenchCommand implements Callable<Integer> {
         root.addSubcommand(new SuiteCommand(console));
         root.addSubcommand(new VersusCommand(console));
         root.addSubcommand(new EverydayCommand(console));
+        root.addSubcommand(new LatencyCommand(console));
         root.addSubcommand(new LargeCommand(console));
         root.addSubcommand(new DiskCommand(console));
         root.addSubcommand(new SpaceCommand(console));
