@@ -81,7 +81,7 @@ public final class ChronicleKeyIndex implements KeyIndex {
     @Override
     public void update(DirectBuffer key, int offset, int length, KeyRecord record) {
         if (get(key, offset, length, place)) {
-            // In place: half the price of the map's own way, whose locks no other thread needs.
+            // Writes in place, at half the cost of the map's put: no other thread needs its locks.
             ChronicleMarshalling.write(record, place.address);
         }
     }
@@ -134,7 +134,7 @@ public final class ChronicleKeyIndex implements KeyIndex {
         return true;
     }
 
-    /** Without a map: takes the next one if it is built, or orders the first one once enough reads have come. */
+    /** While there is no map: adopts the next one if it is built, or starts the first build after enough reads. */
     private boolean pollMap() {
         if (next == null) {
             if (!hasEnded && ++refusedCount >= context.readsBeforeBuild()) {

@@ -6,7 +6,7 @@ import net.openhft.chronicle.map.ChronicleMap;
 import net.openhft.chronicle.map.ChronicleMapBuilder;
 import org.agrona.BufferUtil;
 
-/** The one place that initialises Chronicle's classes: kept apart so that nothing does so by accident. */
+/** The only class that initializes Chronicle's classes, so that nothing does so by accident. */
 final class ChronicleMapFactory {
     private static final int SEGMENT_COUNT = 16;
 
@@ -15,7 +15,7 @@ final class ChronicleMapFactory {
 
     private ChronicleMapFactory() {}
 
-    /** A map for so many entries, or for as many as fit in {@code bytesMax}. */
+    /** A map for the given number of entries, or for as many as fit in {@code bytesMax}. */
     static Layout create(long entries, int averageKeyLength, long bytesMax) {
         // Before the first Chronicle class is initialised: no usage events, no banner. Its analytics library is not
         // on the class path either.
@@ -51,7 +51,7 @@ final class ChronicleMapFactory {
                 .create();
     }
 
-    /** One key in and out: else the first insertion would load a hundred classes on the node's thread. */
+    /** Inserts and removes one key, because the first insertion would load a hundred classes on the node thread. */
     private static void warmUp(ChronicleMap<KeyRef, KeyRecord> map) {
         ByteBuffer key = ByteBuffer.allocateDirect(1);
         KeyRef ref = new KeyRef().set(BufferUtil.address(key), 1);

@@ -36,7 +36,7 @@ final class ChronicleMarshalling {
 
     private ChronicleMarshalling() {}
 
-    /** Lays a record out at an address of {@link #RECORD_LENGTH} bytes. */
+    /** Writes a record to {@link #RECORD_LENGTH} bytes at an address. */
     static void write(KeyRecord record, long address) {
         UnsafeApi.putLong(address, record.createRevision);
         UnsafeApi.putLong(address + 8, record.modRevision);
@@ -49,12 +49,12 @@ final class ChronicleMarshalling {
         UnsafeApi.putInt(address + 56, record.anchorSubRevision);
     }
 
-    /** Asks for where a record lies instead of for the record; true until the map is changed. */
+    /** Makes a lookup return the record's address instead of a copy. The address is valid until the map changes. */
     static final class RecordPlace extends KeyRecord {
         long address;
     }
 
-    /** Key bytes as they lie in the caller's buffer. */
+    /** The key's bytes in the caller's buffer. */
     static final class KeyAccess extends AbstractData<KeyRef> implements DataAccess<KeyRef> {
         private PointerBytesStore bytes = new PointerBytesStore();
         private KeyRef ref;
@@ -74,7 +74,7 @@ final class ChronicleMarshalling {
             return ref.length;
         }
 
-        /** The map's own hash function, without its checks of each word: as costly as the rest of a lookup. */
+        /** The map's hash function without its per-word bounds checks, which cost as much as the rest of a lookup. */
         @Override
         public long hash(LongHashFunction function) {
             return function.hashMemory(ref.address, ref.length);
@@ -149,7 +149,7 @@ final class ChronicleMarshalling {
         public void writeMarshallable(WireOut wire) {}
     }
 
-    /** Lays a record out in a scratch of its own. */
+    /** Serializes a record into its own scratch buffer. */
     static final class RecordAccess extends AbstractData<KeyRecord> implements DataAccess<KeyRecord> {
         private PointerBytesStore bytes;
         private UnsafeBuffer scratch;

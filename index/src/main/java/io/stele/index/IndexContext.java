@@ -2,9 +2,9 @@ package io.stele.index;
 
 import java.util.function.Consumer;
 
-/** How a key index is built. The defaults suit a node whose number of keys nobody knows in advance. */
+/** Settings of a key index. The defaults suit a node with an unknown number of keys. */
 public final class IndexContext {
-    /** The longest key that may be asked to be indexed; longer ones are looked up in the page store. */
+    /** The upper bound of the key length setting. Longer keys are looked up in the page store. */
     public static final int KEY_LENGTH_MAX = 4 * 1024;
 
     /** The smallest memory budget. */
@@ -12,7 +12,7 @@ public final class IndexContext {
 
     public static final long BYTES_DEFAULT = 256L << 20;
 
-    /** Few, so that what is looked up lies close together: spread over memory, each lookup takes twice as long. */
+    /** Small, to keep the entries in few cache lines and pages: a sparse map doubles the time of a lookup. */
     private long firstCapacity = 1 << 17;
 
     private long bytesMax = BYTES_DEFAULT;
@@ -23,7 +23,7 @@ public final class IndexContext {
     private boolean buildInBackground = true;
     private Consumer<String> notices = text -> {};
 
-    /** Entries that the first map is laid out for; it grows beyond by itself. */
+    /** The capacity of the first map. The index grows beyond it as needed. */
     public IndexContext firstCapacity(long entries) {
         firstCapacity = entries;
         return this;
@@ -41,7 +41,7 @@ public final class IndexContext {
         return this;
     }
 
-    /** How many times larger each next map is. */
+    /** The factor by which each map is larger than the previous one. */
     public IndexContext growthFactor(int factor) {
         growthFactor = factor;
         return this;
@@ -57,13 +57,13 @@ public final class IndexContext {
         return this;
     }
 
-    /** Whether maps are laid out on a thread of their own while the owner does without, or at once. */
+    /** Whether maps are built on a background thread, while lookups miss, or on the caller's thread. */
     public IndexContext buildInBackground(boolean background) {
         buildInBackground = background;
         return this;
     }
 
-    /** Told, in one line each, what an operator should know; called on any thread. */
+    /** Receives one-line messages for the operator, on any thread. */
     public IndexContext notices(Consumer<String> consumer) {
         notices = consumer;
         return this;
@@ -101,7 +101,7 @@ public final class IndexContext {
         return notices;
     }
 
-    /** Refuses what cannot work, once. */
+    /** Validates the settings. */
     public IndexContext conclude() {
         if (firstCapacity < 1 || growthFactor < 2 || averageKeyLength < 1) {
             throw new IllegalArgumentException("capacity and key length must be >= 1, the growth factor >= 2");

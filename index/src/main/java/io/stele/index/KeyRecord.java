@@ -11,13 +11,13 @@ public sealed class KeyRecord permits ChronicleMarshalling.RecordPlace {
     /** Lease id, 0 for none. */
     public long lease;
 
-    /** Hash of the value, so that the state digest can let go of a version without reading its value. */
+    /** Hash of the value, so that the state digest can subtract a version without reading its value. */
     public long valueHash;
 
-    /** How many versions, deletions counted, the key had before the newest one. */
+    /** The number of earlier versions of the key, deletions included. */
     public int depth;
 
-    /** Main revision of an earlier version of the key from which older ones are found faster; 0 for none. */
+    /** Main revision of an earlier version, a skip pointer for searches in the key's history; 0 for none. */
     public long anchorRevision;
 
     public int anchorSubRevision;

@@ -1,6 +1,6 @@
 package io.stele.index;
 
-/** Key bytes by address: how keys cross into Chronicle Map without a copy. Public only because its codecs are. */
+/** A key's address and length, which pass it to Chronicle Map without a copy. Public because its codecs are. */
 public final class KeyRef {
     long address;
     int length;

@@ -3,7 +3,7 @@ package io.stele.simulator;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Counts situations met and work done, over one run or a campaign. */
+/** Counts the situations reached and the work done, in one run or many. */
 @SuppressWarnings("EnumOrdinal") // counted at each step, and kept by nobody beyond the process
 public final class Coverage {
     private final long[] counts = new long[Sometimes.values().length];
@@ -44,12 +44,12 @@ public final class Coverage {
         entryCount++;
     }
 
-    /** An answer was compared with the reference model. */
+    /** A reply was compared with the reference model. */
     public void answer() {
         answerCount++;
     }
 
-    /** So many events of a watch were compared with the reference model's. */
+    /** Watch events were compared with the reference model. */
     public void event(int count) {
         eventCount += count;
     }
@@ -73,7 +73,7 @@ public final class Coverage {
         return counts[situation.ordinal()];
     }
 
-    /** Situations that such runs have to meet and never did. */
+    /** The situations that runs of this scope must reach and did not. */
     public List<Sometimes> never(Sometimes.Scope scope) {
         List<Sometimes> never = new ArrayList<>();
         for (Sometimes situation : Sometimes.values()) {

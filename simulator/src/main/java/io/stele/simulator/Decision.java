@@ -1,6 +1,6 @@
 package io.stele.simulator;
 
-/** What chance decides in a run. Each kind has its own numbers: to take one fault away leaves all others in place. */
+/** The kinds of random decision. Each has its own sequence, so removing one fault leaves all others in place. */
 public enum Decision {
     OPTIONS(1),
     SCHEDULE(2),
@@ -19,7 +19,7 @@ public enum Decision {
     ROLLOUT(15),
     AUTH(16);
 
-    /** Part of what is hashed: changing one changes every seed. */
+    /** Part of the hash input: changing it changes every run. */
     final long salt;
 
     Decision(long salt) {

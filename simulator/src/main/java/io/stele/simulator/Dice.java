@@ -4,8 +4,8 @@ import java.util.EnumMap;
 import java.util.SplittableRandom;
 
 /**
- * All chance of a run, from one seed, by hashing (seed, kind of decision, lane, number of the decision) instead of
- * drawing from one stream: a decision that is added or removed does not move any other.
+ * The PRNG of a run. It hashes (seed, kind of decision, stream, decision number) instead of drawing from one sequence,
+ * so adding or removing a decision does not shift any other.
  */
 public final class Dice {
     private static final long GOLDEN = 0x9E3779B97F4A7C15L;
@@ -21,7 +21,7 @@ public final class Dice {
         return seed;
     }
 
-    /** The number for one decision. */
+    /** The random number for one decision. */
     public static long hash(long seed, Decision kind, long lane, long number) {
         long hash = mix(seed + GOLDEN * kind.salt);
         hash = mix(hash ^ (lane + 1) * 0xD6E8FEB86659FD93L);
@@ -43,12 +43,12 @@ public final class Dice {
         return next(kind, n) == 0;
     }
 
-    /** A stream of its own for something that needs many numbers. */
+    /** A separate generator for a consumer that needs many numbers. */
     public SplittableRandom stream(Decision kind, long lane, long number) {
         return new SplittableRandom(hash(seed, kind, lane, number));
     }
 
-    /** Between {@code low} and {@code high}, small numbers as likely as large ones. */
+    /** A number between {@code low} and {@code high} whose logarithm is uniformly distributed. */
     public static long logUniform(SplittableRandom random, long low, long high) {
         double lowest = Math.log((double) low);
         double value = Math.exp(lowest + random.nextDouble() * (Math.log((double) high + 1) - lowest));

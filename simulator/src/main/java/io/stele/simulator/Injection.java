@@ -4,7 +4,7 @@ import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.DiskOperation;
 import io.stele.storage.file.sim.FaultPlan;
 
-/** Watches the disk port of one life and does harm at one of its calls, if there is to be any. */
+/** Observes the disk calls of one node process, and optionally injects a fault at one of them. */
 final class Injection implements FaultPlan {
     /** Which calls are counted. */
     enum Target {
@@ -12,7 +12,7 @@ final class Injection implements FaultPlan {
         SYNC,
         LOG,
         PAGES,
-        /** Where a disk that is really full says so. */
+        /** Calls that allocate space, where a full disk reports its error. */
         ALLOCATION
     }
 
@@ -32,7 +32,7 @@ final class Injection implements FaultPlan {
         this.fault = fault;
     }
 
-    /** Whether the harm was done. */
+    /** Whether the fault was injected. */
     boolean happened() {
         return happened;
     }
@@ -41,7 +41,7 @@ final class Injection implements FaultPlan {
         return pageSyncFailed;
     }
 
-    /** Writes of roots since the last question: two for each. */
+    /** Root writes since the previous call. Each root is written twice. */
     int takeRootWrites() {
         int count = rootWrites;
         rootWrites = 0;

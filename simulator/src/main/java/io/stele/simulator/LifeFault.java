@@ -1,19 +1,19 @@
 package io.stele.simulator;
 
-/** How a life of the node ends, or what is done to it on the way. */
+/** How a process of the single node ends, or which fault it meets first. */
 enum LifeFault {
-    /** Stopped in good order at some step. */
+    /** A clean stop at a random step. */
     CLEAN_STOP,
     /** Power is cut between two steps. */
     POWER_CUT,
     /** The process is killed between two steps; the machine goes on. */
     KILL,
-    /** Power is cut before, inside or after some call of the disk port. */
+    /** Power is cut before, during or after a random disk call. */
     CRASH_AT_CALL,
-    /** Some call of the disk port fails with an input/output error. */
+    /** A random disk call fails with an I/O error. */
     ERROR_AT_CALL,
-    /** Some call of the disk port finds no space. */
+    /** A random disk call fails with ENOSPC. */
     NO_SPACE_AT_CALL,
-    /** The disk is full at some step, and has room again some steps later, or in the next life. */
+    /** The disk fills up at a random step, and has space again some steps later or after the restart. */
     FULL_DISK
 }

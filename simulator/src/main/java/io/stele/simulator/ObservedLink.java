@@ -8,9 +8,9 @@ import io.stele.transport.client.ClientLink;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
 
-/** Tells when the node begins to answer a request: the instant whose state the answer has to show. */
+/** Reports when the node begins a reply, because the reply must show the state of that instant. */
 public final class ObservedLink implements ClientLink {
-    /** Who is told. */
+    /** Receives the link's observations. */
     public interface Listener {
         void onAnswerBegun(long correlationId, boolean isLate);
 
@@ -21,7 +21,7 @@ public final class ObservedLink implements ClientLink {
     private final Listener listener;
     private final LongHashSet begun = new LongHashSet();
 
-    /** Connections on which an answer had to wait: those behind it wait too, without being offered here. */
+    /** Connections under back pressure. The node queues later replies for them without offering them to this link. */
     private final LongHashSet pressed = new LongHashSet();
 
     public ObservedLink(ClientLink link, Listener listener) {

@@ -5,13 +5,13 @@ import io.stele.storage.file.FileStore;
 import io.stele.transport.client.ClientLink;
 
 /**
- * What stands between the node and its world. Tests put a planted bug here, to see that the checks find it; everyone
- * else uses {@link #HONEST}.
+ * Hooks between the node and its environment, where tests plant bugs that the checks must find. Other runs use {@link
+ * #HONEST}.
  */
 public interface Ports {
     Ports HONEST = new Ports() {};
 
-    /** A port for one life of the node; {@code life} counts from 1. */
+    /** The files of one node process; {@code life} counts the processes from 1. */
     default FileStore files(FileStore files, int life) {
         return files;
     }
@@ -24,6 +24,6 @@ public interface Ports {
         return index;
     }
 
-    /** Changes what a crash leaves, before the next start. */
+    /** Changes the disk after a crash, before the next start. */
     default void afterCrash(io.stele.storage.file.sim.SimDisk disk) {}
 }

@@ -4,11 +4,11 @@ import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.Session;
 
-/** Requests that together ask for all that a node holds. */
+/** Requests that together read all of a node's data. */
 public final class Questions {
     private Questions() {}
 
-    /** Asks a node for everything; the answers are checked like any other. */
+    /** Sends the requests. Their replies are checked like any others. */
     public static void ask(World world) {
         Session session = world.session(0);
         long revision = world.revision();

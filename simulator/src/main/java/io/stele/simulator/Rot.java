@@ -5,14 +5,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** What time does to a disk that nobody uses: a bit turns over, a sector is lost, unreadable, or another's. */
+/** Corrupts the disk of a stopped node: a bit flips, or a sector is zeroed, unreadable or misdirected. */
 public final class Rot {
-    /** No file was there, or none that it could strike. */
+    /** No suitable file existed. */
     public static final Harm NONE = new Harm("", "nothing");
 
     private Rot() {}
 
-    /** The file that was struck, none if nothing was, and how. */
+    /** The corrupted file, empty if there is none, and a description of the damage. */
     public record Harm(String file, String text) {
         @Override
         public String toString() {
@@ -20,12 +20,12 @@ public final class Rot {
         }
     }
 
-    /** Harms one file, whichever. {@code mayWearOut}: sectors may also be such that nobody can read them. */
+    /** Corrupts a random file. With {@code mayWearOut}, a sector may also become unreadable. */
     public static Harm harm(SimDisk disk, SplittableRandom random, boolean mayWearOut) {
         return harm(disk, disk.names(), random, mayWearOut);
     }
 
-    /** Harms one of these files. */
+    /** Corrupts one of these files. */
     public static Harm harm(SimDisk disk, List<String> names, SplittableRandom random, boolean mayWearOut) {
         String name = names.get(random.nextInt(names.size()));
         byte[] bytes = disk.bytes(name);
@@ -63,7 +63,7 @@ public final class Rot {
         }
     }
 
-    /** Mostly a byte that is not zero: files are mostly empty, and rot there finds nothing out. */
+    /** Prefers a non-zero byte: files are mostly empty, and corrupting unused space tests nothing. */
     private static int usedPosition(byte[] bytes, SplittableRandom random) {
         int position = random.nextInt(bytes.length);
         for (int i = 0; i < 4096 && bytes[position] == 0; i++) {

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Damage to files at rest: on copies of a disk whose content is known exactly. The node may refuse to start or stop,
- * with a {@link StorageException} that says why; if it serves, then everything.
+ * Corrupts copies of a disk whose content is known exactly. The node may refuse to start, or stop, with a {@link
+ * StorageException} that names the cause. If it serves, all data must be correct.
  */
 final class RotTrial {
     private RotTrial() {}
 
-    /** Every trial begins with the disk as it is now; the world is down before and after. */
+    /** Each trial starts from the current disk. The node is stopped before and after. */
     static void run(World world, Dice dice, int count, List<Consumer<World>> questions) {
         for (int i = 0; i < count; i++) {
             SimDisk sound = world.disk;

@@ -2,7 +2,7 @@ package io.stele.simulator;
 
 import org.agrona.concurrent.NanoClock;
 
-/** Time that passes when the simulation says so. Survives the node. */
+/** A clock that only the simulation advances. It survives restarts of the node. */
 public final class SimClock implements NanoClock {
     private long nowNs = 1_000_000_000L;
 

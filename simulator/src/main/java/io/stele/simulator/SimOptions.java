@@ -4,12 +4,14 @@ import io.stele.simulator.workload.WorkloadOptions;
 import java.util.EnumMap;
 import java.util.SplittableRandom;
 
-/** What is drawn from the seed before a run: a subset of all faults, sizes at their extremes, a pace for each agent. */
+/**
+ * The configuration that a single-node seed selects: a subset of the faults, extreme sizes, and a pace for each agent.
+ */
 final class SimOptions {
-    /** Seeds before it play as they did when the node's thread never forced the log. */
+    /** From this seed on, the node thread may fsync the WAL inline. */
     static final long LONE_WRITER_SEEDS_FROM = 1_000_000;
 
-    /** From this seed on rot may leave sectors that cannot be read. */
+    /** From this seed on, corruption includes unreadable sectors. */
     static final long WEAR_SEEDS_FROM = 2_000_000;
 
     final NodeSettings settings;
@@ -17,7 +19,7 @@ final class SimOptions {
     final int lifeCount;
     final int stepsPerLife;
 
-    /** How often each actor is moved, relative to the others: node, sync, checkpoint, client. */
+    /** Relative scheduling weights of the node, sync, checkpoint and client actors. */
     final int[] paces = new int[4];
 
     final long stepNsMax;

@@ -11,8 +11,8 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * One run from one seed: several lives of a node under load, each with its own end; then everything is healed and the
- * node has to have all that it ever acknowledged; then bits rot in its files, and it may refuse but not lie.
+ * One single-node run. The node restarts several times under load and faults. Then the faults end, and it must hold
+ * every acknowledged write. Finally its files are corrupted: it may refuse to serve, but not return wrong data.
  */
 public final class Simulation {
     private static final DiskFault[] CRASHES = {
@@ -117,7 +117,7 @@ public final class Simulation {
         return fault == LifeFault.CLEAN_STOP || fault == LifeFault.POWER_CUT || fault == LifeFault.KILL;
     }
 
-    /** Somebody else has made room: the node notices by itself. */
+    /** Frees disk space, which the node must notice on its own. */
     private void heal() {
         boolean wasOutOfSpace = world.node().isOutOfSpace();
         if (hadBallast && !world.disk.names().contains(Ballast.NAME)) {
@@ -144,7 +144,7 @@ public final class Simulation {
         }
     }
 
-    /** The node gave up: it may, if the disk has failed. */
+    /** The node stopped, which is allowed only after a disk fault. */
     private void stopped(StorageException e) {
         boolean isFull = e.kind() == StorageException.Kind.NO_SPACE;
         boolean hasCause = (world.injection.happened() && world.injection.isError()) || (diskIsFull && isFull);
@@ -205,7 +205,8 @@ public final class Simulation {
         world.boot();
         world.verify(List.of(Questions::ask));
         if (options.rotCount > 0) {
-            // Not after a power cut: the log's last group has no witness then, and its rot looks like a torn tail.
+            // Not after a power cut: the last WAL group has no header copy then, so its corruption looks like a torn
+            // tail.
             if (dice.next(Decision.POWER, 2) == 0) {
                 world.kill();
             } else {

@@ -1,6 +1,6 @@
 package io.stele.simulator;
 
-/** Situations that a campaign must have met: one that stays at zero is a hole in the tests. */
+/** Situations that runs must reach. A count that stays at zero is a gap in the tests. */
 public enum Sometimes {
     FIRST_BOOT_CRASHED,
     RECOVERY_CRASHED,
@@ -166,12 +166,12 @@ public enum Sometimes {
     FAULTS_ENDED_WITHOUT_LEADER(Scope.RARE),
     FAULTS_ENDED_DURING_MEMBERSHIP_CHANGE(Scope.RARE);
 
-    /** Which kind of run has to meet it. */
+    /** The kind of run that must reach a situation. */
     public enum Scope {
         NODE,
         CLUSTER,
         BOTH,
-        /** Counted, and too rare to be demanded of every build. */
+        /** Counted, but too rare to require of unfiltered seeds. */
         RARE
     }
 

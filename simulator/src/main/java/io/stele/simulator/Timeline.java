@@ -3,10 +3,7 @@ package io.stele.simulator;
 import java.util.function.Consumer;
 import org.agrona.concurrent.NanoClock;
 
-/**
- * What happens in a run, in order: folded into one number, by which two runs of one seed are compared, and shown line
- * by line to whoever listens.
- */
+/** The events of a run. They are hashed into one number, to compare two runs of a seed, and optionally printed. */
 public final class Timeline {
     private static final long PRIME = 0x100000001B3L;
 
@@ -15,13 +12,13 @@ public final class Timeline {
     private long hash = 0xCBF29CE484222325L;
     private long step;
 
-    /** @param listener takes readable lines; null when nobody reads */
+    /** @param listener receives readable lines; may be null */
     public Timeline(NanoClock clock, Consumer<String> listener) {
         this.clock = clock;
         this.listener = listener;
     }
 
-    /** Whether lines are worth making. */
+    /** Whether there is a listener, so that formatting a line is worthwhile. */
     public boolean isRead() {
         return listener != null;
     }
@@ -31,13 +28,13 @@ public final class Timeline {
         fold(number);
     }
 
-    /** Takes a number into the trace. */
+    /** Adds a number to the trace hash. */
     public void fold(long value) {
         long h = (hash ^ value) * PRIME;
         hash = h ^ (h >>> 29);
     }
 
-    /** Takes bytes into the trace. */
+    /** Adds bytes to the trace hash. */
     public void fold(byte[] bytes) {
         long h = hash;
         for (byte b : bytes) {
@@ -47,14 +44,14 @@ public final class Timeline {
         fold(bytes.length);
     }
 
-    /** Takes a short text into the trace. */
+    /** Adds a short text to the trace hash. */
     public void fold(String text) {
         for (int i = 0; i < text.length(); i++) {
             fold(text.charAt(i));
         }
     }
 
-    /** A line for people; not part of the trace. */
+    /** Sends a line to the listener. It is not part of the trace hash. */
     public void say(String line) {
         if (listener != null) {
             listener.accept(String.format("%8d  %12.3f ms  %s", step, clock.nanoTime() / 1e6, line));

@@ -1,10 +1,10 @@
 package io.stele.simulator;
 
 /**
- * How a run ended.
+ * The result of a run.
  *
- * @param violation what was violated; null if nothing was
- * @param traceHash folds everything that happened: the same for every run of the same seed
+ * @param violation the failed check; null if there is none
+ * @param traceHash a hash of all events, equal for every run of the same seed
  */
 public record Verdict(String name, Violation violation, long traceHash, Coverage coverage) {
     public boolean isGood() {

@@ -1,6 +1,6 @@
 package io.stele.simulator;
 
-/** A check has failed: the node broke a promise, or the simulation itself is wrong. */
+/** A failed check: the node broke a guarantee, or the simulator is wrong. */
 public final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

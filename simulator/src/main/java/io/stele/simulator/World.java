@@ -17,14 +17,14 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * One node, its disk, its clock and its clients, all moved by one thread. Whoever drives the world decides who moves
- * next; whatever happens is checked here.
+ * One node with its disk, clock and clients, all run by one thread. The driver chooses which actor runs next, and this
+ * class checks the results.
  *
- * <p>A {@link io.stele.storage.file.sim.SimCrash} or an exception of the node leaves through the method that moved it.
- * The driver then says what has become of the machine: {@link #powerCut}, {@link #kill}.
+ * <p>A {@link io.stele.storage.file.sim.SimCrash} or an exception of the node propagates from the method that ran it.
+ * The driver then calls {@link #powerCut} or {@link #kill}.
  */
 public final class World {
-    /** Who can be moved. */
+    /** The parts that the driver schedules. */
     enum Actor {
         BOOT,
         NODE,
@@ -32,7 +32,7 @@ public final class World {
         CHECKPOINT
     }
 
-    /** Rounds in which a node without faults has to have done anything that it is asked for. */
+    /** Rounds within which a node without faults must complete any request. */
     private static final int ROUNDS_MAX = 20_000;
 
     private static final long ROUND_NS = 1_000_000;
@@ -88,19 +88,19 @@ public final class World {
         return node != null;
     }
 
-    /** Starts the node; no harm is done to it, but for what {@link #harm} has arranged. */
+    /** Starts the node, with no fault except one that {@link #harm} has scheduled. */
     public void boot() {
         boot(Injection.Target.ANY, 0, DiskFault.NONE);
     }
 
-    /** Starts the node, with harm to be done at one call of its disk. */
+    /** Starts the node, with a fault at one of its disk calls. */
     void boot(Injection.Target target, long faultyCall, DiskFault fault) {
         DiskCheck.beforeStart(disk);
         bootUnchecked(target, faultyCall, fault);
         DiskCheck.running(node);
     }
 
-    /** Starts the node on a disk that may be rotten. */
+    /** Starts the node on a disk that may be corrupt. */
     void bootUnchecked(Injection.Target target, long faultyCall, DiskFault fault) {
         assert node == null;
         life++;
@@ -205,7 +205,7 @@ public final class World {
         return work;
     }
 
-    /** Looks at what the node's cycle has applied, steps the model, and takes down what is answered now. */
+    /** Applies the cycle's entries to the model, and records the expected replies. */
     private void observe() {
         long now = node.machine().appliedIndex();
         for (long logIndex = applied + 1; logIndex <= now; logIndex++) {
@@ -240,19 +240,19 @@ public final class World {
         }
     }
 
-    /** A request of one client; correlation ids are given here. */
+    /** Sends a client's request and assigns its correlation ID. */
     public void send(Session session, java.util.function.LongFunction<Call> maker) {
         session.send(maker.apply(++lastCorrelationId), prefix.lastIndex());
     }
 
-    /** The connection of a client ends and it opens another. */
+    /** Closes a client's connection and opens another. */
     void cut(Session session) {
         coverage.note(Sometimes.CLIENT_CUT);
         session.cut();
         session.connect(link.connect());
     }
 
-    /** Moves everybody in turn until it is so; a node that nobody harms has to get there. */
+    /** Runs all actors in turn until the condition holds, which it must without faults. */
     public void runUntil(String what, java.util.function.BooleanSupplier condition) {
         for (int round = 0; !condition.getAsBoolean(); round++) {
             if (round == ROUNDS_MAX) {
@@ -262,7 +262,7 @@ public final class World {
         }
     }
 
-    /** Everybody once. */
+    /** Runs each actor once. */
     void round() {
         clock.advance(ROUND_NS);
         step(Actor.NODE);
@@ -286,7 +286,7 @@ public final class World {
         return true;
     }
 
-    /** All that the node holds, against the model: the newest state, some history, and its own consistency. */
+    /** Compares the node's current state and some history with the model, and checks its internal consistency. */
     public void verify(List<Consumer<World>> questions) {
         runUntil("ready", this::isReady);
         questions.forEach(question -> question.accept(this));
@@ -294,7 +294,7 @@ public final class World {
         DiskCheck.running(node);
     }
 
-    /** Stops in good order; the node may leave a checkpoint behind. */
+    /** Stops the node cleanly, which may write a checkpoint. */
     public void close() {
         coverage.note(Sometimes.CLEAN_STOP);
         timeline.say("clean stop");
@@ -314,7 +314,7 @@ public final class World {
         ports.afterCrash(disk);
     }
 
-    /** The process ends at once; the machine goes on. */
+    /** Kills the process. The page cache survives. */
     public void kill() {
         noteEnd();
         coverage.note(Sometimes.PROCESS_KILLED);
@@ -324,10 +324,10 @@ public final class World {
     }
 
     /**
-     * The power goes, or only the process: then what it had not forced is still seen, until the power goes.
+     * Cuts the power or kills the process. After a kill, unsynced data stays visible until a power cut.
      *
-     * <p>After a force of mapped pages has failed the power always goes. A kernel forgets then what it could not write,
-     * and takes it up again with the next store to the page; the simulated one does not see stores that change no byte.
+     * <p>After a failed msync it always cuts the power. A kernel marks the unwritten pages clean and dirties them again
+     * at the next store, but the simulated disk cannot see a store that changes no byte.
      */
     public void endSuddenly(boolean powerStays, long seed) {
         if (powerStays && !injection.pageSyncFailed()) {
@@ -368,7 +368,7 @@ public final class World {
         return new Verdict(name, violation, timeline.hash(), coverage);
     }
 
-    /** The first client asks questions, the others work. */
+    /** The first client verifies data; the others generate load. */
     public Session session(int number) {
         return sessions.get(number);
     }
@@ -377,14 +377,14 @@ public final class World {
         return answers.model().revision();
     }
 
-    /** Harm to be done at one call of the disk port, counted over all lives. */
+    /** Schedules a fault at one disk call, counted across restarts. */
     public void harm(long call, DiskFault fault, long seed) {
         harmfulCall = call;
         harm = fault;
         disk.seed(seed);
     }
 
-    /** Whether that was done. */
+    /** Whether the scheduled fault was injected. */
     public boolean wasHarmed() {
         return harmfulCall > 0 && totalCallCount() >= harmfulCall;
     }
@@ -393,7 +393,7 @@ public final class World {
         return callsBefore + disk.callCount();
     }
 
-    /** Cycles of the node's own agent alone. */
+    /** Runs only the node agent's duty cycle. */
     public void nodeCycles(int count) {
         for (int i = 0; i < count; i++) {
             step(Actor.NODE);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class DiceTest {
     @Test
-    void shouldNotMoveOtherDecisionsWhenOneKindIsAskedMoreOften() {
+    void shouldKeepKindsOfDecisionIndependent() {
         Dice few = new Dice(7);
         Dice many = new Dice(7);
         for (int i = 0; i < 100; i++) {

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.function.ObjLongConsumer;
 import org.junit.jupiter.api.Test;
 
-/** Others fill the disk between two looks of the node: it goes on, and takes writes again when there is space. */
+/**
+ * Another process fills the disk between two space checks. The node survives, and accepts writes once space returns.
+ */
 class FullDiskTest {
     private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";
     private static final byte[] ONE_KEY = {};
@@ -30,7 +32,7 @@ class FullDiskTest {
     }
 
     @Test
-    void shouldRefuseWhatAddsDataAndLetRemovalsMakeRoom() {
+    void shouldRefusePutsAndLetDeletesFreeSpace() {
         world.boot();
         world.runUntil("ready", world::isReady);
         for (int i = 0; i < 300; i++) {

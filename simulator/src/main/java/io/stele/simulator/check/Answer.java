@@ -27,8 +27,8 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * An answer in one piece, however many frames it came in, and without what no model can know: the term, the time that a
- * lease has left, which lease ends first, the id of a new session, and how far an index is built.
+ * Joins a reply's frames and removes what the model cannot predict: the term, a lease's remaining TTL, the order of
+ * lease expiries, a new session's ID, and an index's build progress.
  */
 public final class Answer {
     private static final int BODY = MessageHeaderDecoder.ENCODED_LENGTH;
@@ -40,7 +40,7 @@ public final class Answer {
 
     private Answer() {}
 
-    /** The canonical form of an answer that is complete. */
+    /** The canonical form of a complete reply. */
     public static byte[] canonical(List<byte[]> frames) {
         ExpandableArrayBuffer parts = new ExpandableArrayBuffer(256);
         UnsafeBuffer root = new UnsafeBuffer(new byte[0]);
@@ -84,7 +84,7 @@ public final class Answer {
         return whole;
     }
 
-    /** Replies within a reply have a header that says nothing, and an error's revision is that of an odd instant. */
+    /** Nested replies have meaningless headers, and an error carries the revision of an arbitrary instant. */
     private static void forgetInnerHeaders(byte[] answer) {
         UnsafeBuffer buffer = new UnsafeBuffer(answer);
         MessageSequence sequence = new MessageSequence().wrap(buffer, 0, answer.length);
@@ -126,7 +126,7 @@ public final class Answer {
         }
     }
 
-    /** Which session was opened; 0 if the answer does not say so. */
+    /** The ID of the opened session; 0 if the reply has none. */
     public static long openedSession(byte[] frame) {
         UnsafeBuffer buffer = new UnsafeBuffer(frame);
         return templateId(buffer) == OpenSessionReplyDecoder.TEMPLATE_ID
@@ -134,7 +134,7 @@ public final class Answer {
                 : 0;
     }
 
-    /** Leases are listed as they end, by the clock of the leader: here, by their ids. */
+    /** The leader lists leases by their expiry time. This sorts them by ID instead. */
     private static void forgetOrderOfEnds(byte[] answer) {
         UnsafeBuffer buffer = new UnsafeBuffer(answer);
         if (templateId(buffer) != LeaseLeasesReplyDecoder.TEMPLATE_ID) {
@@ -157,7 +157,7 @@ public final class Answer {
         }
     }
 
-    /** The same answer, to another request. */
+    /** The same reply with another correlation ID. */
     public static byte[] addressed(byte[] answer, long correlationId) {
         byte[] copy = answer.clone();
         new UnsafeBuffer(copy)
@@ -174,7 +174,7 @@ public final class Answer {
         return ReplySplitter.correlationId(new UnsafeBuffer(frame), 0);
     }
 
-    /** The text of an error; null if the answer is none. */
+    /** The text of an error reply; null for any other reply. */
     public static String errorText(byte[] answer) {
         UnsafeBuffer buffer = new UnsafeBuffer(answer);
         if (templateId(buffer) != ErrorReplyDecoder.TEMPLATE_ID) {
@@ -192,7 +192,7 @@ public final class Answer {
         return error.flags().notApplied();
     }
 
-    /** The revision that an answer carries. */
+    /** The revision in a reply's header. */
     public static long revision(byte[] answer) {
         return new UnsafeBuffer(answer).getLong(BODY + PutReplyDecoder.revisionEncodingOffset(), LITTLE_ENDIAN);
     }
@@ -202,7 +202,7 @@ public final class Answer {
         return templateId(buffer) == TxnReplyDecoder.TEMPLATE_ID && (buffer.getByte(FLAGS) & 4) != 0;
     }
 
-    /** For people: one message a line. */
+    /** A readable form, with one message per line. */
     public static String text(byte[] answer) {
         StringBuilder text = new StringBuilder();
         UnsafeBuffer buffer = new UnsafeBuffer(answer);

@@ -17,20 +17,19 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Every answer against the reference model, which is stepped in the order in which entries are applied: a white-box
- * check of strict serializability, because the order is known.
+ * Compares every reply with the reference model, which applies the entries in log order. Since that order is known,
+ * this is a complete check of strict serializability.
  *
  * <ul>
- *   <li>The answer to a write is the model's answer at its entry; its entry came after all that was applied when it was
- *       invoked.
- *   <li>A linearizable read shows the state after all that was applied when it was answered, and so all that was
- *       acknowledged when it was invoked.
- *   <li>A serializable read may also show the state at the beginning of the duty cycle that answered it.
- *   <li>A write that was refused never becomes an entry, and no request becomes two.
+ *   <li>A write's reply equals the model's at its entry, which follows every entry applied before the request was sent.
+ *   <li>A linearizable read shows the state at the time of its reply, and so every write acknowledged before it was
+ *       sent.
+ *   <li>A serializable read may also show the state at the start of the duty cycle that served it.
+ *   <li>A refused write never becomes an entry, and no request becomes two.
  * </ul>
  */
 public final class Answers {
-    /** What an answer may be: one of these. */
+    /** The acceptable replies to a request. */
     @SuppressWarnings("ArrayRecordComponent") // compared field by field
     private record Expected(byte[] answer, byte[] alternative) {}
 
@@ -62,14 +61,14 @@ public final class Answers {
     }
 
     /**
-     * A duty cycle begins. {@code isCurrent} is false as long as the node replays what it had applied in an earlier
-     * life: what it shows then of its own accord is old, and not judged.
+     * A duty cycle begins. {@code isCurrent} is false during WAL replay, when serializable reads are stale and not
+     * checked.
      */
     public void onCycleBegin(boolean isCurrent) {
         wasCurrent = isCurrent;
     }
 
-    /** The node begins to answer: within a duty cycle, so the state is taken when the cycle is over. */
+    /** The node begins a reply. The expected state is recorded when the duty cycle ends. */
     public void onAnswerBegun(long correlationId, boolean isLate) {
         Call call = calls.get(correlationId);
         if (call == null) {
@@ -116,7 +115,7 @@ public final class Answers {
         }
     }
 
-    /** The duty cycle is over and the model has been stepped. */
+    /** The duty cycle is over, and the model has applied its entries. */
     public void onCycleEnd(boolean isCurrent) {
         for (int i = 0; i < begun.size(); i++) {
             Call call = begun.get(i);
@@ -151,7 +150,7 @@ public final class Answers {
         return range.flags().serializable();
     }
 
-    /** A client has the whole answer. */
+    /** A client has received a complete reply. */
     public void onAnswered(Call call) {
         byte[] answer = Answer.canonical(call.frames);
         if (call.outcome == Call.Outcome.ANSWERED) {
@@ -182,7 +181,7 @@ public final class Answers {
         }
     }
 
-    /** An answer that waited for others on its connection: given at any time since the request was made. */
+    /** A reply that was queued behind others may show any state since its request was sent. */
     private void checkLate(Call call, byte[] answer) {
         long revision = Answer.revision(answer);
         boolean isError = Answer.errorText(answer) != null;
@@ -204,7 +203,7 @@ public final class Answers {
         }
     }
 
-    /** At the end of a run: writes that were neither acknowledged nor done. */
+    /** At the end of a run, counts writes that were neither acknowledged nor applied. */
     public void noteLost() {
         for (Call call : calls.values()) {
             if (call.mayWrite() && call.outcome == Call.Outcome.UNKNOWN && call.logIndex == 0) {
@@ -213,7 +212,7 @@ public final class Answers {
         }
     }
 
-    /** What a node may say to any request that it does not carry out. */
+    /** Errors that a node may return for any request that it does not execute. */
     private static boolean isRefusalByNode(byte[] answer) {
         String text = Answer.errorText(answer);
         return text != null

@@ -3,10 +3,10 @@ package io.stele.simulator.check;
 import java.util.Arrays;
 
 /**
- * One change of one key, as somebody who watches it has to hear of it.
+ * One change of one key, as a watcher must receive it.
  *
- * @param createRevision 0 for a deletion, like version and lease
- * @param previous the pair as it was in the revision before; null if there was none
+ * @param createRevision 0 for a deletion, as are the version and the lease
+ * @param previous the key-value pair at the previous revision; null if there was none
  */
 @SuppressWarnings("ArrayRecordComponent") // compared field by field
 public record Change(
@@ -15,7 +15,7 @@ public record Change(
         return version == 0;
     }
 
-    /** Whether the pair after the change is the same; what was before is another matter. */
+    /** Compares the new key-value pairs, ignoring the previous ones. */
     public boolean isSamePair(Change other) {
         return revision == other.revision
                 && createRevision == other.createRevision

@@ -19,8 +19,8 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The log as it was applied, once and for all: an entry that was applied is the same in every later life, and what was
- * applied in one life is in the log of the next. Every acknowledged write is an applied entry, so none is ever lost.
+ * The applied log. An applied entry must stay in the log, unchanged, across restarts. Every acknowledged write is an
+ * applied entry, so this detects lost writes.
  */
 public final class CommittedPrefix {
     /** An applied entry. */
@@ -36,7 +36,7 @@ public final class CommittedPrefix {
                     payload, PrincipalEntry.requestLength(type, new UnsafeBuffer(payload), 0, payload.length));
         }
 
-        /** Whether it is a request that members make and no simulated client does. */
+        /** Whether a member proposed it rather than a simulated client. */
         public boolean isInternal() {
             return switch (RequestFrame.templateId(new UnsafeBuffer(payload), 0)) {
                 case LeaseExpireRequestDecoder.TEMPLATE_ID,
@@ -63,7 +63,7 @@ public final class CommittedPrefix {
         return entries.get((int) logIndex - 1);
     }
 
-    /** Takes back what a trial has added. */
+    /** Removes the entries that a corruption trial added. */
     public void forgetAfter(long logIndex) {
         entries.subList((int) logIndex, entries.size()).clear();
     }
@@ -87,7 +87,7 @@ public final class CommittedPrefix {
         return true;
     }
 
-    /** A new life begins with this log. */
+    /** Checks the log of a restarted node. */
     public void onRecovered(Wal wal, long appliedIndex) {
         if (wal.lastIndex() < lastIndex()) {
             throw new Violation(

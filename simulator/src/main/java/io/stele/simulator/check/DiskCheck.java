@@ -10,11 +10,11 @@ import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.WalCheck;
 import java.util.List;
 
-/** The checks that ship with the product, on every disk that a crash leaves and on every node that recovered. */
+/** Runs the checks of {@code stele check} on every disk after a crash and on every recovered node. */
 public final class DiskCheck {
     private DiskCheck() {}
 
-    /** Looks at a copy: what is found here is what the node finds. */
+    /** Checks a copy of the disk, so that the node still finds the original. */
     public static void beforeStart(SimDisk disk) {
         try (FileStore files = disk.copy().mount()) {
             if (files.exists("pages")) {
@@ -33,7 +33,7 @@ public final class DiskCheck {
         }
     }
 
-    /** A node that has recovered: its trees and its index agree. */
+    /** Checks that a recovered node's trees and key index agree. */
     public static void running(Node node) {
         List<String> problems = StateCheck.run(node.machine());
         if (!problems.isEmpty()) {

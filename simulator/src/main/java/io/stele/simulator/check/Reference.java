@@ -2,39 +2,39 @@ package io.stele.simulator.check;
 
 import java.util.List;
 
-/** What the node must answer: an independent model of the key space, stepped by the committed entries. */
+/** An independent model of the key space. It applies the committed entries and gives the expected replies. */
 public interface Reference {
-    /** Takes a committed request; returns its answer in {@link Answer}'s canonical form. */
+    /** Applies a committed request, and returns its reply in {@link Answer}'s canonical form. */
     byte[] apply(byte[] request);
 
-    /** Says which entry the next request to be applied is. */
+    /** Sets the log index and term of the next request to apply. */
     void beginEntry(long logIndex, long term);
 
-    /** Whether a request changes nothing, whatever the keys are. */
+    /** Whether a request is read-only in every state. */
     boolean isRead(byte[] request);
 
-    /** Whether the member that is asked may answer a read from what it has, without asking others. */
+    /** Whether a member may serve the read from its own state, without a read index. */
     boolean isLocal(byte[] request);
 
-    /** The answer to a request that changes nothing. */
+    /** The reply to a read-only request. */
     byte[] read(byte[] request);
 
-    /** What the answer was when {@code revision} was the newest; leases and compaction are as they are now. */
+    /** The reply when {@code revision} was the newest, with the current leases and compact revision. */
     byte[] readAsOf(byte[] request, long revision);
 
-    /** What can be said of the state between two commands, to come back to it. */
+    /** Identifies the state between two commands, for reading it later. */
     record Moment(long revision, long compactRevision, long commandCount) {}
 
     /** The state as it is now. */
     Moment moment();
 
-    /** The answer to a request that changes nothing, at an earlier moment. */
+    /** The reply to a read-only request at an earlier moment. */
     byte[] readAt(byte[] request, Moment moment);
 
-    /** The answer to a request that is refused for what it says, before it is proposed; null if it is not. */
+    /** The reply to a request that fails validation before it is proposed; null for a valid request. */
     byte[] refusal(byte[] request);
 
-    /** The session that an entry has opened has this id. False if another one has it, or that one has another. */
+    /** Records the ID of the session that an entry opened. False if that conflicts with an earlier record. */
     boolean nameSession(long logIndex, long sessionId);
 
     /** Authentication was enabled: the sessions opened so far belong to no user and cannot be used any more. */
@@ -49,6 +49,6 @@ public interface Reference {
     /** Whether a label index covered the range then. */
     boolean isIndexed(byte[] key, byte[] end, Moment moment);
 
-    /** All changes so far, in their order. */
+    /** All changes so far, in order. */
     List<Change> changes();
 }

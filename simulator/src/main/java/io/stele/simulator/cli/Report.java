@@ -25,12 +25,12 @@ final class Report {
     private final String what;
     private final String options;
     private final Sometimes.Scope scope;
-    /** When the run began: a checkout may move on while it lasts. */
+    /** Read at the start, because the checkout may change during a long run. */
     private final String commit = commit();
 
     /**
-     * @param what what was run, as far as is known before: to be followed by how far it came
-     * @param options how, where that is not said by {@code what}
+     * @param what the kind of run and its first seed; the last seed is appended
+     * @param options further options of the run
      */
     Report(String what, String options, Sometimes.Scope scope) {
         this.what = what;
@@ -108,7 +108,7 @@ final class Report {
         return Path.of(System.getProperty("stele.home", "."));
     }
 
-    /** What the source is; changes of the ledger itself, which every long run makes, do not count. */
+    /** The checked-out commit. Changes to the ledger, which every long run makes, do not mark it dirty. */
     private static String commit() {
         try {
             StringBuilder commit = new StringBuilder();

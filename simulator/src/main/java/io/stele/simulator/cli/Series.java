@@ -5,11 +5,11 @@ import io.stele.simulator.Verdict;
 import java.util.function.LongFunction;
 
 /**
- * Runs that differ by a number.
+ * Runs that differ only in a number, such as a seed.
  *
- * @param what what a number stands for
- * @param options how they are run, for the ledger
- * @param replay the command that runs one of them again
+ * @param what the meaning of the number
+ * @param options the options of the runs, for the ledger
+ * @param replay the command that repeats one run
  */
 record Series(
         String what, String options, Sometimes.Scope scope, LongFunction<Verdict> run, LongFunction<String> replay) {}

@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Every fault at every call of the disk port, in every script. */
+/** Injects every fault at every disk call of every script. */
 @Command(
         name = "sweep",
         mixinStandardHelpOptions = true,

@@ -18,8 +18,8 @@ import java.util.SplittableRandom;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Adds members, promotes and removes them and moves the leader, without waiting for good times. Starts the processes of
- * members that were added, and ends those of removed ones after a while.
+ * Adds, promotes and removes members and transfers leadership, regardless of faults. Starts the processes of added
+ * members, and stops those of removed ones after a delay.
  */
 final class Administrator {
     private static final int ADD = 1;
@@ -28,7 +28,7 @@ final class Administrator {
     private static final int REMOVE = 4;
     private static final int MEMBERS_EVER_MAX = 16;
     private static final long LOOK_NS = 50 * SimTime.MS_NS;
-    /** Nobody waits longer for what was asked. */
+    /** The timeout of an administrative request. */
     static final long PATIENCE_NS = 9 * SimTime.SECOND_NS;
 
     private static final long RETIREMENT_NS = 5 * SimTime.SECOND_NS;
@@ -76,7 +76,7 @@ final class Administrator {
         }
     }
 
-    /** The table of members of the one who has got furthest. */
+    /** The member table of the member with the highest applied index. */
     private MemberTable table() {
         SimMember furthest = null;
         for (SimMember each : world.up()) {
@@ -87,7 +87,7 @@ final class Administrator {
         return furthest == null ? null : furthest.node().machine().members();
     }
 
-    /** Who is a member has a process; who is not, has none for long. */
+    /** Starts a process for each added member, and schedules the shutdown of each removed one. */
     void reconcile() {
         MemberTable table = table();
         if (table == null || table.membership().isEmpty()) {
@@ -112,13 +112,15 @@ final class Administrator {
         }
     }
 
-    /** Ends the processes of those that were removed. */
+    /** Stops the processes of removed members. */
     void retireAll() {
         reconcile();
         retiring.forEach(this::retire);
     }
 
-    /** Whether who is left alone could still ask for the vote of one that was removed: until it knows so durably. */
+    /**
+     * Whether the last voter could still need a removed member's vote, because the removal is not yet durable on it.
+     */
     boolean mustWait() {
         MemberTable table = table();
         if (table == null || table.membership().voterCount() != 1) {

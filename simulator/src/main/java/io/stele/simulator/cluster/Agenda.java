@@ -4,13 +4,13 @@ import java.util.Arrays;
 import java.util.PriorityQueue;
 
 /**
- * Who moves next. Everybody who moves again and again has a place of its own, with at most one time in it; what happens
- * once waits in a queue. Equal times are taken in the order of the places, then of the queue: never by chance.
+ * The event scheduler. Each recurring actor has a slot with at most one time, and one-off events wait in a queue. Ties
+ * are broken by slot order, then by queue order, so the schedule is deterministic.
  */
 final class Agenda {
     static final long NEVER = Long.MAX_VALUE;
 
-    /** What somebody does when it is his turn. */
+    /** A scheduled action. */
     @FunctionalInterface
     interface Turn {
         void take();
@@ -35,7 +35,7 @@ final class Agenda {
         this.time = time;
     }
 
-    /** A place for somebody; his first time is to be set. */
+    /** Adds a slot for a recurring action. The caller sets its first time. */
     int add(Turn turn) {
         if (placeCount == times.length) {
             times = Arrays.copyOf(times, 2 * placeCount);
@@ -50,7 +50,7 @@ final class Agenda {
         times[place] = timeNs;
     }
 
-    /** Not later than this. */
+    /** Moves a slot's time forward to {@code timeNs} if it is later. */
     void sooner(int place, long timeNs) {
         times[place] = Math.min(times[place], timeNs);
     }
@@ -63,7 +63,7 @@ final class Agenda {
         queue.add(new Once(timeNs, ++onceCount, turn));
     }
 
-    /** Lets time pass to the next turn and has it taken. */
+    /** Advances the time to the next action and runs it. */
     void takeNext() {
         int earliest = 0;
         for (int place = 1; place < placeCount; place++) {

@@ -16,8 +16,8 @@ import java.util.function.LongFunction;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One client: makes calls, waits for their answers for so long, and goes to another member when its own is gone or does
- * not answer. What it has not heard of then has an unknown outcome, and stays so.
+ * A client that sends requests, and switches to another member when its member stops or a request times out. The
+ * outcome of its unanswered requests is then unknown.
  */
 final class ClusterClient implements Guest {
     private final ClusterWorld world;
@@ -26,7 +26,7 @@ final class ClusterClient implements Guest {
     private final SplittableRandom random;
     private final int place;
 
-    /** In the order in which they were made. */
+    /** Unanswered calls, oldest first. */
     private final Map<Long, Call> waiting = new LinkedHashMap<>();
 
     private SimMember member;
@@ -67,7 +67,7 @@ final class ClusterClient implements Guest {
         world.agenda.set(place, nowNs + ClusterOptions.around(random, world.options.thinkNs));
     }
 
-    /** In the peace at the end everything has to be answered. */
+    /** In the recovery phase, every request must get a reply. */
     private boolean isPatient() {
         return waitsForEver || world.isPeaceful;
     }
@@ -95,17 +95,17 @@ final class ClusterClient implements Guest {
         member.guests.add(this);
     }
 
-    /** Makes no further calls of its own accord. */
+    /** Stops generating requests. */
     void stop() {
         isStopped = true;
     }
 
-    /** Waits for answers however long they take, and ends no connection. */
+    /** Disables timeouts and random disconnects. */
     void waitForEver() {
         waitsForEver = true;
     }
 
-    /** Who is to hear of answers. */
+    /** Sets the callback for completed calls. */
     void listener(Consumer<Call> newListener) {
         listener = newListener;
     }

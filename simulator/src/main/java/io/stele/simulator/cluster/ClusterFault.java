@@ -1,52 +1,52 @@
 package io.stele.simulator.cluster;
 
-/** What chance does to a cluster. A run leaves about half of it out. */
+/** The faults of a cluster run. Each seed enables about half of them. */
 enum ClusterFault {
     /** One machine loses its power. */
     POWER_CUT(4),
-    /** The leader's machine does. */
+    /** The leader's machine loses its power. */
     POWER_CUT_LEADER(4),
-    /** All machines do, at once. */
+    /** All machines lose their power at once. */
     POWER_CUT_ALL(1),
-    /** One process ends at once; its machine goes on. */
+    /** One process is killed. Its page cache survives. */
     KILL(3),
-    /** A process is stopped in good order, after handing over. */
+    /** A process stops cleanly. */
     CLEAN_STOP(2),
-    /** A machine loses its power before, inside or after some call of its disk. */
+    /** A machine loses its power before, during or after a random disk call. */
     CRASH_AT_CALL(5),
-    /** Some call of a disk fails with an input/output error. */
+    /** A random disk call fails with an I/O error. */
     ERROR_AT_CALL(2),
     /** A disk is full for a while. */
     FULL_DISK(2),
-    /** Forces of one disk do not come back for a while. */
+    /** The fsyncs of one disk hang for a while. */
     DISK_STALL(3),
-    /** A process ends, or its machine loses its power, and the disk rots until it is back. */
+    /** A process is killed or loses power, and its disk is corrupted before the restart. */
     ROT(8),
-    /** A process ends, or its machine loses its power, and starts again with an empty disk. */
+    /** A process is killed or loses power, and restarts with an empty disk. */
     LOST_DISK(16),
-    /** A process stands still for a while. */
+    /** A process is paused for a while. */
     PAUSE(3),
-    /** The leader does. */
+    /** The leader is paused for a while. */
     PAUSE_LEADER(3),
-    /** Two parts that do not hear each other. */
+    /** A partition into two groups. */
     SPLIT(4),
     /** One member is cut off from all others. */
     ISOLATE(3),
     ISOLATE_LEADER(4),
     /** One direction of some links is cut. */
     ONE_WAY(3),
-    /** Two parts that share one member, which hears both. */
+    /** A partition into two groups, with one member that reaches both. */
     BRIDGE(2),
-    /** Each member hears its neighbours only. */
+    /** Each member reaches only its two neighbours. */
     RING(1),
-    /** Frames of some links are held back and come all together. */
+    /** Frames on some links are delayed and then arrive together. */
     CLOG(3),
-    /** Much is lost for a while. */
+    /** Heavy packet loss for a while. */
     STORM(2),
     /** All links work again. */
     CALM(3);
 
-    /** How likely it is beside the others, where it is not left out. */
+    /** The relative probability of the fault, if it is enabled. */
     final int weight;
 
     ClusterFault(int weight) {

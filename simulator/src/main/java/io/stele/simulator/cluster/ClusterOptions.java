@@ -15,31 +15,31 @@ import java.util.EnumMap;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/** What is drawn from the seed before a run: how many members, how they are set up, what is done to them. */
+/** The configuration that a cluster seed selects: members, their settings, the workload and the faults. */
 final class ClusterOptions {
     private static final int[] MEMBER_COUNTS = {1, 3, 3, 3, 3, 3, 3, 5, 5, 5};
 
-    /** From this seed on a third of the clusters change their members; regressions know those below without. */
+    /** From this seed on, a third of the clusters change their membership. */
     static final long REFORM_SEEDS_FROM = 3000;
 
     /** From this seed on there are watches and leases in most clusters. */
     static final long WATCH_SEEDS_FROM = 4000;
 
-    /** From this seed on some clients of most clusters number their writes. */
+    /** From this seed on, most clusters have clients with exactly-once sessions. */
     static final long ONCE_SEEDS_FROM = 2_000_000;
 
-    /** From this seed on the disks of half the clusters rot, if their members stay the same. */
+    /** From this seed on, half of the clusters with a fixed membership have disk corruption. */
     static final long ROT_SEEDS_FROM = 2_000_000;
 
     /** From this seed on members of the clusters whose disks rot may also lose a whole disk. */
     static final long LOST_DISK_SEEDS_FROM = 3_000_000;
 
-    /** From this seed on half the clusters write down what leases have left. */
+    /** From this seed on, half of the clusters checkpoint leases frequently. */
     static final long LEASE_CHECKPOINT_SEEDS_FROM = 4_000_000;
 
     /**
-     * From this seed on hosts say that a process has ended, time passes within a turn, a cluster may shrink to one
-     * member, and some values are long.
+     * From this seed on, hosts report "port unreachable", duty cycles can be slow, a cluster may shrink to one member,
+     * and some values are large.
      */
     static final long HASTE_SEEDS_FROM = 5_000_000;
 
@@ -51,10 +51,10 @@ final class ClusterOptions {
     /** From this seed on three clusters in four use label indexes. */
     static final long INDEX_SEEDS_FROM = 2_000_000_000_000L;
 
-    /** Where their keys begin: behind all others. */
+    /** The prefix of the exactly-once clients' keys, which sort after all others. */
     static final String ONCE_KEYS = "~once/";
 
-    /** Longer than a segment of the log, or a chunk of a snapshot; two of them fit into no request. */
+    /** Longer than a WAL segment or a snapshot chunk. Two such values exceed the request limit. */
     private static final int LONG_VALUE = 40_000;
 
     private static final long REMEMBERED_BYTES = 50_000_000;
@@ -80,10 +80,10 @@ final class ClusterOptions {
     /** Average time for which a process that has ended is down. */
     final long downNs;
 
-    /** Clocks run too fast or too slow by at most so much. */
+    /** The maximum clock drift, in parts per million. */
     final long driftPpmMax;
 
-    /** How long a force takes, and how long a cycle of a busy node. */
+    /** The duration of an fsync, and of a busy node's duty cycle. */
     final long forceNs;
 
     final long cycleNs;
@@ -93,28 +93,28 @@ final class ClusterOptions {
     /** Average time between two changes of the membership; 0: there are none. */
     final long reformNs;
 
-    /** Who watches; null: nobody. */
+    /** Null if no client watches. */
     final WatchOptions watches;
 
-    /** Who holds leases; null: nobody. */
+    /** Null if no client holds leases. */
     final LeaseOptions leases;
 
-    /** How often it is written down what a lease has left; as a rule no lease lives for so long. */
+    /** The interval of lease checkpoints. The default is longer than any simulated lease. */
     final long leaseCheckpointMs;
 
-    /** Who numbers his writes; null: nobody. */
+    /** Null if no client uses exactly-once sessions. */
     final OnceOptions once;
 
-    /** Members whose disks may be harmed at once: never so many that a quorum has lost the same piece. */
+    /** The number of members that may have corrupt disks at once. It is a minority, so every entry keeps a copy. */
     final int rotMax;
 
-    /** One of so many turns of a node takes long, during which it hears others; 0: none does. */
+    /** One in this many duty cycles is slow and polls control messages meanwhile; 0 for none. */
     final int longTurnOneIn;
 
-    /** Whether the host of a process that has ended says so to whoever sends there. */
+    /** Whether the host of a stopped process replies "port unreachable". */
     final boolean hostsTell;
 
-    /** The administrator leaves so many voters. */
+    /** The administrator keeps at least this many voters. */
     final int votersMin;
 
     /** Whether any member ever supports more than feature level 1. */
@@ -175,7 +175,7 @@ final class ClusterOptions {
                 faultWeights.put(fault, random.nextBoolean() ? fault.weight : 0);
             }
         }
-        // Who is a member does not change where disks rot, so that it is known whose copies are sound.
+        // Corruption needs a fixed membership, so that the simulator knows which copies are intact.
         boolean rots = dice.stream(Decision.OPTIONS, 18, 0).nextBoolean() && dice.seed() >= ROT_SEEDS_FROM;
         rotMax = rots && reformNs == 0 ? (memberCount - 1) / 2 : 0;
         faultWeights.put(ClusterFault.ROT, rotMax > 0 ? ClusterFault.ROT.weight : 0);
@@ -193,7 +193,7 @@ final class ClusterOptions {
         }
     }
 
-    /** As long as the model can remember all of them, and what is read of them. */
+    /** Makes values as long as the model's memory allows. */
     private void lengthenValues() {
         long calls = 1 + (long) workload.clientCount * workload.pipelineMax * chaosNs / thinkNs;
         workload.keyCount = Math.min(workload.keyCount, 4);
@@ -212,7 +212,7 @@ final class ClusterOptions {
         return options;
     }
 
-    /** How one member is set up: members of a cluster need not be alike. */
+    /** The settings of one member. They differ between members. */
     NodeSettings settings(int member) {
         NodeSettings settings = NodeSettings.draw(dice.stream(Decision.OPTIONS, 13, member));
         settings.clientInFlightMax = 64;
@@ -230,7 +230,7 @@ final class ClusterOptions {
         return once == null ? limits : limits.sessionsMax(once.sessionsMax);
     }
 
-    /** Events in memory, in slices and in frames: few, so that all ways of reading them are gone. */
+    /** Small event buffers, slices and frames, so that every path of event delivery runs. */
     WatchLimits watchLimits(int member) {
         SplittableRandom random = dice.stream(Decision.OPTIONS, 15, member);
         int batchEvents = (int) Dice.logUniform(random, 1, 64);
@@ -264,7 +264,7 @@ final class ClusterOptions {
         return ClusterFault.CALM;
     }
 
-    /** Around an average: most are shorter, some much longer. */
+    /** An exponentially distributed time with this average. */
     static long around(SplittableRandom random, long averageNs) {
         double exponential = -Math.log(1 - random.nextDouble());
         return 1 + (long) (averageNs * Math.min(exponential, 8));

@@ -9,17 +9,17 @@ import io.stele.transport.peer.PeerLink;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * What stands between the members and their world. Tests put a planted bug here, to see that the checks find it;
- * everyone else uses {@link #HONEST}.
+ * Hooks between the members and their environment, where tests plant bugs that the checks must find. Other runs use
+ * {@link #HONEST}.
  */
 public interface ClusterPorts {
     ClusterPorts HONEST = new ClusterPorts() {};
 
     /**
-     * One life of one member.
+     * One process of one member.
      *
      * @param member counts from 0
-     * @param life counts from 1
+     * @param life counts the member's processes from 1
      */
     record Place(int member, int life) {}
 
@@ -43,7 +43,7 @@ public interface ClusterPorts {
         return clock;
     }
 
-    /** After how long without a leader members want another one. */
+    /** The election timeout. */
     default int electionMs(int electionMs) {
         return electionMs;
     }
@@ -53,22 +53,22 @@ public interface ClusterPorts {
         return level;
     }
 
-    /** What a member does besides, each time when its turn is over. */
+    /** Runs after each duty cycle of a member. */
     default void afterTurn(Node node) {}
 
-    /** Whether who waits for a lock looks, when it is his turn, if his own key is still there. */
+    /** Whether a lock waiter checks that its own key still exists before it takes the lock. */
     default boolean lockersLookForTheirOwnKey() {
         return true;
     }
 
-    /** Whether those who number their writes tell the numbers. */
+    /** Whether exactly-once clients send their sequence numbers. */
     default boolean writesAreNumbered() {
         return true;
     }
 
-    /** Changes what rot leaves of a member's disk. */
+    /** Changes a member's disk after it was corrupted. */
     default void afterRot(SimDisk disk, Place place) {}
 
-    /** Changes what a crash leaves on a member's disk, before the next start. */
+    /** Changes a member's disk after a crash, before the next start. */
     default void afterCrash(SimDisk disk, Place place) {}
 }

@@ -8,11 +8,11 @@ import io.stele.simulator.Violation;
 import java.util.function.Consumer;
 
 /**
- * One run of a whole cluster from one seed: first harm is done to it for a while, and nothing may go wrong; then a
- * quorum is left in peace, and everything has to go right.
+ * One cluster run. In the fault phase, no safety check may fail. In the recovery phase, faults end and a quorum must
+ * make progress.
  */
 public final class ClusterSimulation {
-    /** Seeds from here on draw from all that there is; those before mean what they did when they found something. */
+    /** Seeds from here on use every feature. */
     public static final long FIRST_SEED_WITH_ALL = ClusterOptions.INDEX_SEEDS_FROM;
     /** Seeds from here on have feature levels and authentication, but no label indexes. */
     public static final long FIRST_SEED_WITH_LEVELS = ClusterOptions.LEVEL_SEEDS_FROM;

@@ -36,10 +36,7 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/**
- * All members, the network between them and the clients around them, moved by one thread. Whatever happens is told to
- * the checks here.
- */
+/** The members, their network and their clients, all run by one thread. It passes every event to the checks. */
 public final class ClusterWorld {
     private static final long LEASE_LOOK_NS = 100 * SimTime.MS_NS;
 
@@ -75,10 +72,10 @@ public final class ClusterWorld {
     private long turnCount;
     private long lastCorrelationId;
 
-    /** Whether harm is no longer done. */
+    /** Whether the fault phase is over. */
     boolean isPeaceful;
 
-    /** Told of members that have ended. */
+    /** Called when a member's process has ended. */
     Consumer<SimMember> onEnded = member -> {};
 
     ClusterWorld(Dice dice, ClusterOptions options, ClusterPorts ports, Consumer<String> listener) {
@@ -120,12 +117,12 @@ public final class ClusterWorld {
         }
     }
 
-    /** A line for people. */
+    /** Adds a line to the timeline. */
     void say(String line) {
         timeline.say(line);
     }
 
-    /** Another member, which the others have been told of. */
+    /** Starts a member that has been added to the cluster. */
     SimMember join(long memberId, Joining joining) {
         SimMember member = new SimMember(this, members.size(), memberId, joining);
         members.add(member);
@@ -152,7 +149,7 @@ public final class ClusterWorld {
         return up;
     }
 
-    /** Who leads, to the knowledge of the one who does; the one of the newest term; null if nobody does. */
+    /** The member that considers itself the leader in the highest term; null if there is none. */
     SimMember leader() {
         SimMember leader = null;
         for (SimMember member : members) {
@@ -219,7 +216,7 @@ public final class ClusterWorld {
         };
     }
 
-    // What members tell of themselves
+    // Events from members
 
     void onOpening(SimMember member) {
         raft.onOpening(member);
@@ -278,7 +275,7 @@ public final class ClusterWorld {
         }
     }
 
-    /** Without damage nobody differs, nobody is found to differ, and nobody owes anything. */
+    /** Without disk corruption, no member may be fenced, report corruption or have a vote floor. */
     private void checkTrust(SimMember member) {
         var node = member.node();
         boolean trusts = !node.isFenced()
@@ -292,19 +289,19 @@ public final class ClusterWorld {
         }
     }
 
-    /** A member's cycle is over: it has applied the entries behind {@code from}. */
+    /** A member's duty cycle is over, and it has applied the entries after {@code from}. */
     void onMoved(SimMember member, long from, long to) {
         raft.onMoved(member);
         onApplied(member, from, to);
         checkTrust(member);
         situations.onCycle(member, to > from);
-        if (to != from && !member.node().isFenced()) { // else it may have met a damaged page in the midst of the next
+        if (to != from && !member.node().isFenced()) { // a fenced member may have stopped within an entry
             levels.check(member);
             divergence.check(member);
         }
     }
 
-    /** A member has applied the entries behind {@code from}. */
+    /** A member has applied the entries after {@code from}. */
     void onApplied(SimMember member, long from, long to) {
         for (long logIndex = from + 1; logIndex <= to; logIndex++) {
             if (prefix.onApplied(member.node().log(), logIndex)) {
@@ -319,7 +316,7 @@ public final class ClusterWorld {
         }
     }
 
-    /** A node gave up: it may, if its disk has failed. */
+    /** A node stopped, which is allowed only after a disk fault. */
     void onStopped(SimMember member, StorageException e) {
         boolean isFull = e.kind() == StorageException.Kind.NO_SPACE;
         boolean isRotten = member.rot.explains(e);
@@ -350,8 +347,8 @@ public final class ClusterWorld {
     }
 
     /**
-     * Looks who leads, and since when, and whether it lets leases live for too long. It knows all leases once it has
-     * applied an entry of its own term, which may be long after that was committed: while its disk stands still.
+     * Tells the lease check about the leader. A leader knows all leases only once it has applied an entry of its own
+     * term, which a stalled disk can delay long after the commit.
      */
     private void observeLeases() {
         agenda.set(leasePlace, time.nanoTime() + LEASE_LOOK_NS);
@@ -375,7 +372,7 @@ public final class ClusterWorld {
 
     // The run
 
-    /** Everybody in his turn until that time. */
+    /** Runs all actors until that time. */
     void runTo(long timeNs) {
         boolean[] over = new boolean[1];
         agenda.once(timeNs, () -> over[0] = true);
@@ -384,7 +381,7 @@ public final class ClusterWorld {
         }
     }
 
-    /** Everybody in his turn until it is so; it has to be so within that time. */
+    /** Runs all actors until the condition holds, and reports a liveness violation if that takes too long. */
     void runUntil(String what, long withinNs, BooleanSupplier condition) {
         long deadlineNs = time.nanoTime() + withinNs;
         while (!condition.getAsBoolean()) {

@@ -5,9 +5,9 @@ import io.stele.storage.file.sim.DiskOperation;
 import io.stele.storage.file.sim.FaultPlan;
 import io.stele.storage.wal.Superblock;
 
-/** Watches one member's disk port, in one life; does harm at one of its calls when asked to. */
+/** Observes the disk calls of one member process, and injects a fault at one of them on request. */
 final class DiskTrouble implements FaultPlan {
-    /** From this seed on writes to the log may fail; regressions know those below as stores, which could not. */
+    /** From this seed on, WAL writes may fail. */
     private static final long LOG_WRITE_SEEDS_FROM = 1_300_000;
 
     private final ClusterWorld world;
@@ -25,12 +25,12 @@ final class DiskTrouble implements FaultPlan {
         logWritesCount = world.dice.seed() >= LOG_WRITE_SEEDS_FROM;
     }
 
-    /** A segment is known by the name that it was made under. */
+    /** A WAL segment keeps the name under which it was created. */
     private static boolean isSegment(String name) {
         return name.startsWith("wal-") || name.equals("wal.spare");
     }
 
-    /** From now on the call after so many others goes wrong. */
+    /** Injects the fault after skipping this many calls. */
     void arm(long calls, DiskFault newFault) {
         callsLeft = calls;
         fault = newFault;
@@ -45,7 +45,7 @@ final class DiskTrouble implements FaultPlan {
         return pageSyncFailed;
     }
 
-    /** Whether the superblock was forced since the last question. */
+    /** Whether the superblock was synced since the previous call. */
     boolean takeVoteForced() {
         boolean answer = voteForced;
         voteForced = false;

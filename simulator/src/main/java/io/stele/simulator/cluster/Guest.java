@@ -2,9 +2,9 @@ package io.stele.simulator.cluster;
 
 import io.stele.transport.client.sim.SimClient;
 
-/** Somebody who has a connection to a member. */
+/** A simulated client that is connected to a member. */
 interface Guest {
-    /** Null: it has none any more. */
+    /** Null if it is disconnected. */
     SimClient connection();
 
     void onFrame(byte[] frame);
@@ -12,7 +12,7 @@ interface Guest {
     /** The connection or the node is gone. */
     void lose();
 
-    /** The member has moved: takes what has come. */
+    /** Receives the frames that the member has sent. */
     default void receive() {
         byte[] frame = connection() == null ? null : connection().receive();
         while (frame != null) {

@@ -16,8 +16,8 @@ import io.stele.transport.codec.WatchEventsDecoder;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Reads all that one member keeps of what ever happened, by one watch from the oldest revision on, and has it compared
- * with what did. Begins anew where the member finds a damaged page by it, and gets another state.
+ * Reads a member's whole history with one watch from the oldest revision, and checks the events. Starts again if the
+ * member meets a damaged page and installs a snapshot.
  */
 final class HistoryReader implements Guest {
     private static final long CORRELATION_ID = 1L << 58;
@@ -35,7 +35,7 @@ final class HistoryReader implements Guest {
         history = new EventHistory(world.answers.model());
     }
 
-    /** Whether it has got everything; if not, it goes on. */
+    /** Continues reading, and returns whether all events have arrived. */
     boolean isThrough() {
         if (connection == null && member.isUp() && !member.node().isFenced()) {
             begin();
@@ -54,7 +54,7 @@ final class HistoryReader implements Guest {
         member.wake(world.time.nanoTime());
     }
 
-    /** It has all that it wants. */
+    /** Disconnects. */
     void end() {
         world.coverage.note(Sometimes.HISTORY_READ_WHOLE);
         leave();

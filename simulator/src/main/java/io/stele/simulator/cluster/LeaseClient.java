@@ -14,8 +14,8 @@ import java.util.SplittableRandom;
 import java.util.function.LongFunction;
 
 /**
- * One who holds leases, one after the other: has one granted, hangs keys on it, keeps it alive for as long as it
- * pleases, and asks what it has left. In the end revokes it, or keeps it alive no more.
+ * A client that holds one lease after another. It attaches keys, renews the lease and queries its TTL, and then revokes
+ * it or lets it expire.
  */
 final class LeaseClient {
     private static final int FIRST_NUMBER = 200;
@@ -23,13 +23,13 @@ final class LeaseClient {
     private static final int KEYS_OF_ONE = 3;
 
     private enum State {
-        /** Has none, and asks for one. */
+        /** Has no lease. */
         NONE,
-        /** Has asked for one. */
+        /** Waits for a grant. */
         ASKED,
-        /** Keeps one alive. */
+        /** Renews its lease. */
         KEPT,
-        /** Waits for its end. */
+        /** Waits for its lease to end. */
         NEGLECTED
     }
 
@@ -47,7 +47,7 @@ final class LeaseClient {
     private int ttl;
     private Call grant;
 
-    /** Its wish for the lock, with the lease that it has; null: it does not want it. */
+    /** Its attempt to take the lock with the current lease; null if it makes none. */
     private Locker locker;
 
     private long nextRenewalNs;
@@ -66,7 +66,7 @@ final class LeaseClient {
         world.agenda.set(place, world.time.nanoTime() + ClusterOptions.around(random, options.thinkNs));
     }
 
-    /** Asks for nothing more. */
+    /** Stops sending requests. */
     void settle() {
         isSettled = true;
     }
@@ -123,7 +123,7 @@ final class LeaseClient {
             locker = random.nextBoolean() ? null : new Locker(world, client, leaseId);
             nextRenewalNs = world.time.nanoTime();
         } else if (grant.outcome != Call.Outcome.WAITING) {
-            state = State.NONE; // if it comes to be nevertheless, it ends by itself
+            state = State.NONE; // if the grant is applied later, the lease expires
         }
     }
 
@@ -142,7 +142,7 @@ final class LeaseClient {
             case 1 -> timeToLive();
             case 2 -> lock();
             default -> {
-                // not always something else
+                // no other request in this turn
             }
         }
         if (options.revokeOneIn > 0 && random.nextInt(options.revokeOneIn) == 0) {
@@ -200,7 +200,7 @@ final class LeaseClient {
         }
     }
 
-    /** What became of them nobody knows: they may still be on their way. */
+    /** These renewals have an unknown outcome: they may still be in flight. */
     private void noteLostRenewals() {
         for (int i = renewals.size() - 1; i >= 0; i--) {
             Call call = renewals.get(i);

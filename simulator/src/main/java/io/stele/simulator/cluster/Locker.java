@@ -12,8 +12,8 @@ import java.util.function.LongFunction;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One who wants the lock, as etcd's recipe has it: puts a key of its own that lives as long as its lease, and has the
- * lock when no key that was created earlier is left, and its own one still is. Its token is its key's revision.
+ * A client of etcd's lock recipe. It puts a key with its lease, and holds the lock when that key still exists and no
+ * older key does. The key's revision is its fencing token.
  */
 final class Locker {
     private static final byte[] PREFIX = "lock/".getBytes(StandardCharsets.US_ASCII);
@@ -22,13 +22,13 @@ final class Locker {
     private enum State {
         /** Has not put its key yet. */
         NEW,
-        /** Has, and does not know of it yet. */
+        /** Waits for the reply to its put. */
         ENTERING,
-        /** Looks who is before it. */
+        /** Polls for older keys. */
         WAITING,
-        /** Has the lock, or thinks so. */
+        /** Believes that it holds the lock. */
         HOLDING,
-        /** Wants it no more. */
+        /** Has released the lock or given up. */
         GONE
     }
 
@@ -48,7 +48,7 @@ final class Locker {
         key = ("lock/" + leaseId).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Goes on; {@code isTired} is true when it lets go of a lock that it has. */
+    /** Takes the next step. With {@code isTired}, a holder releases the lock. */
     void step(boolean isTired) {
         switch (state) {
             case NEW -> {
@@ -68,7 +68,7 @@ final class Locker {
                 }
             }
             case GONE -> {
-                // for good
+                // final state
             }
         }
     }

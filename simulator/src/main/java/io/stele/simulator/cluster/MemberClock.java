@@ -3,8 +3,8 @@ package io.stele.simulator.cluster;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * What one member takes for time: begins anywhere in each life, and runs a little too fast or too slow. As a rule no
- * time passes while somebody moves; in a turn that takes long it does, whenever the member looks at its clock.
+ * A member's monotonic clock, with a random origin in each process and some drift. Time normally stands still within a
+ * duty cycle. In a slow cycle, it advances at each reading.
  */
 final class MemberClock implements NanoClock {
     private static final long MILLION = 1_000_000L;
@@ -25,7 +25,7 @@ final class MemberClock implements NanoClock {
         beginNs = time.nanoTime();
     }
 
-    /** From the next reading but one on, each takes so long that time passes meanwhile, up to a limit. */
+    /** Makes each reading after the next one advance the time, up to a limit. */
     void pass(long newReadingNs, long atMostNs) {
         readingNs = newReadingNs;
         leftNs = atMostNs;

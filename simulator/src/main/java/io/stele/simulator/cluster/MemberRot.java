@@ -14,19 +14,19 @@ import java.util.SplittableRandom;
 import java.util.function.ToLongFunction;
 
 /**
- * Damage to one member's disk, from when it is done until nothing of it is left. Meanwhile the member may refuse to
- * start or stop with a reason that says so, may have lost entries as long as it owes them, and may serve nobody; but it
- * may not give a wrong answer, nor forget what it has promised without knowing it.
+ * Corruption of one member's disk, from its injection until its repair. Meanwhile the member may refuse to start, stop
+ * with a corruption error, or lose entries that its vote floor covers. It may not return wrong data, or lose
+ * acknowledged entries without noticing.
  */
 final class MemberRot {
     private final ClusterWorld world;
     private final SimMember member;
     private String harm;
 
-    /** Whether it has started since. */
+    /** Whether the member has started since the corruption. */
     private boolean wasOpened;
 
-    /** Whether nothing was left; then what it had acknowledged, and its term. */
+    /** Whether the whole disk was lost. The next fields hold the acknowledged index and the term at that time. */
     private boolean isAllLost;
 
     private long lostAcknowledgedTo;
@@ -37,12 +37,12 @@ final class MemberRot {
         this.member = member;
     }
 
-    /** Whether copies of something may be missing here. */
+    /** Whether the disk may lack data that it once held. */
     boolean isHarmed() {
         return harm != null;
     }
 
-    /** The process is down. */
+    /** Corrupts the disk of a stopped member. */
     void harm(SplittableRandom random, boolean mayHarmLog) {
         SimDisk disk = member.disk;
         harm = harm(disk, random, mayHarmLog, world.dice.seed() >= ClusterOptions.WEAR_SEEDS_FROM);
@@ -63,7 +63,7 @@ final class MemberRot {
         }
     }
 
-    /** The process is down, and comes back with an empty disk. */
+    /** Empties the disk of a stopped member. */
     void loseAll() {
         lostTerm = remembered(member, Superblock::term);
         lostAcknowledgedTo = member.log.acknowledgedTo();
@@ -75,12 +75,12 @@ final class MemberRot {
         world.coverage.note(Sometimes.DISK_LOST);
     }
 
-    /** Whether this one would know the other again. */
+    /** Whether this member's superblock holds an incarnation of the other member. */
     boolean hasMet(SimMember other) {
         return remembered(member, superblock -> superblock.peerLife(other.memberId())) > 0;
     }
 
-    /** What stands in a superblock that no power cut can take away; 0 before there is one. */
+    /** Reads a value from the durable superblock; 0 if there is none. */
     private static long remembered(SimMember member, ToLongFunction<Superblock> what) {
         if (!member.disk.names().contains(Superblock.NAME)) {
             return 0;
@@ -93,13 +93,13 @@ final class MemberRot {
         }
     }
 
-    /** One place in any file, and perhaps some more in the log and the pages, of which there are no copies here. */
+    /** Corrupts any one file, and possibly further places in the WAL and the pages. */
     private static String harm(SimDisk disk, SplittableRandom random, boolean mayHarmLog, boolean mayWearOut) {
         List<String> names = new ArrayList<>(disk.names());
         names.removeIf(name -> !mayHarmLog && name.startsWith("wal"));
         Rot.Harm first = names.isEmpty() ? Rot.NONE : Rot.harm(disk, names, random, mayWearOut);
         StringBuilder text = new StringBuilder(first.text());
-        // What the log ends with has a copy here: that it is gone from both places nobody could know.
+        // No member can detect the loss of both the WAL's end and its copy in this file.
         boolean isCopyHarmed = first.file().equals("wal.headers");
         names.removeIf(name -> (isCopyHarmed || !name.startsWith("wal-")) && !name.startsWith("pages"));
         for (int i = names.isEmpty() ? 0 : random.nextInt(4); i > 0; i--) {
@@ -108,7 +108,7 @@ final class MemberRot {
         return text.toString();
     }
 
-    /** A life with this disk is over: looks whether the damage is gone. */
+    /** Checks, while the member is stopped, whether the damage has been repaired. */
     void look() {
         if (isHarmed() && wasOpened && isClean()) {
             world.say(member + ": nothing is left of the rot");
@@ -140,13 +140,13 @@ final class MemberRot {
         }
     }
 
-    /** Before others have told it, a member with a new disk does not know that it owes anything. */
+    /** A member with a new disk has no vote floor until its peers have told it of the rollback. */
     private boolean hasBackWhatWasLost(Superblock superblock) {
         boolean mayVote = superblock.life() >= Superblock.FIRST_VOTING_LIFE;
         return mayVote && superblock.term() >= lostTerm && member.log.durableTo() >= lostAcknowledgedTo;
     }
 
-    /** It has recovered with this log: what is gone it must owe. */
+    /** After recovery, a vote floor must cover any acknowledged entry that is missing. */
     void onOpened() {
         if (isHarmed() && isAllLost && wasOpened) {
             world.coverage.note(Sometimes.RESTARTED_BEFORE_LOST_DISK_WAS_REPAIRED);
@@ -171,7 +171,7 @@ final class MemberRot {
         return remembered(member, Superblock::pledgeTerm) != 0;
     }
 
-    /** Whether a node may stop for this reason. */
+    /** Whether the corruption justifies stopping with this error. */
     boolean explains(StorageException e) {
         return isHarmed() && e.kind() == StorageException.Kind.CORRUPT;
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
 
-/** Does harm now and then, and undoes some of it: processes that ended start again, links that were cut are mended. */
+/** Injects random faults, restarts stopped processes and heals partitions. */
 final class Nemesis {
     private static final DiskFault[] CRASHES = {
         DiskFault.CRASH_BEFORE, DiskFault.CRASH_INSIDE, DiskFault.CRASH_INSIDE, DiskFault.CRASH_AFTER
@@ -30,7 +30,7 @@ final class Nemesis {
         world.onEnded = this::onEnded;
     }
 
-    /** All is undone but the processes that have ended; nothing happens any more. */
+    /** Ends all faults. Stopped processes stay down. */
     void end() {
         world.situations.onFaultsEnding();
         isOver = true;
@@ -38,7 +38,7 @@ final class Nemesis {
         world.agenda.set(place, Agenda.NEVER);
         world.onEnded = member -> {};
         world.weather.clear();
-        world.network.deliverAll(); // or a dead leader would be heard for as long as frames are repeated
+        world.network.deliverAll(); // duplicates of a dead leader's heartbeats would delay the election
         for (SimMember member : world.members) {
             member.disk.quota(Long.MAX_VALUE);
             member.goOn();
@@ -111,7 +111,7 @@ final class Nemesis {
         }
     }
 
-    /** Whether others can repair what is harmed here. */
+    /** Whether enough members would stay intact to repair this one. */
     private boolean mayHarm(SimMember member) {
         int harmed = 0;
         for (SimMember each : world.members) {
@@ -122,8 +122,8 @@ final class Nemesis {
 
     private void rot(SimMember member) {
         if (mayHarm(member)) {
-            // Who loses his power may take damage to what he forced last for a write that was torn: a limit that is
-            // known.
+            // After a power cut, corruption of the last synced WAL group looks like a torn write. That is a known
+            // limit.
             boolean isPowerCut = random.nextBoolean();
             if (isPowerCut) {
                 member.powerCut();
@@ -135,8 +135,8 @@ final class Nemesis {
     }
 
     /**
-     * As long as all whose disks are sound have met it: where somebody has not, the two together cannot know that there
-     * was something before them, a limit that is known.
+     * Only if every intact member has recorded this member's incarnation. Otherwise the two could not detect the
+     * rollback, which is a known limit.
      */
     private void loseDisk(SimMember member) {
         for (SimMember each : world.members) {
@@ -155,7 +155,7 @@ final class Nemesis {
         }
     }
 
-    /** Often somebody is missing who would know what was lost. */
+    /** Often makes another member unreachable, because that one may know what was lost. */
     private void leaveAlone(SimMember member) {
         SimMember other = world.members.get(random.nextInt(world.members.size()));
         switch (other == member ? 2 : random.nextInt(3)) {
@@ -229,7 +229,7 @@ final class Nemesis {
         }
     }
 
-    /** It is not heard any more, or does not hear; by all or by some. */
+    /** Cuts the member's outgoing or incoming links, to all peers or to some. */
     private void oneWay(SimMember member) {
         boolean isMute = random.nextBoolean();
         boolean byAll = random.nextBoolean();

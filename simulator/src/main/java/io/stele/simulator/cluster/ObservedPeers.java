@@ -11,7 +11,7 @@ import io.stele.transport.peer.codec.RaftMessageDecoder;
 import io.stele.transport.peer.sim.ForwardingPeerLink;
 import org.agrona.DirectBuffer;
 
-/** Reads what a member really says to others, at the last instant before it leaves. */
+/** Passes each frame that a member sends to the checks, just before it leaves. */
 final class ObservedPeers extends ForwardingPeerLink {
     private final Promises promises;
     private final SimMember member;

@@ -15,8 +15,8 @@ import java.util.SplittableRandom;
 import java.util.function.LongFunction;
 
 /**
- * One who numbers his writes in a session, and sends them again under the same numbers, to whatever member, until he
- * knows what has become of them. Now and then he gives one up, closes his session, or is told that it is forgotten.
+ * A client with an exactly-once session. It retries each write with the same sequence number, at any member, until it
+ * knows the outcome. Sometimes it abandons a write, closes the session or finds it evicted.
  */
 final class OnceClient {
     private static final int FIRST_NUMBER = 300;
@@ -27,12 +27,12 @@ final class OnceClient {
     private final int place;
     private final String name;
 
-    /** Connections, so that a write can be on its way to two members. */
+    /** Several connections, so that a write can be in flight to two members. */
     private final List<ClusterClient> clients = new ArrayList<>();
 
     private final List<OnceLane> lanes = new ArrayList<>();
 
-    /** 0: he has none. */
+    /** 0 if there is no session. */
     private long sessionId;
 
     private Call opening;
@@ -59,7 +59,7 @@ final class OnceClient {
         world.agenda.set(place, world.time.nanoTime() + ClusterOptions.around(random, options.thinkNs));
     }
 
-    /** Writes nothing more, but finds out what has become of everything. */
+    /** Starts no more writes, but resolves the outstanding ones. */
     void settle() {
         isSettling = true;
         lanes.forEach(OnceLane::settle);
@@ -81,7 +81,7 @@ final class OnceClient {
             open();
         } else if (!isSettling && chance(options.closeOneIn) && lanes.stream().allMatch(OnceLane::isIdle)) {
             closingId = sessionId;
-            // What was given up may still be on its way: only the end of the session keeps it from being done later.
+            // An abandoned write may still be in flight, and only closing the session prevents it from being applied.
             if (random.nextBoolean() || lanes.stream().anyMatch(OnceLane::hasGivenUp)) {
                 close();
             } else {
@@ -128,7 +128,7 @@ final class OnceClient {
         }
     }
 
-    /** Over one of the connections. */
+    /** Sends a request over one of the connections. */
     Call send(int connection, LongFunction<byte[]> request, String text) {
         return clients.get(connection).send(id -> {
             Call call = new Call(id, request.apply(id), name + ": " + text);
@@ -158,7 +158,7 @@ final class OnceClient {
         }
     }
 
-    /** The members know nothing of a session any more, or nothing is under way in it: no number of it will be done. */
+    /** The session was evicted or is idle, so none of its writes will be applied any more. */
     void loseSession(long id) {
         if (sessionId == id) {
             sessionId = 0;

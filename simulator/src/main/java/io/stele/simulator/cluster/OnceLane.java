@@ -13,14 +13,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** One slot of a session, with a key of its own: the writes under its numbers, one after the other. */
+/** One slot of a session, which writes to its own key with consecutive sequence numbers. */
 final class OnceLane {
-    /** Of a session. */
+    /** Slots in a session. */
     static final int SLOTS = 128;
 
     private static final int LONG_VALUE = 2500;
 
-    /** A write under its number, and all the times that it was sent. */
+    /** A write with its sequence number and every transmission of it. */
     private static final class Attempt {
         final OnceWrite write;
         final long sessionId;
@@ -47,10 +47,10 @@ final class OnceLane {
     private final int slot;
     private final SplittableRandom random;
 
-    /** Those of which copies may still be answered; the newest last. */
+    /** The writes that may still get a reply, oldest first. */
     private final List<Attempt> attempts = new ArrayList<>();
 
-    /** Null: no write is under way. */
+    /** Null if no write is in progress. */
     private Attempt current;
 
     private Call look;
@@ -71,12 +71,12 @@ final class OnceLane {
         return current == null && look == null;
     }
 
-    /** Whether the last write was given up, and nothing has been done since that would keep it from being done. */
+    /** Whether the last write was abandoned and could still be applied. */
     boolean hasGivenUp() {
         return key.isUnknown();
     }
 
-    /** Is to look once more what its key is. */
+    /** Schedules a final read of the key. */
     void settle() {
         hasLooked = false;
     }
@@ -85,7 +85,7 @@ final class OnceLane {
         return isIdle() && hasLooked && key.isKnown();
     }
 
-    /** Numbers begin anew in the next session; what is under way in the lost one is never done from now on. */
+    /** Sequence numbers restart in the next session. The lost session's writes will never be applied. */
     void onSessionLost() {
         sequence = slot;
         if (current != null) {
@@ -131,7 +131,7 @@ final class OnceLane {
         };
     }
 
-    /** Sends it again if nothing is to be heard of it any more, or to a second member before that. */
+    /** Retries the write when no reply can arrive any more, or sends it to a second member before that. */
     private void pursue(boolean isSettling) {
         if (current.isUnderWay()) {
             if (client.chance(world.options.once.secondOneIn) && current.copies.size() < 4) {
@@ -155,7 +155,7 @@ final class OnceLane {
                         + (attempt.copies.isEmpty() ? "" : ", again")));
     }
 
-    /** False if it is about something else. */
+    /** False if the call does not belong to this slot. */
     boolean onAnswered(Call call, String error) {
         if (call == look) {
             look = null;

@@ -14,28 +14,28 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The end of a run: harm is no longer done, a quorum is up, and has to serve within a bounded time, whatever has
- * happened and whoever stays away; then all come back, and have to agree in everything.
+ * The recovery phase. Without faults, any quorum must serve within a bounded time. Then all members return and must
+ * agree.
  */
 final class Recovery {
-    /** Longest wait that a node may make of its own accord: it gives a snapshot's other side up after 30 s. */
+    /** Exceeds the node's own longest wait, the 30 s timeout of a snapshot transfer. */
     private static final long PATIENCE_NS = 90 * SimTime.SECOND_NS;
 
     private static final int ELECTIONS = 40;
 
-    /** Somebody leads within less than two election timeouts, if nothing has to be healed before. */
+    /** Generous: without repairs, an election takes less than two election timeouts. */
     private static final int ELECTIONS_UNTIL_LED = 10;
 
     private static final long LED_NS = 2 * SimTime.SECOND_NS;
 
-    /** By then all leases have ended that nobody renews; the check of their time says more exactly when. */
+    /** All leases that are not renewed have expired by then. {@code LeaseCheck} has the exact bound. */
     private static final long LEASES_NS = 3L * LeaseOptions.TTL_MAX * SimTime.SECOND_NS;
 
     private final ClusterWorld world;
     private final Administrator administrator;
     private final SplittableRandom random;
 
-    /** @param administrator null where nobody has changed who the members are */
+    /** @param administrator null if the membership is fixed */
     Recovery(ClusterWorld world, Administrator administrator, SplittableRandom random) {
         this.world = world;
         this.administrator = administrator;
@@ -101,10 +101,10 @@ final class Recovery {
         return catalog != null && catalog.building() == null && catalog.dropped() == null;
     }
 
-    /** Waits until it is known who the members are; the processes of others end. */
+    /** Waits until the membership is final, and stops the removed members. */
     private void settle() {
         administrator.end();
-        // What it asked last may still be on its way to the leader, who will carry it out.
+        // The administrator's last request may still be in flight to the leader.
         long quietNs = world.time.nanoTime() + Administrator.PATIENCE_NS;
         world.runUntil("a leader", PATIENCE_NS + Administrator.PATIENCE_NS, () -> {
             SimMember leader = world.leader();
@@ -125,7 +125,7 @@ final class Recovery {
     private List<SimMember> core() {
         List<SimMember> core = new ArrayList<>(world.members);
         core.removeIf(member -> member.isGone);
-        // What was harmed is repaired from any of the others, so all of them are needed.
+        // A repair may need any of the other members.
         boolean isHarmed = core.stream().anyMatch(member -> member.rot.isHarmed());
         boolean mayLeaveSome = world.options.reformNs == 0 && random.nextBoolean() && !isHarmed;
         int majority = core.size() / 2 + 1;
@@ -141,7 +141,7 @@ final class Recovery {
             long ledNs = LED_NS + (long) ELECTIONS_UNTIL_LED * world.options.electionMs * SimTime.MS_NS;
             world.runUntil("a leader that commits", ledNs, () -> isLed(members));
         }
-        // An election may have begun before, and one who was paused leads until he hears of it.
+        // An election may be under way, and a paused leader keeps its role until it learns of that.
         long decidedNs = world.time.nanoTime() + 2L * world.options.electionMs * SimTime.MS_NS;
         world.runUntil("calm", withinNs, () -> world.time.nanoTime() >= decidedNs && isCalm(members));
         List<Call> calls = new ArrayList<>();
@@ -174,7 +174,7 @@ final class Recovery {
         world.runUntil("watches", withinNs, () -> world.watchers.stream().allMatch(WatchClient::isCaughtUp));
     }
 
-    /** Each voter tells all that it keeps, which is what happened: the newest values alone would not show it. */
+    /** Reads each voter's whole history, because the newest values alone could hide an error. */
     private void readHistories(List<SimMember> members) {
         Membership membership = world.leader().node().raft().membership();
         List<HistoryReader> readers = new ArrayList<>();
@@ -187,7 +187,7 @@ final class Recovery {
         readers.forEach(HistoryReader::end);
     }
 
-    /** One leads and commits, or may not be able to before another one has a snapshot. */
+    /** Whether a leader has committed in its term, or must first send a snapshot. */
     private boolean isLed(List<SimMember> members) {
         SimMember leader = world.leader();
         return leader != null
@@ -198,7 +198,7 @@ final class Recovery {
                                                 < leader.node().log().firstIndex()));
     }
 
-    /** One leads, all have applied what it has committed, nobody waits. */
+    /** Whether there is a leader, every member has applied its commit index, and no client is waiting. */
     private boolean isCalm(List<SimMember> members) {
         SimMember leader = world.leader();
         if (leader == null || !leader.node().raft().hasCommittedInTerm()) {
@@ -221,7 +221,7 @@ final class Recovery {
     }
 
     private void ask(ClusterClient client, List<Call> calls) {
-        long revision = Math.max(1, world.answers.model().compactRevision()); // the oldest that there is
+        long revision = Math.max(1, world.answers.model().compactRevision()); // the oldest readable revision
         byte[] key = "k000".getBytes(StandardCharsets.US_ASCII);
         calls.add(send(
                 client,
@@ -238,7 +238,7 @@ final class Recovery {
     private Call send(ClusterClient client, java.util.function.LongFunction<byte[]> request, String text) {
         return client.send(id -> {
             Call call = new Call(id, request.apply(id), text);
-            // Whoever finds a damaged page by this stops to serve, and to lead.
+            // A member that meets a damaged page stops serving and steps down.
             call.mustSucceed = world.members.stream().noneMatch(member -> member.rot.isHarmed());
             return call;
         });

@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** One member through its lives: its disk stays, its process and its clock come and go. */
+/** One member. Its disk persists, while each start creates a new process and clock. */
 public final class SimMember {
     private static final long PAGES_PERIOD_NS = 20 * SimTime.MS_NS;
 
@@ -98,12 +98,12 @@ public final class SimMember {
         return memberId;
     }
 
-    /** Log index up to which its state machine had applied when it last moved. */
+    /** The applied index after its last duty cycle. */
     public long applied() {
         return applied;
     }
 
-    /** Snapshots installed in all its lives. */
+    /** Snapshots installed by all its processes. */
     int installCount() {
         return installCount;
     }
@@ -199,7 +199,7 @@ public final class SimMember {
         return link.connect().caller(Identity.ROOT.caller());
     }
 
-    /** Something has come for it. */
+    /** Schedules a duty cycle, because input has arrived. */
     void wake(long timeNs) {
         if (isUp()) {
             world.agenda.sooner(nodePlace, timeNs);
@@ -214,7 +214,7 @@ public final class SimMember {
         stalledUntilNs = untilNs;
     }
 
-    /** What held it up is over: it does not wait for the time at which that would have ended. */
+    /** Ends a pause or a disk stall early. */
     void goOn() {
         pausedUntilNs = 0;
         stalledUntilNs = 0;
@@ -288,7 +288,7 @@ public final class SimMember {
         }
     }
 
-    /** As if it had to apply an entry that takes long; less than what counts as sleep. */
+    /** Simulates a slow apply that is too short to count as a process pause. */
     private boolean beginLongTurn() {
         int oneIn = world.options.longTurnOneIn;
         boolean isLong = oneIn > 0 && !world.isPeaceful && random.nextInt(oneIn) == 0;
@@ -299,20 +299,20 @@ public final class SimMember {
         return isLong;
     }
 
-    /** A process that was not run for half an election timeout, by any clock, has slept: its leases have too. */
+    /** A gap of half an election timeout between duty cycles is a process pause, which stops the lease clock. */
     private void noteGap() {
         sleptNs += gapNs();
         lastTurnNs = world.time.nanoTime();
     }
 
-    /** How long ago its last turn was, if that is long. */
+    /** The time since the last duty cycle, if that counts as a pause; otherwise 0. */
     private long gapNs() {
         long sinceNs = world.time.nanoTime() - lastTurnNs;
         long longNs = world.options.electionMs * SimTime.MS_NS / 2;
         return sinceNs > longNs + longNs * world.options.driftPpmMax / 1_000_000 + SimTime.MS_NS ? sinceNs : 0;
     }
 
-    /** For how long it has stood still in this life, up to now. */
+    /** The total time for which this process has been paused. */
     long sleptNs() {
         return sleptNs + gapNs();
     }
@@ -338,7 +338,7 @@ public final class SimMember {
         world.onMoved(this, from, now);
     }
 
-    /** Its last turn was cut short, but what it had applied in it may have been answered already. */
+    /** The last duty cycle was interrupted, but clients may have replies for the entries that it applied. */
     private void tellApplied() {
         if (node != null && node.machine() == machineSeen) {
             long from = applied;
@@ -378,15 +378,14 @@ public final class SimMember {
         end("power cut", () -> disk.crash(random.nextLong()));
     }
 
-    /** The process ends at once; the machine goes on. */
+    /** Kills the process. The page cache survives. */
     void kill() {
         world.coverage.note(Sometimes.PROCESS_KILLED);
         end("killed", disk::kill);
     }
 
     /**
-     * The power goes, or only the process. After a force of mapped pages has failed the power always goes: see the
-     * same in the world of one node.
+     * Cuts the power or kills the process. After a failed msync it always cuts the power, as {@code World} explains.
      */
     private void endSuddenly() {
         if (random.nextBoolean() || trouble.pageSyncFailed()) {
@@ -409,7 +408,7 @@ public final class SimMember {
         world.onEnded(this);
     }
 
-    /** Stops in good order. */
+    /** Stops the process cleanly. */
     void close() {
         if (!isUp()) {
             return;

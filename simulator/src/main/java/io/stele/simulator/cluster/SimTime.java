@@ -2,7 +2,7 @@ package io.stele.simulator.cluster;
 
 import org.agrona.concurrent.NanoClock;
 
-/** True time, which only the network and the checks know; what members believe is a {@link MemberClock}'s. */
+/** The true time, used by the network and the checks. Members read a {@link MemberClock}. */
 final class SimTime implements NanoClock {
     static final long BEGIN_NS = 1_000_000_000L;
     static final long SECOND_NS = 1_000_000_000L;
@@ -15,7 +15,7 @@ final class SimTime implements NanoClock {
         return nowNs;
     }
 
-    /** Turns that are late, because who should take them was paused, do not turn time back. */
+    /** Never moves backwards, even for an action that a pause has delayed. */
     void advanceTo(long timeNs) {
         nowNs = Math.max(nowNs, timeNs);
     }

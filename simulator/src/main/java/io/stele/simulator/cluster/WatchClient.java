@@ -26,8 +26,8 @@ import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One who watches: several watches on one connection. When that is lost, or nobody answers, all of them are opened
- * again on another member, each at the first revision of which it has not got everything. Stops reading now and then.
+ * A client with several watches on one connection. After a disconnect or timeout, it resumes each on another member at
+ * its first incomplete revision. It sometimes stops reading.
  */
 final class WatchClient implements Guest {
     private static final String DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
@@ -36,12 +36,12 @@ final class WatchClient implements Guest {
     private static final long FIRST_CHOSEN_ID = 1L << 32;
     private static final int PUSHED = 0;
 
-    /** One watch through all its openings. */
+    /** One watch, across reconnects. */
     private static final class Watch {
         final WatchSpec spec;
         final WatchCheck check;
         long watchId;
-        /** What the member had applied when it was last asked for. */
+        /** The member's applied index when the watch was last requested. */
         long askedAtIndex;
 
         boolean isAsked;
@@ -53,7 +53,7 @@ final class WatchClient implements Guest {
         }
     }
 
-    /** What was asked for and not answered. */
+    /** Kinds of request. */
     private enum Kind {
         CREATE,
         CANCEL,
@@ -61,10 +61,10 @@ final class WatchClient implements Guest {
     }
 
     /**
-     * What it is about.
+     * An unanswered request.
      *
-     * @param watch null if it is about none alone
-     * @param ids as the server knows them; none: the wanted one is the server's choice, or all are meant
+     * @param watch null if the request is not about a single watch
+     * @param ids the server's watch IDs; empty if the server chooses the ID or all watches are meant
      */
     private record Asked(Kind kind, Watch watch, List<Long> ids, long sinceNs) {}
 
@@ -116,7 +116,7 @@ final class WatchClient implements Guest {
         }
     }
 
-    /** Nothing happens to it any more of its own accord, but that it opens its watches again. */
+    /** Stops all random actions, but still resumes its watches. */
     void settle() {
         isSettled = true;
         deafUntilNs = 0;
@@ -197,7 +197,7 @@ final class WatchClient implements Guest {
         send(writer.progress(nextRequest(Kind.PROGRESS, null, ids), ids));
     }
 
-    /** Opens those that are closed, each where it stands. */
+    /** Resumes the closed watches at their next revisions. */
     private void openAll() {
         for (Watch watch : watches) {
             if (!watch.isAsked && !watch.isOpen) {
@@ -359,7 +359,7 @@ final class WatchClient implements Guest {
             onRefused(request, request.watch, reason);
         } else if (watchId != request.ids.get(0)) {
             throw protocol("the end of " + watchId + ", asked for was that of " + request.ids);
-        } else if (byId.containsKey(watchId)) { // another one perhaps, which was given the same id meanwhile
+        } else if (byId.containsKey(watchId)) { // possibly a newer watch with the same ID
             Watch ended = byId.get(watchId);
             say(ended.check + " has ended as asked");
             world.coverage.note(Sometimes.WATCH_CANCELED);
@@ -387,7 +387,7 @@ final class WatchClient implements Guest {
         close(watch);
     }
 
-    /** Ended by the server, and opened again. */
+    /** The server cancelled a watch, which the client then resumes. */
     private void onEnded(long watchId, long compactRevision, String reason) {
         Watch watch = byId.remove(watchId);
         if (watch == null) {

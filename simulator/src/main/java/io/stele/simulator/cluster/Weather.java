@@ -8,8 +8,8 @@ import io.stele.transport.peer.sim.SimPeerWeather;
 import java.util.SplittableRandom;
 
 /**
- * What becomes of each frame between members. Every link, in each direction, can be cut or clogged by itself; what
- * chance does to a frame depends on the seed, the link and the number of the frame on it, and on nothing else.
+ * The network fault model. Each direction of each link can be cut or clogged. A frame's fate depends only on the seed,
+ * the link and the frame's number on it.
  */
 final class Weather implements SimPeerWeather {
     private static final int MEMBERS_MAX = 64;
@@ -29,7 +29,7 @@ final class Weather implements SimPeerWeather {
         this.options = options;
     }
 
-    /** From now on everything arrives, soon. */
+    /** Ends all network faults, including random loss and long delays. */
     void clear() {
         isFair = true;
         calm();
@@ -129,7 +129,7 @@ final class Weather implements SimPeerWeather {
                 Dice.hash(world.dice.seed(), Decision.NETWORK, link + 3L * cut.length, frameCounts[link]), bits);
     }
 
-    /** The truth, but for a host that has gone as well, whose silence lasts for that life; and now and then a lie. */
+    /** "Port unreachable" is normally true. A host that is down sends none, and occasionally a false one arrives. */
     @Override
     public boolean saysGone(long from, long to, boolean isThere) {
         int link = link(from, to);

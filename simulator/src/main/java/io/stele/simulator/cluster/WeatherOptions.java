@@ -3,23 +3,23 @@ package io.stele.simulator.cluster;
 import io.stele.simulator.Dice;
 import java.util.SplittableRandom;
 
-/** What the network of one run is like when nothing special happens to it. */
+/** The network's baseline behaviour in one run, apart from injected faults. */
 final class WeatherOptions {
     static final int MILLION = 1_000_000;
 
     final long delayNs;
 
-    /** How much longer some frames take; more than the time between two frames, and they overtake each other. */
+    /** Extra delay of some frames. Frames are reordered if it exceeds the gap between them. */
     final long jitterNs;
 
-    /** Out of a million. */
+    /** Rates per million frames. */
     final int lost;
 
     final int repeated;
     final int flipped;
     final int backPressured;
 
-    /** A frame that comes again may come this much later. */
+    /** The maximum extra delay of a duplicate. */
     final long repeatDelayNs;
 
     /** Whether members notice that a link is cut. */

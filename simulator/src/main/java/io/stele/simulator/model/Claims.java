@@ -53,7 +53,7 @@ final class Claims {
         return true;
     }
 
-    /** An end is an end here, even one zero byte; a range that ends before it starts claims nothing. */
+    /** The end is taken literally, even a single zero byte. A range that ends before its start claims nothing. */
     private boolean deletes(byte[] key) {
         for (Op.Delete delete : deletes) {
             boolean hit = delete.end().length > 0

@@ -9,8 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Keys with all versions they ever had, and leases with all lives they ever had, in the simplest form there is: nothing
- * is ever removed, so that what was at an earlier moment can be asked too.
+ * Every version of every key and every lease that ever existed. Nothing is removed, so any earlier state can be read.
  */
 final class KeyModel {
     /** A lease from one command to another. */
@@ -19,7 +18,7 @@ final class KeyModel {
     /** Versions of each key, oldest first; several may have one revision, the last of them counts. */
     private final TreeMap<byte[], List<Version>> keys = new TreeMap<>(Arrays::compareUnsigned);
 
-    /** Lives of each lease, oldest first. */
+    /** The lifetimes of each lease ID, oldest first. */
     private final TreeMap<Long, List<LeaseLife>> leases = new TreeMap<>();
 
     long revision = 1;
@@ -28,7 +27,7 @@ final class KeyModel {
     /** Commands applied so far. */
     long commandCount;
 
-    /** Newest revision and command that are looked at. */
+    /** The newest revision and command that reads can see. */
     long horizon = Long.MAX_VALUE;
 
     long commandHorizon = Long.MAX_VALUE;

@@ -13,7 +13,7 @@ import io.stele.transport.codec.PutRequestDecoder;
 import io.stele.transport.codec.TxnRequestDecoder;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Session and sequence of a write that is to be done exactly once. */
+/** The session and sequence number of an exactly-once write. */
 record Numbers(long sessionId, long sequence) {
     /** Null if a request has none. */
     static Numbers of(byte[] request) {

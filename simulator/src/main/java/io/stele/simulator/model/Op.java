@@ -2,7 +2,7 @@ package io.stele.simulator.model;
 
 import java.util.List;
 
-/** A request as the model sees it. Never compared as a whole, so that arrays do no harm. */
+/** A request as the model sees it. Instances are never compared, so array components are safe. */
 @SuppressWarnings("ArrayRecordComponent")
 sealed interface Op {
     record Put(byte[] key, byte[] value, long lease, boolean previous, boolean ignoreValue, boolean ignoreLease)
@@ -48,10 +48,10 @@ sealed interface Op {
 
     record Revoke(long leaseId) implements Op {}
 
-    /** A leader's own: ends a lease whose time is up. */
+    /** Proposed by the leader to expire a lease. */
     record Expire(long term, long leaseId, long epoch) implements Op {}
 
-    /** A leader's own: says how old leases are; ids and log indices of the grants. */
+    /** Proposed by the leader to record remaining TTLs. Holds lease IDs and the log indexes of their grants. */
     record Checkpoint(long term, List<Long> leaseIds, List<Long> grantedIndices) implements Op {}
 
     record TimeToLive(long leaseId, boolean keys) implements Op {}
@@ -60,14 +60,14 @@ sealed interface Op {
 
     record Leases() implements Op {}
 
-    /** A member's own: raises or lifts an alarm. */
+    /** Proposed by a member to raise or clear an alarm. */
     record Alarm(int action, int alarm, long memberId) implements Op {}
 
-    /** Opens a session, whose id nobody can foretell. */
+    /** Opens a session, whose ID the model cannot predict. */
     record OpenSession() implements Op {}
 
     record CloseSession(long sessionId) implements Op {}
 
-    /** Anything else, and what is no operation where one has to be. */
+    /** Any other request, or an invalid operation in a transaction. */
     record Other() implements Op {}
 }

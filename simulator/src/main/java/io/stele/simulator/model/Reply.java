@@ -23,7 +23,7 @@ import java.util.Collection;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Writes the model's answers as messages. */
+/** Encodes the model's replies. */
 final class Reply {
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -49,7 +49,7 @@ final class Reply {
         length = e.limit();
     }
 
-    /** A write was carried out before, and its answer is not known any more. */
+    /** The write was applied earlier, and its reply is no longer stored. */
     void replyLost(long correlationId) {
         length = 0;
         ErrorReplyEncoder e = new ErrorReplyEncoder();
@@ -129,7 +129,7 @@ final class Reply {
         length = e.limit();
     }
 
-    /** Returns where it is, for {@link #txnRevision}. */
+    /** Returns the reply's position, for {@link #txnRevision}. */
     int txn(long correlationId, boolean succeeded, long replyCount) {
         int at = length;
         TxnReplyEncoder e = new TxnReplyEncoder();

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What sessions remember of the writes that were numbered in them. A session is known by the log index at which it was
- * opened; the id that the members gave it is learned from their answer.
+ * The deduplication state of exactly-once sessions. The model identifies a session by the log index that opened it, and
+ * learns its ID from the reply.
  */
 final class SessionModel {
     static final int SLOTS = 128;
@@ -14,7 +14,7 @@ final class SessionModel {
     private static final int EVICTED_AT_ONCE = 16;
     private static final int REPLY_LENGTH_MAX = 2048;
 
-    /** What is known of a write before it is done. */
+    /** A write's status before it is applied. */
     enum Verdict {
         NEW,
         REPEATED,
@@ -32,10 +32,10 @@ final class SessionModel {
 
     private final int sessionsMax;
 
-    /** Those that are remembered, by the index of their opening. */
+    /** The live sessions, by the log index that opened them. */
     private final TreeMap<Long, Session> sessions = new TreeMap<>();
 
-    /** Indices of openings by id, those of forgotten sessions too. */
+    /** The opening log index of each session ID, evicted sessions included. */
     private final Map<Long, Long> names = new HashMap<>();
 
     private long disownedTo;
@@ -112,7 +112,7 @@ final class SessionModel {
         session.usedIndex = logIndex;
     }
 
-    /** What a repeated write was answered; null if that was too long to be remembered. */
+    /** The stored reply of a repeated write; null if it was too long to store. */
     byte[] answer(Numbers numbers) {
         byte[] answer = session(numbers.sessionId()).slots.get(numbers.sequence() % SLOTS).answer;
         return answer.length <= REPLY_LENGTH_MAX ? answer : null;

@@ -5,15 +5,15 @@ import io.stele.transport.codec.KeyValueDecoder;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A request as one who looks at single keys sees it, each a register that holds a value or nothing.
+ * A request as an operation on single-key registers.
  *
- * @param kind what it does
- * @param key the key; of a removal of many the first
- * @param end behind the last key of a removal of many; empty otherwise
+ * @param kind its effect
+ * @param key the key, or the first key of a range delete
+ * @param end the exclusive end of a range delete; otherwise empty
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
 public record SingleKey(Kind kind, byte[] key, byte[] end, byte[] value) {
-    /** What can be said of it. */
+    /** The request's effect on a register. */
     public enum Kind {
         GET,
         PUT,
@@ -51,7 +51,7 @@ public record SingleKey(Kind kind, byte[] key, byte[] end, byte[] value) {
         return new SingleKey(kind, NONE, NONE, null);
     }
 
-    /** The value that the answer to a get shows; null if there is none. */
+    /** The value in the reply to a get; null if the key is absent. */
     public static byte[] shown(byte[] answer) {
         MessageSequence sequence = new MessageSequence().wrap(new UnsafeBuffer(answer), 0, answer.length);
         while (sequence.next()) {

@@ -19,7 +19,7 @@ public final class Actor {
         this.world = world;
     }
 
-    /** From now on another client speaks. */
+    /** Sends the following requests from another client. */
     public Actor as(int number) {
         client = 1 + number;
         return this;
@@ -67,25 +67,25 @@ public final class Actor {
         return this;
     }
 
-    /** Until every client has its answers. */
+    /** Runs until every client has its replies. */
     public Actor await() {
         world.runUntil("answered", world::isQuiet);
         return this;
     }
 
-    /** Only the node's own thread: what it appends waits for a force. */
+    /** Runs only the node thread, so appended entries wait for an fsync. */
     public Actor nodeOnly(int cycles) {
         world.nodeCycles(cycles);
         return this;
     }
 
-    /** Everybody, so many times, whatever there is to do. */
+    /** Runs every actor for this many rounds. */
     public Actor idle(int rounds) {
         world.rounds(rounds);
         return this;
     }
 
-    /** Stops in good order and starts again. */
+    /** Stops the node cleanly and restarts it. */
     public Actor restart() {
         world.close();
         return start();

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A short story that a node and its clients live through, always in the same order. A sweep tells it again for each
- * call of the disk port, with harm done at that call; the story then goes on with its next command.
+ * A fixed sequence of commands for a node and its clients. A sweep runs it once for each disk call, with a fault at
+ * that call, and then continues with the next command.
  *
- * @param settings geometry of the node
+ * @param settings the node's sizes
  */
 public record Script(String name, NodeSettings settings, List<Consumer<Actor>> commands) {
     @Override

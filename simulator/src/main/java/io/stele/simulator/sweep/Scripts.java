@@ -10,13 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The stories that are swept. */
+/** The scripts of the sweep. */
 public final class Scripts {
     private static final int ROUNDS_FOR_CHECKPOINT = 12;
 
     private Scripts() {}
 
-    /** All of them. */
+    /** Every script. */
     public static List<Script> all() {
         List<Script> scripts = new ArrayList<>();
         scripts.add(firstBoot());

@@ -15,12 +15,11 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Tells a script again and again, with one fault at one call of the disk port each time, until every call has had every
- * fault: a crash before, inside (several times, for there are many ways to be torn) and after it, an input/output
- * error, a full disk.
+ * Runs a script repeatedly, with one fault at one disk call each time, until every call has had every fault: a crash
+ * before, during (with several ways of tearing) and after it, an I/O error, and a full disk.
  */
 public final class Sweep {
-    /** One telling: which call, which fault, and the seed of what chance decides in it. */
+    /** One run: the call, the fault, and the seed of its random decisions. */
     public record Point(long call, DiskFault fault, int tearSeed) {
         @Override
         public String toString() {
@@ -49,7 +48,7 @@ public final class Sweep {
         this.listener = listener;
     }
 
-    /** How many calls an undisturbed telling makes. */
+    /** The number of disk calls in a run without faults. */
     public long countCalls() {
         Verdict undisturbed = run(new Point(Long.MAX_VALUE, DiskFault.NONE, 0));
         if (!undisturbed.isGood()) {
@@ -58,18 +57,18 @@ public final class Sweep {
         return undisturbed.coverage().portCallCount();
     }
 
-    /** Kinds of telling for one call; {@code tearSeeds} for each in which something is left to chance. */
+    /** The number of runs per call, with {@code tearSeeds} runs for each fault that has a random outcome. */
     public static int variants(int tearSeeds) {
         return 4 * tearSeeds + 1;
     }
 
-    /** The telling for one call and one number below {@link #variants}. */
+    /** The run for one call and one variant below {@link #variants}. */
     public static Point point(long call, int variant, int tearSeeds) {
         int fault = variant == 4 * tearSeeds ? 4 : variant / tearSeeds;
         return new Point(call, FAULTS[fault], fault == 4 ? 0 : variant % tearSeeds);
     }
 
-    /** Tells the script once. */
+    /** Runs the script once. */
     public Verdict run(Point point) {
         World world = new World(script.settings(), ports, CLIENTS, listener);
         Violation violation = null;
@@ -102,7 +101,7 @@ public final class Sweep {
         });
     }
 
-    /** Does something; if the harm happens meanwhile the node is brought back and must have all it should. */
+    /** Runs a command. If the fault occurs in it, the node restarts and must hold every acknowledged write. */
     private void attempt(World world, Point point, int command, Runnable action) {
         long seed = Dice.hash(point.tearSeed(), Decision.POWER, point.call(), command);
         try {
@@ -122,7 +121,7 @@ public final class Sweep {
         world.boot();
         world.verify(List.of(Questions::ask));
         if (point.tearSeed() % 2 == 1) {
-            // What recovery has made durable has to be durable.
+            // A second power cut checks that recovery synced its own writes.
             world.powerCut(seed + 1);
             world.boot();
             world.verify(List.of(Questions::ask));

@@ -15,13 +15,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** One request and what became of it. Correlation ids are unique in a run, over all clients and lives. */
+/** One request and its outcome. Correlation IDs are unique in a run. */
 public final class Call {
-    /** How far a call is known to have come. */
+    /** What the client knows of a call. */
     public enum Outcome {
         WAITING,
         ANSWERED,
-        /** The connection or the node ended first: it has happened wholly or not at all. */
+        /** The connection or the node ended first. The request was applied completely or not at all. */
         UNKNOWN
     }
 
@@ -31,7 +31,7 @@ public final class Call {
 
     public Identity identity = Identity.ROOT;
 
-    /** For people. */
+    /** A description for the timeline. */
     public final String text;
 
     /** Last log index that was applied when the call was made; -1 before it was. */
@@ -40,23 +40,23 @@ public final class Call {
     /** The newest revision then. */
     public long invokedAtRevision;
 
-    /** Whether the instant of the answer is not known, because it had to wait for its turn on the connection. */
+    /** Whether the reply was queued on its connection, so that the time of its creation is unknown. */
     public boolean isLate;
 
-    /** In a cluster: what the member asked had applied when it was asked, and when it began to answer. */
+    /** In a cluster: the member's applied index when it received the request, and when it began the reply. */
     public long memberAppliedThen;
 
     public long answeredAtIndex = -1;
 
-    /** In a cluster: when it was made and when its answer had come, in true time. */
+    /** In a cluster: the true times of the request and of its reply. */
     public long invokedNs;
 
     public long returnedNs;
 
-    /** Whether a healthy cluster was asked, which has to carry it out. */
+    /** Whether the cluster was healthy, so that the request must succeed. */
     public boolean mustSucceed;
 
-    /** Whether it is about a key of one client, who judges by himself what comes of it. */
+    /** Whether the key belongs to one client, which checks the results itself. */
     public boolean isOfOwnKey;
 
     public boolean wasRefused;
@@ -64,7 +64,7 @@ public final class Call {
     /** Whether its log entry fails authorization, and so changes nothing. */
     public boolean isDenied;
 
-    /** Whether the answer said that it has no effect and never will. */
+    /** Whether the reply said that the request had no effect and never will. */
     public boolean hasNoEffect;
 
     /** Log index of the entry that the call became; 0 while there is none. */
@@ -72,10 +72,10 @@ public final class Call {
 
     public Outcome outcome = Outcome.WAITING;
 
-    /** Frames of the answer so far. */
+    /** The reply's frames so far. */
     public final List<byte[]> frames = new ArrayList<>();
 
-    /** What the answer must be; set when the node gave the first part of it. */
+    /** The expected reply, set when the node sends its first frame. */
     public Object expected;
 
     public Call(long correlationId, byte[] request, String text) {
@@ -85,7 +85,7 @@ public final class Call {
         templateId = RequestFrame.templateId(new UnsafeBuffer(request), 0);
     }
 
-    /** Whether it may become a log entry. A transaction that only reads may not, but nothing depends on that here. */
+    /** Whether it may become a log entry. This includes read-only transactions, which is harmless here. */
     public boolean mayWrite() {
         return switch (templateId) {
             case PutRequestDecoder.TEMPLATE_ID,

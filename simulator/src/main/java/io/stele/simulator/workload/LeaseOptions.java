@@ -3,7 +3,7 @@ package io.stele.simulator.workload;
 import io.stele.simulator.Dice;
 import java.util.SplittableRandom;
 
-/** Who holds leases in a run, and how, drawn from its seed. */
+/** The lease clients that a seed selects. */
 public final class LeaseOptions {
     private static final long MS_NS = 1_000_000L;
     private static final int TTL_MIN = 2;
@@ -13,10 +13,10 @@ public final class LeaseOptions {
 
     public final int clientCount;
 
-    /** Average time between two things that one of them does. */
+    /** The average time between two actions of a client. */
     public final long thinkNs;
 
-    /** One in so many leases is revoked, or given up to end by itself, at each of these times; 0: never. */
+    /** At one in this many actions, a client revokes its lease or stops renewing it; 0 for never. */
     public final int revokeOneIn;
 
     public final int neglectOneIn;

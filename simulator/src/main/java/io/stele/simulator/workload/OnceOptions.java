@@ -3,31 +3,31 @@ package io.stele.simulator.workload;
 import io.stele.simulator.Dice;
 import java.util.SplittableRandom;
 
-/** Who numbers his writes in a run, and how, drawn from its seed. */
+/** The exactly-once clients that a seed selects. */
 public final class OnceOptions {
     private static final long MS_NS = 1_000_000L;
 
     public final int clientCount;
 
-    /** Writes that one of them has under way at once. */
+    /** Concurrent writes of one client. */
     public final int laneCount;
 
-    /** Average time between two things that one of them does. */
+    /** The average time between two actions of a client. */
     public final long thinkNs;
 
-    /** One in so many times a write that is under way is sent to a second member; 0: never. */
+    /** At one in this many actions, an outstanding write is also sent to a second member; 0 for never. */
     public final int secondOneIn;
 
-    /** One in so many times a write of which nothing is heard is given up; 0: never. */
+    /** At one in this many actions, an unanswered write is abandoned; 0 for never. */
     public final int giveUpOneIn;
 
-    /** One in so many times a session is closed, or just left, between two writes; 0: never. */
+    /** At one in this many actions, a session is closed or abandoned between two writes; 0 for never. */
     public final int closeOneIn;
 
-    /** Sessions that are opened beside each one and never used, so that others have to go. */
+    /** Unused sessions that a client opens with each real one, to force evictions. */
     public final int unusedMax;
 
-    /** Sessions that the members remember: often fewer than there are. */
+    /** The members' session limit, often below the number of open sessions. */
     public final int sessionsMax;
 
     public OnceOptions(SplittableRandom random) {

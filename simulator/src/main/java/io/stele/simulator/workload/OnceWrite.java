@@ -4,27 +4,27 @@ import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.CompareTarget;
 
 /**
- * A write of which it shows if it was done twice, or not at all: to a key that only its client writes.
+ * A write to a key with a single writer, which reveals whether it was applied twice or not at all.
  *
  * @param key that key
- * @param value what it has afterwards; null: nothing
- * @param versionBefore what its version was before, where the client counts on that
+ * @param value the value afterwards; null for a delete
+ * @param versionBefore the expected earlier version, for a conditional write
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
 public record OnceWrite(Kind kind, byte[] key, byte[] value, long versionBefore) {
-    /** What is written, and what is asked with it. */
+    /** The kinds of write. */
     public enum Kind {
-        /** A put, whatever was there before. */
+        /** An unconditional put. */
         SET,
-        /** A put that tells what was there before. */
+        /** A put that returns the previous pair. */
         PUT,
         /** A put on condition that the version is the one expected. */
         ADVANCE,
-        /** A removal that tells what was removed. */
+        /** A delete that returns the deleted pair. */
         REMOVE
     }
 
-    /** As it is sent; session 0: without a number. */
+    /** The encoded request. Session 0 omits the sequence number. */
     public byte[] request(long correlationId, long sessionId, long sequence) {
         RequestWriter writer = new RequestWriter();
         switch (kind) {

@@ -3,7 +3,7 @@ package io.stele.simulator.workload;
 import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
 
-/** What a range asks for besides its keys. */
+/** The options of a range request. */
 final class RangeShape {
     long revision;
     long pairLimit;

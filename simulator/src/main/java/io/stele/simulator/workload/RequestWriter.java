@@ -22,7 +22,7 @@ import io.stele.transport.codec.StatusRequestEncoder;
 import io.stele.transport.codec.TxnRequestEncoder;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Writes requests as the protocol has them, one message after the other. */
+/** Encodes requests as a sequence of native protocol messages. */
 public final class RequestWriter {
     static final byte[] NO_BYTES = new byte[0];
 
@@ -47,7 +47,7 @@ public final class RequestWriter {
     private final CompareEncoder compare = new CompareEncoder();
     private int length;
 
-    /** What was written, and forgets it. */
+    /** Returns the encoded bytes and resets the writer. */
     public byte[] take() {
         byte[] bytes = new byte[length];
         buffer.getBytes(0, bytes);
@@ -121,7 +121,7 @@ public final class RequestWriter {
         return this;
     }
 
-    /** Its parts are to follow. */
+    /** Begins a transaction. Its comparisons and operations follow. */
     public RequestWriter txn(long correlationId, int compareCount, int successCount, int failureCount) {
         txn.wrapAndApplyHeader(buffer, length, header)
                 .correlationId(correlationId)
@@ -236,7 +236,7 @@ public final class RequestWriter {
         return this;
     }
 
-    /** Numbers the write that was written first; all that can be numbered have the numbers in one place. */
+    /** Sets the session and sequence number of the first message. All writes have them at the same offset. */
     RequestWriter numbered(long sessionId, long sequence) {
         int body = MessageHeaderEncoder.ENCODED_LENGTH;
         buffer.putLong(body + PutRequestEncoder.sessionIdEncodingOffset(), sessionId, LITTLE_ENDIAN);

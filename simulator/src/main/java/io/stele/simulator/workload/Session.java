@@ -9,13 +9,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** One simulated client: its connection and the calls that it waits for. Outlives connections and nodes. */
+/** One simulated client with its connection and unanswered calls. It survives reconnects and restarts. */
 public final class Session {
     private final int number;
     private final Answers answers;
     private final Timeline timeline;
 
-    /** In the order in which they were made. */
+    /** Unanswered calls, oldest first. */
     private final Map<Long, Call> waiting = new LinkedHashMap<>();
 
     private SimClient connection;
@@ -58,7 +58,7 @@ public final class Session {
         connection.send(new UnsafeBuffer(call.request), 0, call.request.length);
     }
 
-    /** Takes at most so many frames; returns how many there were. */
+    /** Receives at most this many frames, and returns their number. */
     public int receive(int limit) {
         int count = 0;
         byte[] frame = limit > 0 && connection != null ? connection.receive() : null;

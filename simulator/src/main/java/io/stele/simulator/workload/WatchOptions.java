@@ -3,17 +3,17 @@ package io.stele.simulator.workload;
 import io.stele.simulator.Dice;
 import java.util.SplittableRandom;
 
-/** Who watches in a run, and how, drawn from its seed. */
+/** The watch clients that a seed selects. */
 public final class WatchOptions {
     private static final long MS_NS = 1_000_000L;
 
     public final int clientCount;
     public final int watchesMax;
 
-    /** Average time between two things that one of them does. */
+    /** The average time between two actions of a client. */
     public final long thinkNs;
 
-    /** One in so many of them: it reads nothing for a while; it goes elsewhere; it asks how far it is. 0: never. */
+    /** At one in this many actions, a client stops reading, reconnects or requests progress; 0 for never. */
     public final int deafOneIn;
 
     public final int leaveOneIn;

@@ -11,7 +11,7 @@ import java.nio.ByteOrder;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Writes what somebody who watches asks for. */
+/** Encodes watch requests. */
 public final class WatchRequestWriter {
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(512);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -19,7 +19,7 @@ public final class WatchRequestWriter {
     private final WatchCancelRequestEncoder cancel = new WatchCancelRequestEncoder();
     private final WatchProgressRequestEncoder progress = new WatchProgressRequestEncoder();
 
-    /** A watch, from another revision perhaps than the first time it was asked for. */
+    /** Creates a watch, or resumes it at a later revision. */
     public byte[] create(long correlationId, WatchSpec spec, long wantedId, long startRevision) {
         if (spec.selector() != null) {
             SelectWatchRequestEncoder select = new SelectWatchRequestEncoder()
@@ -56,7 +56,7 @@ public final class WatchRequestWriter {
         return take(cancel.limit());
     }
 
-    /** How far these watches are; all of the connection if none is named. */
+    /** Requests the progress of these watches, or of all on the connection if none is named. */
     public byte[] progress(long correlationId, List<Long> watchIds) {
         byte[] ids = new byte[watchIds.size() * Long.BYTES];
         ByteBuffer view = ByteBuffer.wrap(ids).order(ByteOrder.LITTLE_ENDIAN);

@@ -9,11 +9,11 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /**
- * What one watch is for.
+ * The parameters of one watch.
  *
- * @param key the first key; empty is the first there can be
- * @param end first key beyond; empty: only the one key; a zero byte: no end
- * @param start first revision; 0: the next one
+ * @param key the first key; empty for the lowest possible key
+ * @param end the exclusive end; empty for a single key, a zero byte for no end
+ * @param start the first revision; 0 for the next one
  * @param selector null unless it is a selector watch
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
@@ -107,7 +107,7 @@ public record WatchSpec(
         return key.length == 0 ? FIRST_KEY : key;
     }
 
-    /** Whether no watch can come of it: what the answer to it must say; null if there is nothing against it. */
+    /** The error that creating this watch must give; null if it is valid. */
     public String refusal() {
         if (start < 0) {
             return "etcdserver: mvcc: required revision has been compacted";
@@ -141,7 +141,7 @@ public record WatchSpec(
                 && (Arrays.equals(end, NO_END) || Arrays.compareUnsigned(other, end) < 0);
     }
 
-    /** A key, for people. */
+    /** A key in readable form. */
     public static String nameOf(byte[] key) {
         return Workload.name(key);
     }

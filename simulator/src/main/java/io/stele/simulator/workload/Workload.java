@@ -10,10 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/**
- * Makes requests, each from a stream of its own, so that a request depends on its number and on the newest revision
- * known, and on nothing else.
- */
+/** Generates requests. Each has its own random stream, so it depends only on its number and the newest revision. */
 public final class Workload {
     private static final byte[] NO_END = {0};
     private static final int TXN_PARTS_MAX = 4;
@@ -168,7 +165,7 @@ public final class Workload {
         }
     }
 
-    /** Operations of one transaction keep to keys of their own, so that most are not refused as duplicates. */
+    /** Each operation of a transaction uses its own keys, so that most transactions pass the duplicate-key rule. */
     private void txn(long correlationId, int depth) {
         int compares = random.nextInt(TXN_PARTS_MAX);
         int successes = random.nextInt(TXN_PARTS_MAX);
@@ -308,7 +305,7 @@ public final class Workload {
         return key();
     }
 
-    /** Removals leave alone what has one owner, who counts on it. */
+    /** Keeps deletes away from the keys of exactly-once clients, which rely on being the only writer. */
     private byte[] spare(byte[] end) {
         byte[] spared = options.sparedFrom;
         boolean reaches = spared != null && (Arrays.equals(end, NO_END) || Arrays.compareUnsigned(end, spared) > 0);
@@ -339,7 +336,7 @@ public final class Workload {
         text.append(verb).append(' ').append(name(key)).append(' ').append(rest);
     }
 
-    /** For people. */
+    /** A key in readable form. */
     static String name(byte[] key) {
         StringBuilder name = new StringBuilder();
         for (int i = 0; i < Math.min(key.length, 12); i++) {

@@ -4,7 +4,7 @@ import io.stele.simulator.Dice;
 import java.util.EnumMap;
 import java.util.SplittableRandom;
 
-/** What the clients of one run do, drawn from its seed: each run leaves most kinds of request out. */
+/** The workload that a seed selects. Each run omits most kinds of request. */
 public final class WorkloadOptions {
     /** Kinds of request. */
     public enum Kind {
@@ -28,7 +28,7 @@ public final class WorkloadOptions {
     public int clientCount;
     public int pipelineMax;
 
-    /** One call in so many is followed by the connection's end; 0: none. */
+    /** One in this many calls is followed by a disconnect; 0 for none. */
     public int cutOneIn;
 
     /** Keys from here on are not removed; null: any may be. */

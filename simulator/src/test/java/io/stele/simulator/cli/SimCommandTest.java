@@ -35,13 +35,13 @@ class SimCommandTest {
     }
 
     @Test
-    void shouldTellOneTellingOfAScript() {
+    void shouldReplayOnePointOfASweep() {
         assertEquals(0, run("sweep", "first-boot", "--point", "CRASH_INSIDE@20/1"));
         assertTrue(output.contains("power cut"), output);
     }
 
     @Test
-    void shouldRefuseWhatItDoesNotKnow() {
+    void shouldRefuseInvalidArguments() {
         assertEquals(2, run("--seeds", "9..3"));
         assertEquals(2, run("--sed", "1"));
         assertEquals(2, run("--node", "--cluster"));

@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** A disk port on which each file goes through a wrapper. */
+/** A file store that wraps each file. */
 final class FaultyFiles implements FileStore {
     private final FileStore files;
     private final UnaryOperator<StoredFile> wrapper;
@@ -59,7 +59,7 @@ final class FaultyFiles implements FileStore {
         files.close();
     }
 
-    /** A file whose behaviour a subclass spoils. */
+    /** A delegating file, in which a subclass plants a bug. */
     static class PassingFile implements StoredFile {
         final StoredFile file;
 
@@ -97,7 +97,7 @@ final class FaultyFiles implements FileStore {
             return new PassingRegion(file.mapAhead(position, length), this);
         }
 
-        /** A force of a part of the file through one of its mappings. */
+        /** An msync of a part of the file. */
         void sync(MappedRegion region, int offset, int length) {
             region.sync(offset, length);
         }
@@ -133,7 +133,7 @@ final class FaultyFiles implements FileStore {
         }
     }
 
-    /** A mapping that leaves it to its file what a force does. */
+    /** A mapping that delegates msync to its file. */
     private static final class PassingRegion implements MappedRegion {
         private final MappedRegion region;
         private final PassingFile owner;

@@ -11,19 +11,19 @@ import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A member's link to the others through which a flaw of the member is shown. */
+/** A peer link that changes or drops a member's frames. */
 final class FlawedPeers extends ForwardingPeerLink {
-    /** What is wrong with a member. */
+    /** A bug in a member's peer traffic. */
     abstract static class Flaw {
-        /** What the member is made to hear: sender and frame. */
+        /** Forged frames for the member to receive, with their senders. */
         final ArrayDeque<Heard> imagined = new ArrayDeque<>();
 
-        /** Changes what the member says; false: it does not say it. */
+        /** Changes an outgoing frame; false drops it. */
         boolean onSend(long to, PeerFrame frame) {
             return true;
         }
 
-        /** Changes what the member hears; false: it does not hear it. */
+        /** Changes an incoming frame; false drops it. */
         boolean onReceive(long from, PeerFrame frame) {
             return true;
         }
@@ -38,7 +38,7 @@ final class FlawedPeers extends ForwardingPeerLink {
         this.flaw = flaw;
     }
 
-    /** All members have it. */
+    /** Plants the bug in every member. */
     static ClusterPorts of(Supplier<Flaw> flaw) {
         return new ClusterPorts() {
             @Override

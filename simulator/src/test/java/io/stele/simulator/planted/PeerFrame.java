@@ -7,7 +7,7 @@ import io.stele.transport.peer.codec.RaftMessageEncoder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A copy of a frame between members, to be changed on its way. */
+/** A modifiable copy of a peer frame. */
 final class PeerFrame {
     static final int BODY = MessageHeaderDecoder.ENCODED_LENGTH;
 

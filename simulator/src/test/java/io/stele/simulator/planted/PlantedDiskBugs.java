@@ -10,11 +10,11 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 
-/** What a careless author could do to the files. */
+/** Bugs in the handling of files. */
 final class PlantedDiskBugs {
     private PlantedDiskBugs() {}
 
-    /** Files of these names are never forced. */
+    /** Files with these names are never synced. */
     static Ports neverForced(Predicate<String> names) {
         return onFiles(file -> !names.test(file.name())
                 ? file
@@ -27,7 +27,7 @@ final class PlantedDiskBugs {
                 });
     }
 
-    /** A force returns before it has happened; it happens with the next one. */
+    /** Every other fsync is skipped, so its data becomes durable only with the next one. */
     static Ports forcedOneTooLate(Predicate<String> names) {
         return onFiles(file -> !names.test(file.name())
                 ? file
@@ -49,7 +49,7 @@ final class PlantedDiskBugs {
                 });
     }
 
-    /** The root is written without a force between it and the pages that it points to. */
+    /** The root is written without an fsync between it and the pages that it points to. */
     static Ports rootBeforePages() {
         return onFiles(file -> !file.name().equals("pages")
                 ? file
@@ -77,7 +77,7 @@ final class PlantedDiskBugs {
                 });
     }
 
-    /** One of the slices that were changed is not forced before the root is written, now and then. */
+    /** Sometimes one changed slice is not synced before the root is written. */
     static Ports forgetsASlice() {
         return onFiles(file -> !file.name().equals("pages")
                 ? file
@@ -116,7 +116,7 @@ final class PlantedDiskBugs {
                 });
     }
 
-    /** Recovery cuts the log at its last sector, as if that were torn, and forgets what it knew about it. */
+    /** Recovery truncates the WAL at its last sector as if that were torn, and discards the header copies. */
     static Ports cutsTheTail() {
         return new Ports() {
             @Override

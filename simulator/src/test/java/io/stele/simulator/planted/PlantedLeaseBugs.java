@@ -13,14 +13,14 @@ import io.stele.transport.codec.MessageHeaderDecoder;
 import java.util.IdentityHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** What a leader could get wrong when it writes down what leases have left. */
+/** Bugs in a leader's lease checkpoints. */
 final class PlantedLeaseBugs {
     private static final int ITEM_LENGTH = 3 * Long.BYTES;
     private static final int SECONDS_AT = 2 * Long.BYTES;
 
     private PlantedLeaseBugs() {}
 
-    /** A lease that was renewed has one second left, says the log. */
+    /** The checkpoint of a renewed lease records one remaining second. */
     static ClusterPorts writesRenewedLeasesDownAsOld() {
         return new ClusterPorts() {
             private final IdentityHashMap<Node, Long> seen = new IdentityHashMap<>();

@@ -19,7 +19,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** What a careless author could do between the node and its clients, or in its index. */
+/** Bugs between the node and its clients, and in its key index. */
 final class PlantedNodeBugs {
     private PlantedNodeBugs() {}
 
@@ -65,7 +65,7 @@ final class PlantedNodeBugs {
         });
     }
 
-    /** Who wants to wait until a compaction has been carried out on disk waits for ever. */
+    /** A physical compaction never gets a reply. */
     static Ports neverAnswersPhysicalCompactions() {
         return onClients(link -> new PassingLink(link) {
             private final LongHashSet unanswered = new LongHashSet();
@@ -143,7 +143,7 @@ final class PlantedNodeBugs {
         });
     }
 
-    /** The index misses one update in fifteen. */
+    /** The index misses one update in three. */
     static Ports forgetsIndexUpdates() {
         return new Ports() {
             @Override

@@ -58,7 +58,7 @@ class PlantedOnceBugsTest {
         bug.assertFound();
     }
 
-    /** As it would be without sessions: this is what they are for. */
+    /** Retries without deduplication, as if there were no sessions. */
     private static ClusterPorts tellsNoNumbers() {
         return new ClusterPorts() {
             @Override
@@ -96,7 +96,7 @@ class PlantedOnceBugsTest {
         return onClients(new Flaw() {
             @Override
             public void onRequest(UnsafeBuffer frame) {
-                // as it is
+                // requests are not changed
             }
 
             @Override

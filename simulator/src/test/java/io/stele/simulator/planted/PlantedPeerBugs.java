@@ -22,7 +22,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** What a careless author could do to the conversation of the members. */
+/** Bugs in the messages between members. */
 final class PlantedPeerBugs {
     private PlantedPeerBugs() {}
 
@@ -47,7 +47,7 @@ final class PlantedPeerBugs {
         });
     }
 
-    /** A member acknowledges one entry more than it has forced. */
+    /** A member acknowledges one entry more than it has synced. */
     static ClusterPorts acknowledgesTooMuch() {
         return saying(MessageType.APPEND_REPLY, (frame, to) -> {
             if (frame.raft().flag() == 0) {
@@ -56,12 +56,12 @@ final class PlantedPeerBugs {
         });
     }
 
-    /** A member whose log does not fit says that it does. */
+    /** A follower acknowledges an append that does not match its log. */
     static ClusterPorts acknowledgesWhatItRefuses() {
         return saying(MessageType.APPEND_REPLY, (frame, to) -> frame.change().flag((byte) 0));
     }
 
-    /** A member votes for everybody. */
+    /** A member votes for every candidate. */
     static ClusterPorts votesForEverybody() {
         return saying(MessageType.VOTE_REPLY, (frame, to) -> frame.change().flag((byte) 0));
     }
@@ -91,7 +91,7 @@ final class PlantedPeerBugs {
                 (frame, to) -> frame.change().commit(frame.raft().commit() + 1));
     }
 
-    /** Nobody tells a member that it has been met before. */
+    /** The incarnation handshake never reports a rollback. */
     static ClusterPorts forgetsWhoWasMet() {
         return FlawedPeers.of(() -> new Flaw() {
             private long bootId;
@@ -138,7 +138,7 @@ final class PlantedPeerBugs {
         });
     }
 
-    /** A leader takes itself for confirmed by all as soon as it has asked. */
+    /** A leader counts a read index as confirmed as soon as it has sent the heartbeats. */
     static ClusterPorts readsWithoutQuorum() {
         return FlawedPeers.of(() -> new Flaw() {
             @Override
@@ -156,7 +156,7 @@ final class PlantedPeerBugs {
         });
     }
 
-    /** A leader forgets which requests it has taken: one that comes again is a new one. */
+    /** A leader does not deduplicate forwarded requests. */
     static ClusterPorts forgetsForwardedRequests() {
         return FlawedPeers.of(() -> new Flaw() {
             private final Set<String> seen = new HashSet<>();
@@ -175,7 +175,7 @@ final class PlantedPeerBugs {
         });
     }
 
-    /** A leader that has carried a forwarded request out says that it has not. */
+    /** A leader reports an applied forwarded request as not applied. */
     static ClusterPorts deniesWhatItHasDone() {
         return FlawedPeers.of(() -> new Flaw() {
             private int count;
@@ -190,7 +190,7 @@ final class PlantedPeerBugs {
         });
     }
 
-    /** A forwarded request is answered with what belongs to the one before. */
+    /** A forwarded request gets the reply to the previous one. */
     static ClusterPorts mixesAnswersUp() {
         return FlawedPeers.of(() -> new Flaw() {
             private final Map<Long, Long> last = new HashMap<>();
@@ -210,7 +210,7 @@ final class PlantedPeerBugs {
         });
     }
 
-    /** The last byte of a snapshot's chunk is another. */
+    /** The last byte of a snapshot chunk is wrong. */
     static ClusterPorts garblesSnapshots() {
         return onChunks(chunk -> {
             int last = chunk.bytes.capacity() - 1;
@@ -241,18 +241,18 @@ final class PlantedPeerBugs {
         });
     }
 
-    /** A member whose log does not fit never says so. */
+    /** A follower never reports a rejected append. */
     static ClusterPorts keepsRefusalsToItself() {
         return notSaying((frame, to) ->
                 !frame.is(MessageType.APPEND_REPLY) || frame.raft().flag() == 0);
     }
 
-    /** Nobody answers heartbeats. */
+    /** Followers do not reply to heartbeats. */
     static ClusterPorts doesNotAnswerHeartbeats() {
         return notSaying((frame, to) -> !frame.is(MessageType.HEARTBEAT_REPLY));
     }
 
-    /** Votes are lost on their way, always. */
+    /** Every vote reply is lost. */
     static ClusterPorts losesVotes() {
         return notSaying((frame, to) -> !frame.is(MessageType.VOTE_REPLY));
     }
@@ -267,7 +267,7 @@ final class PlantedPeerBugs {
         };
     }
 
-    /** A start finds the superblock as it was a crash ago. */
+    /** A restart finds the superblock as it was at the previous crash. */
     static ClusterPorts rollsBackTheSuperblock() {
         return new ClusterPorts() {
             private final Map<Integer, byte[]> before = new HashMap<>();

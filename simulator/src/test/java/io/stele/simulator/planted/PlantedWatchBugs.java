@@ -33,7 +33,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** What etcd has got wrong about watches and keep-alives, done again between a node and its clients. */
+/** etcd's past bugs in watches and keep-alives, recreated between a node and its clients. Numbers are etcd issues. */
 final class PlantedWatchBugs {
     private static final int BODY = MessageHeaderDecoder.ENCODED_LENGTH;
     private static final int START_AT = BODY + WatchCreateRequestDecoder.startRevisionEncodingOffset();
@@ -43,12 +43,12 @@ final class PlantedWatchBugs {
 
     private PlantedWatchBugs() {}
 
-    /** What is wrong; sees copies of all frames, with what is known at the node's door. */
+    /** A bug that sees copies of all client frames, and knows only what those frames show. */
     abstract static class Flaw {
-        /** The newest revision that was said here. */
+        /** The newest revision seen in a reply. */
         long known;
 
-        /** Revisions that somebody wanted to be compacted. */
+        /** The revisions of compaction requests. */
         final Set<Long> compacted = new HashSet<>();
 
         /** First revisions of watches, by connection and watch. */
@@ -67,7 +67,7 @@ final class PlantedWatchBugs {
         }
     }
 
-    /** Progress is that of the member, whatever was delivered: #15220. */
+    /** Progress notifications carry the member's revision, regardless of undelivered events: #15220. */
     static Ports tellsOfProgressAhead() {
         return of(() -> new Flaw() {
             @Override
@@ -145,7 +145,7 @@ final class PlantedWatchBugs {
         });
     }
 
-    /** So are those in the first revision of a watch that is opened while that is being compacted: #19179. */
+    /** Deletions in a watch's first revision are lost if that revision is being compacted: #19179. */
     static Ports losesDeletionsAtTheStart() {
         return of(() -> new Flaw() {
             @Override
@@ -158,7 +158,7 @@ final class PlantedWatchBugs {
         });
     }
 
-    /** What a slow reader has no room for is lost now and then: #17529. */
+    /** Events for a slow reader are sometimes dropped: #17529. */
     static Ports starvesSlowReaders() {
         return of(() -> new Flaw() {
             private int count;
@@ -186,7 +186,7 @@ final class PlantedWatchBugs {
         });
     }
 
-    /** Parts of revisions are passed off as whole ones. */
+    /** Fragments of a revision are sent as whole revisions. */
     static Ports hidesFragments() {
         return of(() -> new Flaw() {
             @Override
@@ -199,7 +199,7 @@ final class PlantedWatchBugs {
         });
     }
 
-    /** A member says that a lease was renewed without asking whether anybody else leads by now: #15247. */
+    /** A member confirms a renewal without checking that it is still the leader: #15247. */
     static Ports renewsWhatItMayNot() {
         return of(() -> new Flaw() {
             private final Map<Long, Long> ttls = new HashMap<>();
@@ -244,7 +244,7 @@ final class PlantedWatchBugs {
         return RequestFrame.templateId(frame, 0) == templateId;
     }
 
-    /** Which deletions are to go. */
+    /** Selects the deletions to drop. */
     private interface Deletions {
         boolean go(WatchEventDecoder event);
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every call of every script meets one fault here, drawn; {@code bin/stele-sim sweep} gives it all of them. */
+/** Injects one random fault at every disk call of every script. {@code bin/stele-sim sweep} injects all of them. */
 class SweepTest {
     private static final int TEARS = 4;
     private static final int CALLS_MIN = 60;
@@ -24,7 +24,7 @@ class SweepTest {
 
     @ParameterizedTest
     @MethodSource("scripts")
-    void shouldKeepEverythingWhateverHappensAtAnyCall(Script script) {
+    void shouldLoseNothingAfterAFaultAtAnyDiskCall(Script script) {
         Sweep sweep = new Sweep(script, Ports.HONEST, null);
         long calls = sweep.countCalls();
         assertTrue(calls >= CALLS_MIN, script.name() + " makes only " + calls + " calls");
@@ -58,7 +58,7 @@ class SweepTest {
     }
 
     @Test
-    void shouldNameATellingSoThatItCanBeToldAgain() {
+    void shouldParseAPrintedPoint() {
         Sweep.Point point = new Sweep.Point(17, DiskFault.CRASH_INSIDE, 3);
         assertEquals(point, Sweep.Point.parse(point.toString()));
     }

@@ -25,21 +25,21 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Every answer of every member against the reference model, which is stepped in the order of the log: a white-box check
- * of strict serializability, complete because the order is known.
+ * Compares every reply of every member with the reference model, which applies the entries in log order. Since that
+ * order is known, this is a complete check of strict serializability.
  *
  * <ul>
- *   <li>A write's answer is the model's at its entry. The entry comes behind all that anybody had applied when the
- *       write was sent: so what was answered before it was sent comes first.
- *   <li>A linearizable read shows the state after some entry between all that anybody had applied when it was sent, and
- *       what the member had applied when it answered.
- *   <li>A serializable read shows the state that the member was in.
- *   <li>No entry is a request that nobody made; no request becomes two entries; a write of which it was said that it
- *       had no effect never gets one; what was acknowledged is an entry.
+ *   <li>A write's reply equals the model's at its entry, which follows every entry that any member had applied when the
+ *       request was sent.
+ *   <li>A linearizable read shows a state between the cluster's highest applied index when it was sent and the member's
+ *       applied index when it replied.
+ *   <li>A serializable read shows a state of its member.
+ *   <li>Every entry is a request that a client sent, and no request becomes two entries. An acknowledged write is an
+ *       entry, and a write that was reported to have no effect is not.
  * </ul>
  */
 public final class ClusterAnswers {
-    /** Errors that say nothing about the keys. */
+    /** Errors that do not depend on the key space. */
     private static final Set<ApiError> REFUSALS = EnumSet.of(
             ApiError.NO_LEADER,
             ApiError.LEADER_CHANGED,
@@ -53,7 +53,7 @@ public final class ClusterAnswers {
             ApiError.UNHEALTHY,
             ApiError.NOT_FOR_LEARNER);
 
-    /** An answer may be on its way for seconds, while its member is paused. */
+    /** A paused member can delay a reply for seconds, so many states are candidates. */
     private static final int MOMENTS_TRIED_MAX = 4096;
 
     private final Reference model;
@@ -89,7 +89,7 @@ public final class ClusterAnswers {
                 .anyMatch(moment -> !model.isIndexed(key, end, moment));
     }
 
-    /** A client sends a request to a member, which has applied so much. */
+    /** A client sends a request to a member with this applied index. */
     public void onInvoked(Call call, long memberApplied) {
         call.invokedAtIndex = prefix.lastIndex();
         call.invokedAtRevision = model.revision();
@@ -98,7 +98,7 @@ public final class ClusterAnswers {
         lastCall = call.correlationId;
     }
 
-    /** A member begins to answer. */
+    /** A member begins a reply. */
     public void onAnswerBegun(long memberApplied, long correlationId, boolean isLate) {
         Call call = calls.get(correlationId);
         if (call != null) {
@@ -152,7 +152,7 @@ public final class ClusterAnswers {
         return call;
     }
 
-    /** A client has the whole answer. */
+    /** A client has received a complete reply. */
     public void onAnswered(Call call) {
         byte[] answer = Answer.canonical(call.frames);
         if (call.outcome == Call.Outcome.ANSWERED) {
@@ -188,7 +188,7 @@ public final class ClusterAnswers {
         }
     }
 
-    /** No two sessions have one id. */
+    /** Checks that session IDs are unique. */
     private void nameSession(Call call) {
         if (call.templateId == OpenSessionRequestDecoder.TEMPLATE_ID && !call.isDenied) {
             long id = Answer.openedSession(call.frames.get(0));
@@ -226,7 +226,7 @@ public final class ClusterAnswers {
     }
 
     private void onRead(Call call, byte[] answer, String error) {
-        // The time that a lease has left is the leader's to say, and to renew, wherever it is asked for.
+        // The leader serves TTL queries and renewals, whichever member receives them.
         boolean isLeaders = call.templateId == LeaseTimeToLiveRequestDecoder.TEMPLATE_ID
                 || call.templateId == LeaseKeepAliveRequestDecoder.TEMPLATE_ID;
         long to = isLeaders ? prefix.lastIndex() : call.answeredAtIndex;
@@ -247,7 +247,7 @@ public final class ClusterAnswers {
         if (Arrays.equals(answer, newest)) {
             return;
         }
-        // A long range shows the state in which it was begun.
+        // A long range read shows the state in which it began.
         long revision = error == null ? Answer.revision(answer) : 0;
         int tried = 0;
         Moment last = moments.get((int) to);
@@ -276,7 +276,7 @@ public final class ClusterAnswers {
         }
     }
 
-    /** At the end of a run: what clients have seen, looked at from outside. */
+    /** At the end of a run, checks the clients' histories for linearizability. */
     public void checkHistories() {
         RegisterHistories histories = new RegisterHistories();
         for (long id = 1; id <= lastCall; id++) {
@@ -290,7 +290,7 @@ public final class ClusterAnswers {
         }
     }
 
-    /** At the end of a run: writes that were neither acknowledged nor done. */
+    /** At the end of a run, counts writes that were neither acknowledged nor applied. */
     public void noteLost() {
         for (Call call : calls.values()) {
             if (call.mayWrite() && call.outcome == Call.Outcome.UNKNOWN && call.logIndex == 0) {

@@ -11,7 +11,7 @@ public final class Divergence {
 
     private final Long2ObjectHashMap<State> states = new Long2ObjectHashMap<>();
 
-    /** Compares a member with those that were where it is now. */
+    /** Compares a member with the others at the same applied index. */
     public void check(SimMember member) {
         StateMachine machine = member.node().machine();
         if (machine.members().membership().isEmpty()) {

@@ -5,7 +5,7 @@ import io.stele.simulator.check.Reference;
 import java.util.Arrays;
 import java.util.List;
 
-/** What everybody who watches is measured against: all changes of the committed log, in their order. */
+/** All changes of the committed log, in order: the reference for every watch. */
 public final class EventHistory {
     private final List<Change> changes;
 
@@ -32,7 +32,7 @@ public final class EventHistory {
         return change.previous();
     }
 
-    /** Place of the first change of this revision or a later one. */
+    /** The position of the first change at or after this revision. */
     int firstAt(long revision) {
         int low = 0;
         int high = changes.size();
@@ -47,7 +47,7 @@ public final class EventHistory {
         return low;
     }
 
-    /** Place of a change of this key in this revision; -1 if there is none. */
+    /** The position of this key's change in this revision; -1 if there is none. */
     int find(Change event) {
         int place = firstAt(event.revision());
         while (place < count() && at(place).revision() == event.revision()) {

@@ -20,16 +20,14 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The time of leases, by the only true clock. What they do to keys, and in which revision, the model knows; here it is
- * about when they end.
+ * Checks when leases expire, against the true time. The reference model checks their effect on keys.
  *
  * <ul>
- *   <li>Never early: a lease does not expire before its time has passed since the request was sent to which the answer
- *       was that it lives; clocks that run too fast may shorten it by as much as they are wrong. While one member
- *       leads, the time for which its process stood still does not count.
- *   <li>Not too late: while a member leads that can commit, a lease that nobody renews ends within its time, counted
- *       from its last renewal, or from an election timeout after that member began to lead.
- *   <li>What it is said to have left is within these bounds.
+ *   <li>Never early: a lease lives for its TTL from the sending of its last successful grant or renewal, less the clock
+ *       drift. A leader's process pauses do not count.
+ *   <li>Not too late: under a leader that can commit, a lease expires within its TTL of the last renewal, or of one
+ *       election timeout after the election.
+ *   <li>The reported remaining TTL is within these bounds.
  * </ul>
  */
 public final class LeaseCheck {
@@ -39,13 +37,13 @@ public final class LeaseCheck {
     /** Clocks and timers count in milliseconds. */
     private static final long GRAIN_NS = 2 * MS_NS;
 
-    /** A request whose connection is gone may be carried out for so long. */
+    /** A request may still be executed this long after its connection closed. */
     private static final long LOST_NS = 12 * SECOND_NS;
 
-    /** What it may take from the end of a lease's time to the end of the lease. */
+    /** The allowed delay between a lease's deadline and its expiry. */
     private static final long SLACK_NS = 2 * SECOND_NS;
 
-    /** Who leads: the member's life and term, since when, and for how long its process has stood still in all. */
+    /** The leader: its process, its term, when it was first seen, and its total pause time. */
     public record Leader(int member, int life, long term, long sinceNs, long sleptNs) {}
 
     private static final class Lease {
@@ -55,17 +53,17 @@ public final class LeaseCheck {
         boolean isLive;
         boolean isOver;
 
-        /** When the last request was sent that was answered well, when the answer came, and who led then. */
+        /** The last successful grant or renewal: when it was sent, when its reply arrived, and the leader then. */
         long promisedNs;
 
         long heardNs;
 
-        /** As it was seen first after the answer: how long it had slept until then says nothing of this promise. */
+        /** The leader as first seen after the reply. Its earlier pauses do not extend this renewal. */
         Leader promisedUnder;
 
         boolean isPromiseNew;
 
-        /** Until when a renewal may have been carried out. */
+        /** The latest time at which a renewal may have been executed. */
         long touchedNs;
 
         Lease(long ttlNs, long nowNs) {
@@ -81,12 +79,12 @@ public final class LeaseCheck {
     private final long electionNs;
     private final Map<Long, Lease> leases = new TreeMap<>();
     private Leader leader;
-    /** When the leader had committed all that it has: for the last time, and for the first after it long could not. */
+    /** When the leader's log was fully committed: the last time, and the first time after a long stall. */
     private long freeNs;
 
     private long freedNs;
 
-    /** @param driftPpm how wrong clocks may be, in millionths */
+    /** @param driftPpm the maximum clock drift, in parts per million */
     public LeaseCheck(NanoClock time, Reference model, Coverage coverage, long driftPpm, long electionNs) {
         this.time = time;
         this.model = model;
@@ -95,13 +93,13 @@ public final class LeaseCheck {
         drift = driftPpm / 1e6;
     }
 
-    // What holders do
+    // Requests from lease holders
 
     public void onGrantSent(long leaseId, int ttl) {
         leases.put(leaseId, new Lease(ttl * SECOND_NS, time.nanoTime()));
     }
 
-    /** From now on it may be gone at any time. */
+    /** The lease may end at any time from now on. */
     public void onRevokeSent(long leaseId) {
         leases.get(leaseId).promisedNs = Long.MIN_VALUE;
     }
@@ -114,7 +112,7 @@ public final class LeaseCheck {
         touch(leaseId, time.nanoTime());
     }
 
-    /** Nobody will ever know what became of it. */
+    /** The renewal's outcome is unknown. */
     public void onRenewalLost(long leaseId) {
         touch(leaseId, time.nanoTime() + LOST_NS);
     }
@@ -142,7 +140,7 @@ public final class LeaseCheck {
         return d.leaseId();
     }
 
-    // What they hear
+    // Replies to lease holders
 
     public void onRenewed(byte[] answer, long sentNs) {
         LeaseKeepAliveReplyDecoder d = new LeaseKeepAliveReplyDecoder();
@@ -164,7 +162,7 @@ public final class LeaseCheck {
         }
     }
 
-    /** Any other answer; only that to the question for the time left is looked at. */
+    /** Checks a reply if it is one to a TTL query. */
     public void onTimeToLive(byte[] answer, long sentNs) {
         UnsafeBuffer frame = new UnsafeBuffer(answer);
         if (RequestFrame.templateId(frame, 0) != LeaseTimeToLiveReplyDecoder.TEMPLATE_ID) {
@@ -174,7 +172,7 @@ public final class LeaseCheck {
         d.wrapAndApplyHeader(frame, 0, new MessageHeaderDecoder());
         Lease lease = leases.get(d.leaseId());
         if (d.ttl() < 0) {
-            return; // whether it is gone the model knows
+            return; // the model checks whether it still exists
         }
         long mostNs = lease.ttlNs + electionNs + GRAIN_NS;
         long elapsedNs = lease.promisedNs == Long.MIN_VALUE ? lease.ttlNs : time.nanoTime() - lease.promisedNs;
@@ -187,9 +185,9 @@ public final class LeaseCheck {
         coverage.note(Sometimes.LEASE_TIME_ASKED);
     }
 
-    // What happens to them
+    // Events in the cluster
 
-    /** An entry was applied by anybody for the first time, and the model has been stepped. */
+    /** An entry was applied for the first time by any member, and by the model. */
     public void onApplied(long logIndex, CommittedPrefix.Applied entry) {
         if (leases.isEmpty() || entry.payload().length < MessageHeaderDecoder.ENCODED_LENGTH) {
             return;
@@ -263,8 +261,8 @@ public final class LeaseCheck {
     }
 
     /**
-     * Who leads now, and whether all that it has is committed, so that nothing keeps it from ending a lease; called
-     * again and again.
+     * Called periodically with the leader, and with whether its log is fully committed, so that it could expire a
+     * lease.
      */
     public void observe(Leader now, long appliedIndex, boolean isFree) {
         if (!isSame(leader, now)) {
@@ -287,7 +285,7 @@ public final class LeaseCheck {
         }
     }
 
-    /** Where nothing could be committed for long, ends that were proposed long ago come all at once, some again. */
+    /** After a long commit stall, old expiry proposals commit in a burst, and some are proposed again. */
     private boolean hasHadTime() {
         long nowNs = time.nanoTime();
         if (nowNs - freeNs > SLACK_NS) {

@@ -9,9 +9,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Whether the history of one register can be told in an order in which each call takes effect at one instant between
- * its beginning and its end: Wing and Gong's search, with Lowe's memory of what was tried. It looks at calls and
- * answers only, and knows nothing of logs, terms or revisions.
+ * Checks whether one register's history is linearizable, with Wing and Gong's search and Lowe's memoization. It sees
+ * only requests and replies, not logs, terms or revisions.
  *
  * <p>A call whose outcome is unknown may take effect at any time after it began, or never.
  *
@@ -26,13 +25,13 @@ public final class Linearizability {
     public enum Result {
         LINEARIZABLE,
         NOT_LINEARIZABLE,
-        /** It would have taken too long to find out. */
+        /** The search exceeded its step limit. */
         UNDECIDED
     }
 
     /** What a call does to the register. */
     public enum Kind {
-        /** Saw the value; null: nothing. */
+        /** Returned the value; null if the key was absent. */
         READ,
         /** Sets the value; null: removes it. */
         WRITE
@@ -41,7 +40,7 @@ public final class Linearizability {
     /**
      * A call of one client.
      *
-     * @param returnedNs {@code Long.MAX_VALUE} if nobody knows whether it took effect
+     * @param returnedNs {@code Long.MAX_VALUE} if its outcome is unknown
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
     public record Event(Kind kind, byte[] value, long invokedNs, long returnedNs) {
@@ -50,7 +49,7 @@ public final class Linearizability {
         }
     }
 
-    /** An invocation or a return, in a list from which pairs are lifted and into which they are put back. */
+    /** An invocation or a return, in the list from which the search removes calls and to which it restores them. */
     private static final class Node {
         private final int call;
         private final boolean isReturn;
@@ -87,7 +86,7 @@ public final class Linearizability {
         return new Linearizability(events, stepsMax).search();
     }
 
-    /** Equal values have equal numbers; nothing is 0. */
+    /** Maps equal values to equal numbers, and an absent value to 0. */
     private int number(byte[] value) {
         if (value == null) {
             return 0;
@@ -168,7 +167,7 @@ public final class Linearizability {
         return Result.LINEARIZABLE;
     }
 
-    /** Only calls are left that need not have happened. */
+    /** Whether only calls with an unknown outcome remain. */
     private boolean isOver() {
         for (Node node = head.next; node != null; node = node.next) {
             if (!events.get(node.call).isUnknown()) {

@@ -5,15 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A lock excludes others in this sense: whoever gets it has a higher token than all who had it before it asked. So what
- * the lock is for can refuse those who do not know yet that they have lost it; who gets it can never be one of them.
+ * Checks fencing tokens: a client that acquires the lock has a higher token than every client that held it before the
+ * request. A protected resource can then reject holders that have lost the lock unknowingly.
  */
 public final class LockCheck {
     private record Taken(long leaseId, long token, long returnedNs) {}
 
     private final List<Taken> history = new ArrayList<>();
 
-    /** Somebody has the lock, by what he asked then and was answered now. */
+    /** A client acquired the lock, with a request and a reply at these times. */
     public void onTaken(long leaseId, long token, long askedNs, long returnedNs) {
         for (Taken before : history) {
             if (before.returnedNs < askedNs && before.token >= token) {

@@ -8,15 +8,15 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
 
 /**
- * What is known of one member's log, over all its lives: the terms of its entries, and up to where they are on its
- * simulated disk, byte for byte, so that no power cut can take them away.
+ * Tracks one member's log across restarts: the terms of its entries, and how many of them are durable, byte for byte,
+ * on its simulated disk.
  */
 public final class LogWatch {
-    /** Told of the entries of a log. */
+    /** Receives the changes of a log. */
     interface Listener {
         void onEntry(long logIndex, EntryView entry, long previousTerm);
 
-        /** Entries behind this one are no longer in the log. */
+        /** The entries after {@code lastKept} were truncated. */
         void onCut(long lastKept, long lastBefore);
     }
 
@@ -34,13 +34,12 @@ public final class LogWatch {
     private int segmentDurableTo;
 
     /**
-     * What it held before rot took it, until all of that has been made good, however many lives that takes: a leader
-     * may have been told of it and not yet of the loss. To commit by that word is as good as to have done so a moment
-     * earlier, for the member helps nobody to be elected who has less.
+     * Entries lost to corruption, until the repair is complete. A leader may still count their acknowledgements. That
+     * is safe, because the member's vote floor keeps it from electing a shorter log.
      */
     private final LongHashSet lost = new LongHashSet();
 
-    /** Looks at what has changed since the last time. */
+    /** Reports the changes since the previous call. */
     void observe(Wal wal, Listener listener) {
         long kept = keptOf(wal);
         boolean startsOver = kept < wal.firstIndex() - 1 || wal.firstIndex() > last + 1;
@@ -63,9 +62,9 @@ public final class LogWatch {
     }
 
     /**
-     * Looks how much of it is on the disk. An entry counts when all that its segment has before it is there too, such
-     * as the record that says that the log starts over: without that one, recovery would not come to the entry. The
-     * segment before was forced first.
+     * Advances the durable index from the disk's content. An entry counts only if everything before it in its segment
+     * is durable too, such as the record that restarts the log, because recovery could not reach it otherwise. Earlier
+     * segments were synced first.
      */
     void observeDisk(Wal wal, SimDisk disk) {
         while (durableTo < last && wal.read(durableTo + 1, view)) {
@@ -80,22 +79,21 @@ public final class LogWatch {
         }
     }
 
-    /** It was closed in good order. */
+    /** A clean stop has synced the whole log. */
     public void onAllForced() {
         durableTo = last;
     }
 
-    /** The node is between two cycles: what its consensus has cut from the log by now, the log has cut as well. */
+    /** Between duty cycles, the WAL has applied every truncation that Raft has made. */
     void onMoved(long newEpoch) {
         epoch = newEpoch;
     }
 
     /**
-     * The node ends, perhaps while it cuts its log for the sake of another leader's: whether the disk has heard of that
-     * nobody knows.
+     * The process ends, possibly during a truncation that may or may not have reached the disk.
      *
-     * @param lastEpoch counts the cuts
-     * @param keptTo    what is durable of the log, less what is cut
+     * @param lastEpoch Raft's count of truncations
+     * @param keptTo the durable index after the truncation
      */
     void onEnding(long lastEpoch, long keptTo) {
         if (isTruncating(lastEpoch)) {
@@ -109,22 +107,22 @@ public final class LogWatch {
         return raftEpoch != epoch;
     }
 
-    /** The node is gone: what was not on the disk need not be there any more. */
+    /** The process has ended, so unsynced entries may be lost. */
     void onEnded() {
         last = durableTo;
     }
 
-    /** It was told a leader that it has this entry. */
+    /** The member acknowledged this entry to a leader. */
     void onAcknowledged(long logIndex) {
         acknowledgedTo = Math.max(acknowledgedTo, logIndex);
     }
 
-    /** The last entry that it has told a leader of, as far as no leader had it replaced. */
+    /** The last acknowledged entry that no leader has replaced. */
     public long acknowledgedTo() {
         return acknowledgedTo;
     }
 
-    /** The last of its entries that this log still has; behind it there may be some that it had before those. */
+    /** The last tracked entry that the WAL still holds. Older, overwritten entries may follow it there. */
     public long keptOf(Wal wal) {
         long kept = Math.min(last, wal.lastIndex());
         while (kept >= wal.firstIndex() && wal.term(kept) != term(kept)) {
@@ -133,7 +131,7 @@ public final class LogWatch {
         return kept;
     }
 
-    /** Its disk was damaged, and this is left. */
+    /** Records which entries corruption has removed. */
     public void onLost(Wal wal) {
         long kept = keptOf(wal);
         for (long logIndex = Math.max(kept + 1, first); logIndex <= durableTo; logIndex++) {
@@ -144,7 +142,7 @@ public final class LogWatch {
         acknowledgedTo = Math.min(acknowledgedTo, last);
     }
 
-    /** Nothing is left of the damage. */
+    /** The corruption has been repaired. */
     public void onMadeGood() {
         lost.clear();
     }

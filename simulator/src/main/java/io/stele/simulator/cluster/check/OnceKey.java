@@ -11,12 +11,12 @@ import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What a client knows of a key that nobody else writes, from the answers to its writes alone. Each write tells what was
- * there before it, so each that was done twice, or was not done although it was said to be, shows in the next one.
+ * Tracks a key with a single writer from the replies alone. Each write returns the previous state, so the next write
+ * reveals one that was applied twice, or acknowledged and not applied.
  *
- * <p>A write that is given up may have been done or not: then the client knows nothing. It puts something else under
- * the next number of the same slot, and from when that is done the write before can no longer be; so it knows the
- * value, and with a look at the key its version.
+ * <p>An abandoned write has an unknown outcome. The client then writes another value with the slot's next sequence
+ * number, which prevents the abandoned write from being applied later. That makes the value known again, and a read
+ * gives the version.
  */
 public final class OnceKey {
     private enum Knowledge {
@@ -41,7 +41,7 @@ public final class OnceKey {
         return key;
     }
 
-    /** Whether only a write that asks for nothing can come next. */
+    /** Whether only an unconditional write can come next. */
     public boolean isUnknown() {
         return knowledge == Knowledge.NOTHING;
     }
@@ -59,12 +59,12 @@ public final class OnceKey {
         return new OnceWrite(kind, key, newValue, version);
     }
 
-    /** A write may have been done, and will be no more once the next one is. */
+    /** A write was abandoned. It can be applied until the next one is. */
     public void onGivenUp() {
         knowledge = Knowledge.NOTHING;
     }
 
-    /** A write was done: so says this answer. */
+    /** A write succeeded with this reply. */
     public void onDone(OnceWrite write, byte[] answer) {
         switch (write.kind()) {
             case SET -> {}
@@ -84,7 +84,7 @@ public final class OnceKey {
         onDoneUnseen(write);
     }
 
-    /** A write was done, but how is not known any more. */
+    /** A write was applied, but its reply is no longer stored. */
     public void onDoneUnseen(OnceWrite write) {
         value = write.value();
         version = value == null ? 0 : version + 1;
@@ -93,7 +93,7 @@ public final class OnceKey {
         }
     }
 
-    /** The key was looked at, when no write was under way. */
+    /** The key was read while no write was in progress. */
     public void onLook(byte[] answer) {
         Pair found = pair(answer);
         if (knowledge == Knowledge.ALL) {

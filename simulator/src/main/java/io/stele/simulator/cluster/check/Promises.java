@@ -11,8 +11,8 @@ import io.stele.storage.wal.Superblock;
 import java.util.function.BooleanSupplier;
 
 /**
- * What a member says must be on its disk by then: the term that it speaks in, its vote, the entries that it
- * acknowledges. The disk itself is asked, not the member.
+ * Checks that a member's term, vote and acknowledged entries are durable before it sends them. It reads the simulated
+ * disk, not the member's state.
  */
 public final class Promises {
     private final SimMember member;
@@ -21,7 +21,7 @@ public final class Promises {
     private long durableTerm;
     private long durableVote;
 
-    /** @param voteForced whether the superblock was forced since the last question */
+    /** @param voteForced whether the superblock was synced since the previous call */
     public Promises(SimMember member, RaftChecks checks, BooleanSupplier voteForced) {
         this.member = member;
         this.checks = checks;

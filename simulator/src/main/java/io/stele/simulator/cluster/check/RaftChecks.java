@@ -16,15 +16,15 @@ import java.util.function.LongFunction;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * What Raft promises, of all members and lives together.
+ * Checks Raft's safety properties, across all members and restarts.
  *
  * <ul>
- *   <li>One leader for each term, one vote for each member and term.
- *   <li>An index and a term name one entry, and one entry before it: so logs that agree at a place agree up to it.
- *   <li>A leader's log holds, when it is elected, all that leaders of earlier terms had committed by then.
- *   <li>What a leader commits is on the simulated disks of a quorum, of both when two rule together. Followers commit
- *       nothing that no leader has committed.
- *   <li>What is committed is never cut from a log, nor replaced; what a disk held is there in the next life.
+ *   <li>A term has one leader, and a member votes once per term.
+ *   <li>Log matching: an index and a term identify one entry and its predecessor.
+ *   <li>Leader completeness: a new leader holds every entry that earlier terms have committed.
+ *   <li>A committed entry is on the disks of a quorum, of both quorums in a joint configuration. A follower commits
+ *       only what a leader has committed.
+ *   <li>A committed entry is never truncated or replaced, and a durable entry survives a restart.
  * </ul>
  */
 public final class RaftChecks {
@@ -38,7 +38,7 @@ public final class RaftChecks {
     private final Long2LongHashMap leaders = new Long2LongHashMap(NONE);
     private final Map<Vote, Long> votes = new HashMap<>();
 
-    /** Of each (index, term): what the entry is, with the term of the one before. */
+    /** For each (index, term), a hash of the entry and of the previous entry's term. */
     private final Long2LongHashMap entries = new Long2LongHashMap(NONE);
 
     /** Of each committed index: the term of its entry, and that in which it was committed. */
@@ -62,7 +62,7 @@ public final class RaftChecks {
         return committed;
     }
 
-    /** What the core of a member tells. */
+    /** Receives the role changes and commits of a member's Raft instance. */
     public RaftTrace trace(SimMember member) {
         return new RaftTrace() {
             @Override
@@ -93,7 +93,7 @@ public final class RaftChecks {
         leaders.put(term, life);
         elected = member;
         committedAtElection = committed;
-        // One that was paused may take up its votes when others have ruled in later terms.
+        // A paused candidate may process its votes after later terms have committed entries.
         while (committedAtElection > 0 && commitTerms[(int) committedAtElection] >= term) {
             committedAtElection--;
         }
@@ -178,7 +178,7 @@ public final class RaftChecks {
         elected = null;
     }
 
-    /** It has recovered. */
+    /** A member has recovered from its disk. */
     public void onOpened(SimMember member) {
         LogWatch log = member.log;
         long first = member.node().log().firstIndex();

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The black-box check: what clients have seen of single keys, by the clock alone. Runs in which keys are changed
- * only by puts and deletions are looked at; each key is a register of its own, so each has a history of its own.
+ * The black-box check of what clients saw, using only real time. It covers runs in which only puts and deletes change
+ * keys, and treats each key as a separate register.
  */
 public final class RegisterHistories {
     private static final int EVENTS_MAX = 400;
@@ -24,11 +24,11 @@ public final class RegisterHistories {
     private final List<Call> removals = new ArrayList<>();
     private boolean isMixed;
 
-    /** Takes a call as its client saw it; calls are to be given in the order of their ids. */
+    /** Adds a call as its client saw it. Calls must be added in the order of their IDs. */
     public void add(Call call) {
         SingleKey seen = SingleKey.of(call.request);
         boolean isAnswered = call.outcome == Call.Outcome.ANSWERED;
-        // An error that says so, or one of the keys' own: nothing was changed.
+        // Whether the error means that the request changed nothing.
         boolean isRefused = call.hasNoEffect || (isAnswered && Answer.errorText(call.frames.get(0)) != null);
         if (isRefused) {
             return;
@@ -48,7 +48,7 @@ public final class RegisterHistories {
         }
     }
 
-    /** A removal of many keys is one of each: less than was promised, but nothing that was not. */
+    /** Treats a range delete as one delete per key, which is weaker than its atomicity but implied by it. */
     private void spreadRemovals() {
         for (Call call : removals) {
             SingleKey seen = SingleKey.of(call.request);
@@ -75,7 +75,7 @@ public final class RegisterHistories {
         return histories.computeIfAbsent(key, unused -> new ArrayList<>());
     }
 
-    /** Looks at all of them; returns how many were decided. */
+    /** Checks every key's history, and returns the number that the search could decide. */
     public int check() {
         spreadRemovals();
         int decided = 0;

@@ -8,20 +8,19 @@ import io.stele.simulator.workload.WatchSpec;
 import io.stele.transport.codec.EventFlagsDecoder;
 
 /**
- * What one watch may be told, over all connections and members on which it is opened again: exactly the changes of the
- * committed log that it is for, from its first revision on.
+ * Checks one watch across reconnects. It must deliver exactly the matching changes of the committed log, from its start
+ * revision on.
  *
  * <ul>
- *   <li>Ordered, unique, reliable, filtered, nothing uncommitted: each event is the next one of the model's, with all
- *       that belongs to it.
- *   <li>Atomic: a frame that does not say that it is a fragment ends with a whole revision.
- *   <li>Resumable: it is opened again at the first revision of which it has not got everything, anywhere.
- *   <li>Bookmarkable: nothing up to a revision of progress is still missing, and the member has got that far.
- *   <li>A gap is a compaction, and said to be one; then it goes on at the compact revision, which itself is not gone.
+ *   <li>Ordered, unique, reliable, filtered and committed: each event equals the model's next one.
+ *   <li>Atomic: a frame ends with a whole revision, unless it is flagged as a fragment.
+ *   <li>Resumable: any member continues the watch at its first incomplete revision.
+ *   <li>Bookmarkable: a progress notification follows every event up to its revision, which the member has reached.
+ *   <li>The only gap is a reported compaction. The watch then resumes at the compact revision.
  * </ul>
  */
 public final class WatchCheck {
-    /** Where the member is that says something: its newest and its compact revision. */
+    /** The newest and the compact revision of the member that sent a frame. */
     public record Stand(long revision, long compactRevision) {}
 
     private final String name;
@@ -29,13 +28,13 @@ public final class WatchCheck {
     private final EventHistory history;
     private final Coverage coverage;
 
-    /** The first revision of which not everything was got; 0: the next one, whichever that is. */
+    /** The first revision that has not arrived completely; 0 for the next one. */
     private long next;
 
-    /** Place in the history of the next change that may be for it. */
+    /** The position in the history of the next change that may match. */
     private int place;
 
-    /** A revision of which a part was got, and it was said that there may be more; 0: none. */
+    /** A revision of which only fragments have arrived; 0 for none. */
     private long openRevision;
 
     private boolean isOpen;
@@ -48,12 +47,12 @@ public final class WatchCheck {
         next = spec.start();
     }
 
-    /** The revision to ask for. */
+    /** The revision at which to resume. */
     public long next() {
         return next;
     }
 
-    /** Its connection is gone: what was got of an unfinished revision is forgotten. */
+    /** The connection was lost, so the fragments of an incomplete revision are discarded. */
     public void onLost() {
         isOpen = false;
         openRevision = 0;
@@ -74,7 +73,7 @@ public final class WatchCheck {
         isOpen = true;
     }
 
-    /** The next change that it is to hear of; null if there is none yet. */
+    /** The next change that the watch must deliver; null if there is none yet. */
     private Change expected() {
         while (place < history.count()) {
             Change change = history.at(place);
@@ -176,7 +175,7 @@ public final class WatchCheck {
         return at < place ? violation("ordered", found) : violation("event", found);
     }
 
-    /** All up to a revision is said to have been delivered. */
+    /** The server reports that it has delivered every event up to a revision. */
     public void onProgress(long revision, boolean isSynced, Stand stand) {
         Change missing = expected();
         if (missing != null && missing.revision() <= revision) {
@@ -194,7 +193,7 @@ public final class WatchCheck {
         next = Math.max(next, revision + 1);
     }
 
-    /** It was ended, because of a compaction. */
+    /** The server cancelled the watch because of a compaction. */
     public void onCompacted(long compactRevision, Stand stand) {
         // A selector watch needs the state before its first event.
         if (compactRevision > stand.compactRevision + (spec.selector() == null ? 0 : 1) || next >= compactRevision) {

@@ -13,7 +13,7 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Events as they came, for some of the watches of a connection.
+ * A frame of events for some of a connection's watches.
  *
  * @param transitions for each event, its flags {@code entered} and {@code left}
  */

@@ -31,7 +31,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void shouldAllowWhatOneRegisterCanShow() {
+    void shouldAcceptLinearizableHistories() {
         assertEquals(Result.LINEARIZABLE, check());
         assertEquals(Result.LINEARIZABLE, check(read(0, 1, 2)));
         assertEquals(Result.LINEARIZABLE, check(write(1, 1, 10), read(0, 2, 3), read(1, 4, 5)));
@@ -41,7 +41,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void shouldRefuseWhatItCannot() {
+    void shouldRejectOtherHistories() {
         assertEquals(Result.NOT_LINEARIZABLE, check(read(1, 1, 2)));
         assertEquals(Result.NOT_LINEARIZABLE, check(write(1, 1, 2), read(0, 3, 4)), "stale");
         assertEquals(
@@ -54,7 +54,7 @@ class LinearizabilityTest {
                 Result.NOT_LINEARIZABLE, check(write(1, 5, Long.MAX_VALUE), read(1, 1, 2)), "before it was asked for");
     }
 
-    /** Histories of a real register, and the same with one answer changed, against all orders there are. */
+    /** Compares the search with brute force, on valid histories and on histories with one changed reply. */
     @Test
     void shouldAgreeWithTryingAllOrders() {
         Random random = new Random(7);

@@ -12,7 +12,7 @@ import io.stele.simulator.workload.OnceWrite.Kind;
 import io.stele.simulator.workload.RequestWriter;
 import org.junit.jupiter.api.Test;
 
-/** The check of writes exactly once, and the model's sessions, which are not to agree by looking at each other. */
+/** Tests the exactly-once check and the model's sessions separately, so that they cannot share a mistake unnoticed. */
 class OnceKeyTest {
     private static final long SESSION = 7;
 
@@ -45,7 +45,7 @@ class OnceKeyTest {
     }
 
     @Test
-    void shouldAcceptWhatIsDoneOnceThoughItIsSentTwice() {
+    void shouldAcceptARetryThatIsAppliedOnce() {
         begin();
         for (Kind kind : new Kind[] {Kind.PUT, Kind.ADVANCE, Kind.REMOVE, Kind.PUT}) {
             OnceWrite write = write(kind, kind == Kind.REMOVE ? null : new byte[] {2});
@@ -55,7 +55,7 @@ class OnceKeyTest {
     }
 
     @Test
-    void shouldFindAPutThatWasDoneTwice() {
+    void shouldFindAPutThatWasAppliedTwice() {
         begin();
         OnceWrite write = write(Kind.PUT, new byte[] {2});
         apply(write.request(2, 0, 0));
@@ -64,7 +64,7 @@ class OnceKeyTest {
     }
 
     @Test
-    void shouldFindAPutThatWasSaidToBeDone() {
+    void shouldFindAPutThatWasAcknowledgedButNotApplied() {
         begin();
         OnceWrite write = key.write(Kind.PUT, new byte[] {2});
         key.onDoneUnseen(write);
@@ -72,7 +72,7 @@ class OnceKeyTest {
     }
 
     @Test
-    void shouldNotKnowWhatBecameOfAWriteThatWasGivenUp() {
+    void shouldTreatAnAbandonedWriteAsUnknown() {
         begin();
         key.onGivenUp();
         assertTrue(key.isUnknown());

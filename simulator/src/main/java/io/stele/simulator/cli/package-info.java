@@ -1,0 +1,2 @@
+/** The {@code stele-sim} command. */
+package io.stele.simulator.cli;

@@ -1,0 +1,2 @@
+/** The reference model: an independent implementation of etcd's semantics. */
+package io.stele.simulator.model;

@@ -1,0 +1,2 @@
+/** Generators and encoders of client requests. */
+package io.stele.simulator.workload;
