@@ -11,6 +11,10 @@
   <artifactId>stele-simulator</artifactId>
   <description>Whole nodes in one thread from one seed, with faults and checkers</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.stele</groupId>

@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -207,6 +208,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldWaitForAReadThatTakesLong() {
         cluster.leader(1);
         try (SteleClient client = SteleClient.connect(both().answerTimeout(Duration.ofSeconds(2)))) {
@@ -339,6 +341,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldGiveUpInTimeWhenNobodyIsThere() {
         try (SteleClient client = SteleClient.connect(both().requestTimeout(Duration.ofSeconds(2)))) {
             client.kv().put("a", "1").join();

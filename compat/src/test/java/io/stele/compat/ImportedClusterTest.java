@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code stele import-etcd} for three members: real processes, and a node of this build as the etcd that is read. */
+@Tag("slow")
 final class ImportedClusterTest {
     private static final int KEYS = 200;
 

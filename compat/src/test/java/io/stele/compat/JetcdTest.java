@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ final class JetcdTest {
 
     @Test
     @SuppressWarnings("try") // open while the body runs
+    @Tag("slow")
     void shouldServeEachClientOfThreeMembersWhileTheLeaderIsKilled() throws InterruptedException {
         try (SteleCluster cluster = new SteleCluster(directory, 3);
                 Client client = connect(cluster.urls())) {

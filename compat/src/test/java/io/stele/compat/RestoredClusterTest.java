@@ -15,10 +15,12 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code stele snapshot status} and {@code restore}, for three members: real processes, and jetcd's snapshot. */
+@Tag("slow")
 final class RestoredClusterTest {
     private static final int KEYS = 100;
     private static final long BUMP = 1_000_000;

@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import javax.net.ssl.SSLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** jetcd with passwords over TLS. */
+@Tag("slow")
 final class SecureJetcdTest {
     private static final ByteSequence ROOT = bytes("root");
     private static final ByteSequence APP = bytes("app");

@@ -14,10 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three processes, a client that writes and reads, and harm done to the leader. */
+@Tag("slow")
 final class ClusterCrashLoopTest {
     @Test
     void shouldLoseAndRepeatNothingWhateverHappensToTheLeader(@TempDir Path directory)

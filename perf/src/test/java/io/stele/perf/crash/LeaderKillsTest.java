@@ -11,11 +11,13 @@ import io.stele.perf.watch.WatchResult;
 import io.stele.perf.watch.WatchRun;
 import io.stele.perf.watch.WatchedServers;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What watchers and holders of leases get while leaders are killed; small. */
 @Timeout(180)
+@Tag("slow")
 class LeaderKillsTest {
     private static final List<String> FLAGS =
             List.of("--checkpoint-bytes=1048576", "--wal-segment-bytes=" + 4 * 1024 * 1024);

@@ -16,10 +16,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes that have no place in the cluster: each says so in a line and ends, and the cluster goes on. */
+@Tag("slow")
 final class MemberEndTest {
     /** How a process has ended by itself. */
     private record Ended(int exitCode, String output) {}

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Skipped where no etcd is installed. */
+@Tag("slow")
 class DifferentialRunTest {
     private static final int REQUESTS = 1_500;
     private static final int KINDS_MIN = 20;

@@ -24,11 +24,13 @@ import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Prefix caches equal the store while leaders get SIGKILL and the history is compacted. */
 @Timeout(180)
+@Tag("slow")
 final class PrefixCacheKillTest {
     private static final long SEED = 30;
     private static final int KILLS = 2;

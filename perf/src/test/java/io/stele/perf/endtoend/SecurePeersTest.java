@@ -23,12 +23,14 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Whole members with https peer URLs. */
+@Tag("slow")
 class SecurePeersTest {
     private static final String VALUE = "a stored value ".repeat(1000);
 

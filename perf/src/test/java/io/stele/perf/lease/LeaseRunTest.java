@@ -8,9 +8,11 @@ import io.stele.perf.load.Access;
 import io.stele.server.Server;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class LeaseRunTest {
     /** How late an end may be says nothing on a machine that does something else. */
     private static final long ANY_MS = 60_000;

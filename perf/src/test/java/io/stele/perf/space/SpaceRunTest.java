@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The space run against a whole node: no timing decides here, only that space comes back at all. */
 @Timeout(300)
+@Tag("slow")
 final class SpaceRunTest {
     @TempDir
     private Path directory;

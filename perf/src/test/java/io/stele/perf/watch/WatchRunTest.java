@@ -13,9 +13,11 @@ import io.stele.perf.target.Targets;
 import io.stele.server.Server;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class WatchRunTest {
     private final Observer observer = new Observer(-1, 0, new Observer.Lags());
 

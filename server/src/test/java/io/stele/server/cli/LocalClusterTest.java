@@ -14,6 +14,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ final class LocalClusterTest {
     private Path directory;
 
     @Test
+    @Tag("slow")
     void shouldStartMembersAndStopThemAndFindThemAgain() throws IOException {
         String endpoints;
         List<String> log = new CopyOnWriteArrayList<>();

@@ -25,9 +25,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Puts, gets and deletions leave no garbage on the thread that applies them. */
+@Tag("slow")
 class AllocationTest {
     private static final int KEYS = 2000;
 

@@ -20,6 +20,7 @@ import java.util.EnumSet;
 import java.util.Random;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Users and roles as replicated state: bounded, in the digest, kept with everything else. */
@@ -73,6 +74,7 @@ class AuthTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldRefuseARoleThatGrowsBeyondItsBoundAndChangeNothing() {
         apply(AuthChange.ROLE_ADD, "r", "", "");
         String key = "k".repeat(800);

@@ -7,8 +7,10 @@ import io.stele.server.config.AutoCompaction;
 import io.stele.transport.peer.sim.SimPeerWeather;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class AutoCompactionTest {
     private final SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR);
     private SimCluster.Member node;

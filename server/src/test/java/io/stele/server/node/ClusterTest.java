@@ -14,6 +14,7 @@ import io.stele.transport.peer.sim.SimPeerWeather;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three nodes, from client's frame to client's frame. */
@@ -114,6 +115,7 @@ final class ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldLiveThroughBadWeather() {
         Random random = new Random(5);
         SimPeerWeather storm = new SimPeerWeather() {
@@ -182,6 +184,7 @@ final class ClusterTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldSurviveACrashAtAnyMomentOfASnapshot() {
         for (int cycles = 1; cycles <= 16; cycles++) {
             try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {

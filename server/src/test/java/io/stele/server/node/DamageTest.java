@@ -18,9 +18,11 @@ import io.stele.transport.peer.sim.SimPeerWeather;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bytes that rot on one member's disk: it starts, keeps its promises, and gets from the others what it has lost. */
+@Tag("slow")
 final class DamageTest {
     private static final int ENTRIES = 40;
     private static final int BLOCK = 4096;

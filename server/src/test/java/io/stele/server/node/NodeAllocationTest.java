@@ -28,10 +28,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The node's whole duty cycle leaves no garbage: from a request's bytes through log, core and state to its reply. */
+@Tag("slow")
 class NodeAllocationTest {
     private static final int KEYS = 2_000;
     private static final int REQUESTS_PER_ROUND = 10_000;

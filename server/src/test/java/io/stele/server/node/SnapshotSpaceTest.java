@@ -11,12 +11,14 @@ import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.DiskOperation;
 import io.stele.transport.peer.PeerLane;
 import io.stele.transport.peer.sim.SimPeerWeather;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A member needs a snapshot that its disk has no room for: it stays behind, and nothing else happens to it. Nor does
  * anything to the sender, whatever is written meanwhile.
  */
+@Tag("slow")
 class SnapshotSpaceTest {
     private static final long MEBIBYTE = 1024 * 1024;
     private static final int BATCHES = 40;

@@ -7,8 +7,10 @@ import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Unfiltered cluster seeds. They also fail if they check too little, or if a repeated seed gives another trace. */
 class ClusterSeedsTest {
@@ -39,6 +41,7 @@ class ClusterSeedsTest {
 
     @Test
     @Tag("slow")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void shouldViolateNothingAndReachEverySituation() {
         Coverage total = new Coverage();
         while (total.runCount() < SEEDS

@@ -9,6 +9,7 @@ import io.stele.simulator.Ports;
 import io.stele.simulator.Verdict;
 import io.stele.storage.file.sim.DiskFault;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,6 +25,7 @@ class SweepTest {
 
     @ParameterizedTest
     @MethodSource("scripts")
+    @Tag("slow")
     void shouldLoseNothingAfterAFaultAtAnyDiskCall(Script script) {
         Sweep sweep = new Sweep(script, Ports.HONEST, null);
         long calls = sweep.countCalls();

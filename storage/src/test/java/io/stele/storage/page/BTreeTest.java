@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The tree against {@code java.util.TreeMap}, on seeds; every page of the store is checked along the way. */
@@ -16,6 +17,7 @@ final class BTreeTest {
     private static final int OPERATIONS = 3_000;
 
     @Test
+    @Tag("slow")
     void shouldAgreeWithTreeMap() {
         for (int seed = 0; seed < SEEDS; seed++) {
             run(seed);

@@ -9,9 +9,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Trees stay low however long their keys are and in whatever order they come and go. */
+@Tag("slow")
 final class BranchFanOutTest {
     private static final int[] KEY_LENGTHS = {100, 900, 2_000, 2_600, 3_000, 4_000, 7_000, 8_000, 10_000, 20_000, 32_000
     };

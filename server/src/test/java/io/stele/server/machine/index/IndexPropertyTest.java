@@ -17,12 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Label queries equal a range read at the same revision with a filter, while writes, compaction, builds, drops and
  * crashes happen between their slices. {@code -Dseeds=N} runs more seeds.
  */
+@Tag("slow")
 class IndexPropertyTest {
     private static final int STEPS = 2500;
 

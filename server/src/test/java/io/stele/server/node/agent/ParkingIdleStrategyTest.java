@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import org.agrona.concurrent.CachedNanoClock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -92,6 +93,7 @@ final class ParkingIdleStrategyTest {
     /** Work comes by a release store, as from a queue, in the moment in which the agent raises its flag. */
     @Test
     @Timeout(60)
+    @Tag("slow")
     void shouldNotLoseAWakeUp() throws InterruptedException {
         AtomicLong produced = new AtomicLong();
         AtomicLong consumed = new AtomicLong();
