@@ -8,6 +8,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.stele.transport.codec.GoodbyeReason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -21,11 +23,14 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import jdk.net.ExtendedSocketOptions;
 
 /** One listening socket. It closes excess connections as it accepts them, so they cannot use up file descriptors. */
 @SuppressWarnings("FutureReturnValueIgnored") // the result of a write or a close arrives as an event
 final class Listener extends ChannelInboundHandlerAdapter {
     private static final int BACKLOG = 1024;
+    private static final int KEEPALIVE_IDLE_SECONDS = 30;
+    private static final int KEEPALIVE_INTERVAL_SECONDS = 15;
     private static final long ACCEPT_PAUSE_MS = 200;
     private static final int FILE_TYPE_MASK = 0xF000;
     private static final int FILE_TYPE_SOCKET = 0xC000;
@@ -70,6 +75,7 @@ final class Listener extends ChannelInboundHandlerAdapter {
                         .option(ChannelOption.SO_REUSEADDR, true)
                         .childOption(ChannelOption.TCP_NODELAY, true)
                         .childOption(ChannelOption.SO_KEEPALIVE, true);
+                probeSilentClients(bootstrap, threads.isEpoll());
             }
             ChannelFuture bound = bootstrap.bind(threads.nettyAddress(address)).awaitUninterruptibly();
             if (!bound.isSuccess()) {
@@ -80,6 +86,21 @@ final class Listener extends ChannelInboundHandlerAdapter {
             throw new UncheckedIOException(
                     "cannot listen on " + NetworkThreads.describe(address) + ": " + e.getMessage(), e);
         }
+    }
+
+    /** As in etcd, a client that has vanished is noticed after three minutes, not the kernel's two hours. */
+    private static void probeSilentClients(ServerBootstrap bootstrap, boolean isEpoll) {
+        bootstrap
+                .childOption(
+                        isEpoll
+                                ? EpollChannelOption.TCP_KEEPIDLE
+                                : NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE),
+                        KEEPALIVE_IDLE_SECONDS)
+                .childOption(
+                        isEpoll
+                                ? EpollChannelOption.TCP_KEEPINTVL
+                                : NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL),
+                        KEEPALIVE_INTERVAL_SECONDS);
     }
 
     /** A killed process leaves its socket file behind. Anything else at that path is kept. */

@@ -83,6 +83,10 @@ final class NetworkThreads implements AutoCloseable {
         group.forEach(thread -> thread.execute(() -> {}));
     }
 
+    boolean isEpoll() {
+        return isEpoll;
+    }
+
     /** Epoll has an address type of its own for Unix domain sockets. */
     SocketAddress nettyAddress(SocketAddress address) {
         return isEpoll && address instanceof UnixDomainSocketAddress unix
