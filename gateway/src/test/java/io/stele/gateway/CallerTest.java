@@ -130,6 +130,24 @@ final class CallerTest {
     }
 
     @Test
+    void shouldListTheMembersBeforeALoginOnlyForAVerifiedCertificate() throws Exception {
+        HttpClient client =
+                HttpClient.newBuilder().sslContext(rootTls.jdkClientContext()).build();
+        var empty = HttpRequest.BodyPublishers.ofString("{}");
+        var body = HttpResponse.BodyHandlers.ofString();
+        assertTrue(client.send(https("/v3/cluster/member/list").POST(empty).build(), body)
+                .body()
+                .contains("peerURLs"));
+        assertEquals(
+                400,
+                client.send(https("/v3/maintenance/status").POST(empty).build(), body)
+                        .statusCode());
+        assertEquals(
+                400,
+                secured.http(node.port(), "POST", "/v3/cluster/member/list", "").statusCode());
+    }
+
+    @Test
     void shouldReuseALoginOnlyForTheSameValidPassword() throws Exception {
         secured.addUser("rotated", "READ");
         String login = SecuredNode.basic("rotated", SecuredNode.PASSWORD);

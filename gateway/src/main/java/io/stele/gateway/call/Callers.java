@@ -35,7 +35,7 @@ public final class Callers {
         Caller caller = of(channel, header);
         return caller.certificateName().isEmpty()
                 ? caller
-                : new Caller(caller.token(), "", caller.address(), caller.isPeerPort());
+                : new Caller(caller.token(), "", caller.address(), caller.isPeerPort(), caller.hasCertificate());
     }
 
     private static String token(String header) {

@@ -54,7 +54,10 @@ public final class Authenticator {
         if (!caller.token().isEmpty()) {
             return tokens.principal(caller.token(), nowNs);
         }
-        return caller.certificateName().isEmpty() ? Principal.ANONYMOUS : certificateUser(caller.certificateName());
+        if (caller.certificateName().isEmpty()) {
+            return caller.hasCertificate() ? Principal.CERTIFIED : Principal.ANONYMOUS;
+        }
+        return certificateUser(caller.certificateName());
     }
 
     public boolean needsVerification(String token) {

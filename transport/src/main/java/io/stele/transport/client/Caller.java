@@ -9,8 +9,9 @@ import java.util.Objects;
  * @param certificateName the common name of a client certificate that was verified under {@code --client-cert-auth}
  * @param address the client's {@code host:port}, or {@code unix} for a Unix domain socket
  * @param isPeerPort whether the request arrived on the peer port
+ * @param hasCertificate whether the client has presented a verified certificate, even one that names no user
  */
-public record Caller(String token, String certificateName, String address, boolean isPeerPort) {
+public record Caller(String token, String certificateName, String address, boolean isPeerPort, boolean hasCertificate) {
     public static final Caller ANONYMOUS = new Caller("", "", "", false);
 
     /** The member's own health and metrics endpoints. No connection has this address. */
@@ -22,13 +23,17 @@ public record Caller(String token, String certificateName, String address, boole
         Objects.requireNonNull(address, "address");
     }
 
+    public Caller(String token, String certificateName, String address, boolean isPeerPort) {
+        this(token, certificateName, address, isPeerPort, !certificateName.isEmpty());
+    }
+
     public boolean isProbe() {
         return address.equals(PROBE.address) && equals(PROBE); // asked for every request
     }
 
     /** This caller with another token; this instance if the token is the same. */
     public Caller withToken(String value) {
-        return token.equals(value) ? this : new Caller(value, certificateName, address, isPeerPort);
+        return token.equals(value) ? this : new Caller(value, certificateName, address, isPeerPort, hasCertificate);
     }
 
     /** Omits the token, which must not reach a log. */

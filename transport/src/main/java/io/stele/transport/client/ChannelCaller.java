@@ -38,7 +38,12 @@ public final class ChannelCaller {
 
     static Caller of(Channel channel, boolean isPeerPort) {
         Verified verified = channel.attr(VERIFIED).get();
-        return new Caller("", verified == null ? "" : verified.name(), address(channel.remoteAddress()), isPeerPort);
+        return new Caller(
+                "",
+                verified == null ? "" : verified.name(),
+                address(channel.remoteAddress()),
+                isPeerPort,
+                !certificates(channel).isEmpty());
     }
 
     static void onHandshake(Channel channel, String certificateName, List<X509Certificate> chain) {

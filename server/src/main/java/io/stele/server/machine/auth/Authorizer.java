@@ -55,7 +55,10 @@ public final class Authorizer {
         }
         return switch (principal.kind()) {
             case INTERNAL -> null;
-            case ANONYMOUS -> ApiError.USER_NAME_EMPTY;
+            case ANONYMOUS ->
+                type == RequestType.MEMBER_LIST && principal.equals(Principal.CERTIFIED)
+                        ? null
+                        : ApiError.USER_NAME_EMPTY;
             case PROBE -> allowIf(type.permission() == Permission.USER_OR_PROBE || isCount(type));
             case USER, JWT_USER -> checkUser(principal, type.permission());
         };

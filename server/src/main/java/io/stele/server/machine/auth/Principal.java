@@ -12,6 +12,9 @@ public record Principal(Kind kind, String user, long authRevision) {
     /** A caller without credentials, and every caller while authentication is disabled. */
     public static final Principal ANONYMOUS = new Principal(Kind.ANONYMOUS, "", 0);
 
+    /** A caller with a verified certificate that names no user. It may list the members, and nothing else. */
+    public static final Principal CERTIFIED = new Principal(Kind.ANONYMOUS, "", Long.MAX_VALUE);
+
     /** A member acting on its own behalf. It has every permission. */
     public static final Principal INTERNAL = new Principal(Kind.INTERNAL, "", 0);
 
