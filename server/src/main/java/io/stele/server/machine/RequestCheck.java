@@ -95,7 +95,9 @@ final class RequestCheck {
         if (error != null || validator == Validator.NONE) {
             return error;
         }
-        return keyTooLong || length > limits.requestLengthMax() ? ApiError.REQUEST_TOO_LARGE : null;
+        return keyTooLong || RequestSize.exceeds(limits.requestLengthMax(), request, offset, length)
+                ? ApiError.REQUEST_TOO_LARGE
+                : null;
     }
 
     private ApiError checkGrant() {

@@ -1,5 +1,6 @@
 package io.stele.simulator.model;
 
+import io.stele.server.machine.RequestSize;
 import io.stele.simulator.NodeSettings;
 import io.stele.simulator.check.Answer;
 import io.stele.simulator.check.Change;
@@ -220,7 +221,8 @@ public final class ReferenceModel implements Reference {
             boolean isClear = Claims.of(txn.success()) != null && Claims.of(txn.failure()) != null;
             error = isClear ? null : ApiError.DUPLICATE_KEY;
         }
-        if (error == null && request.length > NodeSettings.MAX_REQUEST_BYTES) {
+        if (error == null
+                && RequestSize.exceeds(NodeSettings.MAX_REQUEST_BYTES, new UnsafeBuffer(request), 0, request.length)) {
             error = ApiError.REQUEST_TOO_LARGE;
         }
         return error == null ? null : refused(request, error);
