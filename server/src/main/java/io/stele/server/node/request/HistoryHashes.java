@@ -16,6 +16,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** Computes hashes of the history for clients, in slices between the node's other work, the oldest request first. */
 final class HistoryHashes {
     private static final int HASHES_MAX = 4;
+    /** etcd's hash of an empty store. A hash of 0 would be left out of JSON, where scripts expect the field. */
+    private static final int EMPTY_HASH = 1_084_519_789;
+
     private static final int SLICE_BYTES = 128 * 1024;
 
     private final StateView state;
@@ -74,7 +77,7 @@ final class HistoryHashes {
                 .correlationId(correlationId)
                 .revision(state.machine().revision())
                 .raftTerm(responder.raftTerm())
-                .hash(Integer.toUnsignedLong(result.value()))
+                .hash(Integer.toUnsignedLong(result.value() == 0 ? EMPTY_HASH : result.value()))
                 .compactRevision(result.compactRevision())
                 .hashRevision(result.hashRevision());
         reply.flags().clear();
