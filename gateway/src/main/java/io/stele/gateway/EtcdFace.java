@@ -30,8 +30,6 @@ public final class EtcdFace implements ClientFace {
         void adopt(Gateway gateway, Channel channel, ByteBuf received);
     }
 
-    private final Http2Protocol grpc = new Http2Protocol(
-            (channel, received) -> move(channel, received, (gateway, moved, bytes) -> gateway.adoptGrpc(moved, bytes)));
     private final Http1Protocol http = new Http1Protocol(
             (channel, received) -> move(channel, received, (gateway, moved, bytes) -> gateway.adoptHttp(moved, bytes)));
     private final Http1Protocol metrics = new Http1Protocol((channel, received) ->
@@ -60,11 +58,12 @@ public final class EtcdFace implements ClientFace {
 
     @Override
     public List<PortProtocol> protocols(PortUse use) {
+        Http2Protocol http2 = new Http2Protocol((channel, received) ->
+                move(channel, received, (gateway, moved, bytes) -> gateway.adoptHttp2(moved, bytes, use)));
         return switch (use) {
-            case CLIENTS -> List.of(grpc, http);
-            case CLIENTS_WITHOUT_HTTP -> List.of(grpc);
-            case HTTP -> List.of(http);
-            case METRICS -> List.of(metrics);
+            case CLIENTS, HTTP -> List.of(http2, http);
+            case CLIENTS_WITHOUT_HTTP -> List.of(http2);
+            case METRICS -> List.of(http2, metrics);
             case MEMBERS -> List.of();
         };
     }

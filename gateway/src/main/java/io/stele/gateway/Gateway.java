@@ -30,7 +30,9 @@ import io.stele.gateway.service.WatchService;
 import io.stele.gateway.v2.VersionTwo;
 import io.stele.transport.client.DirectMemory;
 import io.stele.transport.client.FaceContext;
+import io.stele.transport.client.PortUse;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The running gateway: the gRPC server and the HTTP one. */
 final class Gateway implements AutoCloseable {
@@ -125,14 +127,22 @@ final class Gateway implements AutoCloseable {
 
     // ---- connections that have moved to one of the gateway's threads, and read nothing yet
 
-    void adoptGrpc(Channel channel, ByteBuf received) {
+    void adoptHttp2(Channel channel, ByteBuf received, PortUse use) {
         PartialRequests requests = partial.get().open(channel);
         GrpcServer.Budgets budgets = new GrpcServer.Budgets(
                 requests,
                 unread.get().open(channel),
                 headers.get().of(channel),
                 calls.get().gate(requests));
-        grpc.serve(channel, budgets, received);
+        Consumer<Channel> handlers = stream -> http.serveStream(
+                stream, partial.get().open(stream), requests, budgets.unread(), budgets.gate(), use == PortUse.METRICS);
+        grpc.serve(
+                channel,
+                budgets,
+                use == PortUse.CLIENTS_WITHOUT_HTTP
+                        ? GrpcServer.Services.GRPC_ONLY
+                        : new GrpcServer.Services(use == PortUse.CLIENTS, handlers),
+                received);
     }
 
     void adoptHttp(Channel channel, ByteBuf received) {

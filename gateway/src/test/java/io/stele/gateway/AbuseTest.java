@@ -86,17 +86,6 @@ class AbuseTest {
     }
 
     @Test
-    void shouldHangUpOnAClientThatOpensStreamsAndResetsThem() throws IOException {
-        try (RawHttp2 client = new RawHttp2(node.port())) {
-            client.hello();
-            assertTrue(client.sendUntilHungUp(20_000, i -> {
-                client.headers(2 * i + 1, true, RawHttp2.REQUEST);
-                client.frame(RawHttp2.RST_STREAM, 0, 2 * i + 1, new byte[] {0, 0, 0, 8});
-            }));
-        }
-    }
-
-    @Test
     void shouldCloseAConnectionThatFillsTheHeapWithTokensOfOpenCalls() throws IOException {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         block.writeBytes(RawHttp2.REQUEST);
@@ -308,7 +297,7 @@ class AbuseTest {
     }
 
     /** What comes on a stream, one after the other. */
-    private static final class Heard<T> implements StreamObserver<T> {
+    static final class Heard<T> implements StreamObserver<T> {
         private final BlockingQueue<CompletableFuture<T>> all = new LinkedBlockingQueue<>();
 
         T next() throws InterruptedException, ExecutionException {

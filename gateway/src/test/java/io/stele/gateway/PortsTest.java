@@ -5,8 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.NettyChannelBuilder;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.PutRequest;
+import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.transport.client.FrameDescriptor;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node whose clients, HTTP and metrics have ports of their own. */
 @TestInstance(Lifecycle.PER_CLASS)
 class PortsTest {
-    private static final byte[] HTTP_2 = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -74,7 +77,7 @@ class PortsTest {
                 .build();
         assertEquals(
                 200, client.send(range, HttpResponse.BodyHandlers.ofString()).statusCode());
-        shouldBeCutOff(port, HTTP_2);
+        assertNoGrpc(port);
         shouldBeCutOff(port, FrameDescriptor.preface().byteArray());
     }
 
@@ -93,8 +96,22 @@ class PortsTest {
                 .build();
         assertEquals(
                 404, client.send(range, HttpResponse.BodyHandlers.ofString()).statusCode());
-        shouldBeCutOff(port, HTTP_2);
+        assertNoGrpc(port);
         shouldBeCutOff(port, FrameDescriptor.preface().byteArray());
+    }
+
+    /** The port speaks HTTP/2, but knows no gRPC method. */
+    private static void assertNoGrpc(int port) {
+        ManagedChannel channel =
+                NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
+        try {
+            StatusRuntimeException refused = assertThrows(
+                    StatusRuntimeException.class,
+                    () -> KVGrpc.newBlockingStub(channel).range(RangeRequest.getDefaultInstance()));
+            assertTrue(refused.getMessage().contains("404"), refused.getMessage());
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
     /** What speaks another protocol hears nothing that it could take for an answer. */

@@ -16,17 +16,22 @@ public final class CallCounts {
     private final LongAdder sent = new LongAdder();
     private final AtomicLongArray handled = new AtomicLongArray(Status.Code.values().length);
     private final CallDurations durations;
+    private final ClientVersions versions;
+    private final boolean isUnary;
 
     /** {@code measures}: whether it is measured how long calls take. */
-    CallCounts(MethodDescriptor<?, ?> descriptor, boolean measures) {
+    CallCounts(MethodDescriptor<?, ?> descriptor, boolean measures, ClientVersions versions) {
+        this.versions = versions;
+        isUnary = descriptor.getType() == MethodDescriptor.MethodType.UNARY;
         durations = measures ? new CallDurations() : null;
         service = descriptor.getServiceName();
         method = descriptor.getBareMethodName();
         type = descriptor.getType().name().toLowerCase(Locale.ROOT).replace("streaming", "stream");
     }
 
-    /** Returns when that was, for {@link #onHandled}. */
-    public long onStarted() {
+    /** Returns when that was, for {@link #onHandled}. {@code clientVersion} may be null. */
+    public long onStarted(CharSequence clientVersion) {
+        versions.onCall(clientVersion, isUnary);
         started.increment();
         return durations == null ? 0 : System.nanoTime();
     }

@@ -11,6 +11,7 @@ public final class MethodTable {
     private final Map<String, Method<?, ?>> methods = new HashMap<>();
     private final Map<String, CallCounts> counts = new LinkedHashMap<>();
     private final Traffic traffic = new Traffic();
+    private final ClientVersions versions = new ClientVersions();
     private final boolean measures;
 
     /** {@code measures}: whether call durations are recorded. */
@@ -30,6 +31,10 @@ public final class MethodTable {
         return counts.get(method.descriptor().getFullMethodName());
     }
 
+    public ClientVersions versions() {
+        return versions;
+    }
+
     public Traffic traffic() {
         return traffic;
     }
@@ -38,7 +43,7 @@ public final class MethodTable {
         for (Method<?, ?> method : more) {
             String name = method.descriptor().getFullMethodName();
             methods.put(name, method);
-            counts.put(name, new CallCounts(method.descriptor(), measures));
+            counts.put(name, new CallCounts(method.descriptor(), measures, versions));
         }
     }
 

@@ -7,8 +7,8 @@ public interface Requests<Q> {
     /** The caller sends no more. */
     void onEnd();
 
-    /** Whether another one may come before any of the answers that are still owed. */
-    default boolean takesMore() {
-        return true;
+    /** Whether another one may come now. {@code isCallerReady}: whether the caller has taken most of its answers. */
+    default boolean takesMore(boolean isCallerReady) {
+        return isCallerReady;
     }
 }

@@ -6,6 +6,7 @@ import io.grpc.StatusException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.stele.gateway.call.Answer;
@@ -18,7 +19,7 @@ import io.stele.transport.client.Caller;
 /** One gRPC call: passes the messages of an HTTP/2 stream to a method, and its responses back. */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty resets the stream if a write fails
 final class GrpcCall<Q, R> implements Answer<R> {
-    /** With this much unsent, the call sends and receives no further message. */
+    /** With this much unsent, the call sends no further message, and as a rule receives none. */
     private static final int UNSENT_BYTES_MAX = 32 * 1024;
 
     /** Shorter messages are copied, so that they do not keep a long shared buffer alive while they wait. */
@@ -27,7 +28,7 @@ final class GrpcCall<Q, R> implements Answer<R> {
     private static final Status INCOMPLETE = Status.INTERNAL.withDescription("grpc: the stream ended within a message");
     private static final Status FAILED =
             Status.INTERNAL.withDescription("stele: internal error while handling the request; see the server log");
-    private static final Status LATE = Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
+    static final Status LATE = Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
 
     private final GrpcConnection connection;
     private final Http2Stream stream;
@@ -66,7 +67,7 @@ final class GrpcCall<Q, R> implements Answer<R> {
         caller = GrpcHeaders.caller(connection.channel(), headers);
         room = connection.budgets().unread().open();
         isGzip = GrpcHeaders.GZIP.contentEquals(headers.get(GrpcHeaders.ENCODING));
-        startedNs = route.counts().onStarted();
+        startedNs = route.counts().onStarted(headers.get(GrpcHeaders.CLIENT_VERSION));
     }
 
     // ---- from the client
@@ -166,7 +167,7 @@ final class GrpcCall<Q, R> implements Answer<R> {
     }
 
     private boolean takesMore() {
-        return isReady() && requests.takesMore();
+        return !isOver && requests.takesMore(isReady());
     }
 
     private RequestBuffer newBuffer(ByteBuf bytes) {
@@ -202,6 +203,13 @@ final class GrpcCall<Q, R> implements Answer<R> {
 
     void onDeadline() {
         abort(LATE);
+        if (unsentBytes > 0) { // the trailers would wait behind data that the client does not read
+            connection.reset(stream, Http2Error.CANCEL);
+        }
+    }
+
+    boolean hasResponded() {
+        return hasSentHeaders;
     }
 
     /** The client has reset the stream or disconnected, unless the call is over already. */
@@ -261,7 +269,7 @@ final class GrpcCall<Q, R> implements Answer<R> {
         }
         int length = bytes.readableBytes();
         unsentBytes += length;
-        connection.writeData(stream, bytes).addListener(written -> {
+        connection.writeData(stream, bytes, false).addListener(written -> {
             boolean wasReady = isReady();
             unsentBytes -= length;
             if (written.isSuccess() && !wasReady && isReady()) {
@@ -292,6 +300,7 @@ final class GrpcCall<Q, R> implements Answer<R> {
             return;
         }
         countSent(length);
+        hasSentHeaders = true;
         finish(Status.Code.OK);
         connection.batch(stream, message, length);
     }
@@ -312,6 +321,7 @@ final class GrpcCall<Q, R> implements Answer<R> {
             Http2Headers last = hasSentHeaders
                     ? GrpcHeaders.trailers(status)
                     : GrpcHeaders.trailersOnly(HttpResponseStatus.OK, status);
+            hasSentHeaders = true;
             connection.writeHeaders(stream, last, true).addListener(written -> room.end());
             if (isPaused) { // the client may still be sending
                 connection.channel().eventLoop().execute(() -> connection.returnWindow(stream, takeWindow()));

@@ -49,6 +49,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
     GrpcConnection(
             GrpcServer server,
             GrpcServer.Budgets budgets,
+            GrpcServer.Services services,
             Http2ConnectionDecoder decoder,
             Http2ConnectionEncoder encoder,
             Http2Settings settings) {
@@ -57,7 +58,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
         this.budgets = budgets;
         batch = new ResponseBatch(encoder);
         keepalive = new Keepalive(server.settings(), System.nanoTime());
-        streams = new OpenStreams(this, server.routes());
+        streams = new OpenStreams(this, server.routes(), services);
         decoder.frameListener(streams);
         connection().addListener(streams);
     }
@@ -78,7 +79,12 @@ final class GrpcConnection extends Http2ConnectionHandler {
     @Override
     public void channelReadComplete(ChannelHandlerContext ignored) throws Exception {
         keepalive.onRead(System.nanoTime());
-        super.channelReadComplete(context);
+        if (budgets.partial().isBusy()) {
+            discardSomeReadBytes();
+            flush(context); // Netty's handler would ask for more although auto-read is off
+        } else {
+            super.channelReadComplete(context);
+        }
     }
 
     @Override
@@ -111,18 +117,35 @@ final class GrpcConnection extends Http2ConnectionHandler {
     ChannelFuture writeHeaders(Http2Stream stream, Http2Headers headers, boolean isLast) {
         flushLater();
         keepalive.onResponse();
-        return encoder().writeHeaders(context, stream.id(), headers, 0, isLast, context.newPromise());
+        return encoder().writeHeaders(context, stream.id(), headers, 0, isLast, promise(stream, isLast));
     }
 
-    ChannelFuture writeData(Http2Stream stream, ByteBuf bytes) {
+    ChannelFuture writeData(Http2Stream stream, ByteBuf bytes, boolean isLast) {
         flushLater();
         unsentFrameCount++;
         return encoder()
-                .writeData(context, stream.id(), bytes, 0, false, context.newPromise())
+                .writeData(context, stream.id(), bytes, 0, isLast, promise(stream, isLast))
                 .addListener(written -> {
                     unsentFrameCount--;
                     keepalive.onResponse();
                 });
+    }
+
+    /** A response that ends before its request is followed by RST_STREAM, which frees the stream (RFC 9113, 8.1). */
+    private ChannelPromise promise(Http2Stream stream, boolean isLast) {
+        ChannelPromise promise = context.newPromise();
+        if (isLast && stream.state().remoteSideOpen()) {
+            promise.addListener(written -> context.executor().execute(() -> reset(stream, Http2Error.NO_ERROR)));
+        }
+        return promise;
+    }
+
+    /** Does nothing if the stream is closed. */
+    void reset(Http2Stream stream, Http2Error error) {
+        if (stream.state() != Http2Stream.State.CLOSED) {
+            encoder().writeRstStream(context, stream.id(), error.code(), context.newPromise());
+            flushLater();
+        }
     }
 
     boolean canBatch(Http2Stream stream, int messageLength) {
@@ -275,7 +298,32 @@ final class GrpcConnection extends Http2ConnectionHandler {
         if (call != null) {
             call.cancel();
         }
+        if (!isOutbound) {
+            registerRefused(error.streamId());
+        }
         super.onStreamError(context, isOutbound, cause, error);
+    }
+
+    /**
+     * Netty does not record a stream whose headers it refuses, and would take the DATA frames that are already on their
+     * way for a connection error.
+     */
+    private void registerRefused(int streamId) {
+        var remote = connection().remote();
+        if (!remote.isValidStreamId(streamId)
+                || connection().streamMayHaveExisted(streamId)
+                || connection().goAwaySent()) {
+            return;
+        }
+        int streamsMax = remote.maxActiveStreams();
+        remote.maxActiveStreams(Integer.MAX_VALUE);
+        try {
+            remote.createStream(streamId, false);
+        } catch (Http2Exception e) {
+            fail(e);
+        } finally {
+            remote.maxActiveStreams(streamsMax);
+        }
     }
 
     @Override

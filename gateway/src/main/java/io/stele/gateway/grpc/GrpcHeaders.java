@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 /** The HTTP/2 headers and trailers that gRPC defines. */
 final class GrpcHeaders {
     static final AsciiString ENCODING = AsciiString.cached("grpc-encoding");
+    static final AsciiString CLIENT_VERSION = AsciiString.cached("client-api-version");
     static final AsciiString GZIP = AsciiString.cached("gzip");
 
     private static final AsciiString IDENTITY = AsciiString.cached("identity");

@@ -22,10 +22,12 @@ import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadAnswers;
 import io.stele.transport.client.FaceSettings;
+import java.util.function.Consumer;
 
 /**
  * Serves the method table over gRPC. Netty's HTTP/2 codec does framing, HPACK, stream states, flow control and flood
- * limits; this package adds gRPC's messages, status, deadlines and keepalive.
+ * limits; this package adds gRPC's messages, status, deadlines and keepalive, and hands other streams to
+ * the HTTP handlers.
  */
 public final class GrpcServer implements AutoCloseable {
     /** Of each stream and of the connection. It is fixed, because growing it costs a ping per batch of data. */
@@ -34,15 +36,20 @@ public final class GrpcServer implements AutoCloseable {
     private static final int METADATA_BYTES_MAX = 16 * 1024;
     private static final int STREAM_TURN_BYTES = 16 * 1024;
 
-    /** Ordinary clients reset streams too: after a timeout, and in Go after each single lease renewal. */
-    private static final int RESETS_MAX = 10_000;
-
-    private static final int RESETS_WINDOW_SECONDS = 10;
     private static final long CLOSE_TIMEOUT_MS = 500;
 
     /** One connection's accounts in the memory budgets of its thread. */
     public record Budgets(
             PartialRequests partial, UnreadAnswers unread, HeaderBudget.Account headers, CallerGate gate) {}
+
+    /**
+     * What a connection's port serves.
+     *
+     * @param http adds the HTTP handlers to the channel of a stream that is not gRPC; null if there are none
+     */
+    public record Services(boolean grpc, Consumer<Channel> http) {
+        public static final Services GRPC_ONLY = new Services(true, null);
+    }
 
     private final FaceSettings settings;
     private final Routes routes;
@@ -59,9 +66,14 @@ public final class GrpcServer implements AutoCloseable {
         connections = new DefaultChannelGroup(notifier, true);
     }
 
-    /** Takes over a connection that is not being read, on its thread. {@code received} was read from it before. */
+    /** Serves only gRPC. */
     public void serve(Channel channel, Budgets budgets, ByteBuf received) {
-        channel.pipeline().addLast(budgets.unread(), new Builder(budgets).newConnection());
+        serve(channel, budgets, Services.GRPC_ONLY, received);
+    }
+
+    /** Takes over a connection that is not being read, on its thread. {@code received} was read from it before. */
+    public void serve(Channel channel, Budgets budgets, Services services, ByteBuf received) {
+        channel.pipeline().addLast(budgets.unread(), new Builder(budgets, services).newConnection());
         connections.add(channel);
         channel.config().setAutoRead(true);
         channel.pipeline().fireChannelRead(received).fireChannelReadComplete();
@@ -97,8 +109,10 @@ public final class GrpcServer implements AutoCloseable {
 
     private final class Builder extends AbstractHttp2ConnectionHandlerBuilder<GrpcConnection, Builder> {
         private final Budgets budgets;
+        private final Services services;
 
-        Builder(Budgets budgets) {
+        Builder(Budgets budgets, Services services) {
+            this.services = services;
             this.budgets = budgets;
         }
 
@@ -116,15 +130,15 @@ public final class GrpcServer implements AutoCloseable {
                             .initialWindowSize(FLOW_CONTROL_WINDOW)
                             .maxConcurrentStreams(settings.streamsMax())
                             .maxHeaderListSize(METADATA_BYTES_MAX))
-                    .decoderEnforceMaxRstFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS)
-                    .encoderEnforceMaxRstFramesPerWindow(RESETS_MAX, RESETS_WINDOW_SECONDS)
+                    .decoderEnforceMaxRstFramesPerWindow(0, 0) // OpenStreams slows such a client down instead
+                    .encoderEnforceMaxRstFramesPerWindow(0, 0)
                     .build();
         }
 
         @Override
         protected GrpcConnection build(
                 Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings initialSettings) {
-            return new GrpcConnection(GrpcServer.this, budgets, decoder, encoder, initialSettings);
+            return new GrpcConnection(GrpcServer.this, budgets, services, decoder, encoder, initialSettings);
         }
     }
 }

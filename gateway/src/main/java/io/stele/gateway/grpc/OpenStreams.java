@@ -6,12 +6,15 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2EventAdapter;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.codec.http2.HttpConversionUtil;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,9 +34,13 @@ final class OpenStreams extends Http2EventAdapter {
     /** Clients enforce their deadlines exactly. The server only frees what a silent client has left behind. */
     private static final long DEADLINE_CHECK_MS = 500;
 
-    /** One stream. Its call is null if the request was refused. */
+    /** Streams that a client may abandon unanswered in one second. Then it is not read for the rest of that second. */
+    private static final int ABANDONED_MAX = 2000;
+
+    /** One stream. It has a gRPC call or is plain HTTP, or neither if the request was refused. */
     private static final class Entry {
         GrpcCall<?, ?> call;
+        HttpStream http;
         long heapBytes;
         long openedNs;
         long timeoutNs = GrpcHeaders.NO_TIMEOUT;
@@ -42,9 +49,12 @@ final class OpenStreams extends Http2EventAdapter {
     private final GrpcConnection connection;
     private final Routes routes;
     private final Http2Connection.PropertyKey key;
+    private final GrpcServer.Services services;
     private boolean isCheckingDeadlines;
+    private int abandonedCount;
 
-    OpenStreams(GrpcConnection connection, Routes routes) {
+    OpenStreams(GrpcConnection connection, Routes routes, GrpcServer.Services services) {
+        this.services = services;
         this.connection = connection;
         this.routes = routes;
         key = connection.connection().newKey();
@@ -59,7 +69,8 @@ final class OpenStreams extends Http2EventAdapter {
             short weight,
             boolean isExclusive,
             int padding,
-            boolean isLast) {
+            boolean isLast)
+            throws Http2Exception {
         Http2Stream stream = connection.connection().stream(streamId);
         if (stream.getProperty(key) == null) {
             open(stream, headers);
@@ -69,7 +80,7 @@ final class OpenStreams extends Http2EventAdapter {
         }
     }
 
-    private void open(Http2Stream stream, Http2Headers headers) {
+    private void open(Http2Stream stream, Http2Headers headers) throws Http2Exception {
         Entry entry = new Entry();
         stream.setProperty(key, entry);
         entry.heapBytes = CALL_BYTES;
@@ -79,7 +90,15 @@ final class OpenStreams extends Http2EventAdapter {
                             * ((long) header.getKey().length()
                                     + header.getValue().length());
         }
+        boolean isHttp = services.http() != null
+                && !(services.grpc() && GrpcHeaders.isGrpc(headers.get(HttpHeaderNames.CONTENT_TYPE)));
+        entry.heapBytes += isHttp ? HttpStream.HEAP_BYTES : 0;
         connection.budgets().headers().hold(entry.heapBytes);
+        if (isHttp) {
+            entry.http = new HttpStream(connection, stream, httpRequest(stream, headers));
+            entry.http.start(services.http());
+            return;
+        }
         Routes.Route<?, ?> route = headers.path() == null ? null : routes.find(headers.path());
         long timeoutNs = GrpcHeaders.timeoutNs(headers);
         Http2Headers refusal = refusal(headers, route, timeoutNs);
@@ -94,6 +113,17 @@ final class OpenStreams extends Http2EventAdapter {
         }
         entry.call = new GrpcCall<>(connection, stream, route, headers);
         entry.call.start();
+    }
+
+    private static HttpRequest httpRequest(Http2Stream stream, Http2Headers headers) throws Http2Exception {
+        if (headers.method() == null || headers.path() == null) {
+            throw Http2Exception.streamError(stream.id(), Http2Error.PROTOCOL_ERROR, "no :method or :path");
+        }
+        try {
+            return HttpConversionUtil.toHttpRequest(stream.id(), headers, true);
+        } catch (IllegalArgumentException e) {
+            throw Http2Exception.streamError(stream.id(), Http2Error.PROTOCOL_ERROR, e, "malformed request");
+        }
     }
 
     /** The response to a request that cannot start a call, or null. */
@@ -113,6 +143,9 @@ final class OpenStreams extends Http2EventAdapter {
             return GrpcHeaders.trailersOnly(
                     HttpResponseStatus.BAD_REQUEST, Status.INTERNAL.withDescription("malformed grpc-timeout"));
         }
+        if (timeoutNs == 0) {
+            return GrpcHeaders.trailersOnly(HttpResponseStatus.OK, GrpcCall.LATE);
+        }
         if (route == null) {
             return GrpcHeaders.trailersOnly(HttpResponseStatus.OK, routes.unknown(String.valueOf(headers.path())));
         }
@@ -128,8 +161,15 @@ final class OpenStreams extends Http2EventAdapter {
 
     @Override
     public int onDataRead(ChannelHandlerContext context, int streamId, ByteBuf data, int padding, boolean isLast) {
-        GrpcCall<?, ?> call = call(streamId);
-        return call == null ? data.readableBytes() + padding : call.onData(data, padding, isLast);
+        Entry entry = entry(streamId);
+        if (entry != null && entry.call != null) {
+            return entry.call.onData(data, padding, isLast);
+        }
+        int length = data.readableBytes() + padding;
+        if (entry != null && entry.http != null) {
+            entry.http.onData(data, isLast);
+        }
+        return length;
     }
 
     @Override
@@ -148,16 +188,41 @@ final class OpenStreams extends Http2EventAdapter {
         if (entry != null) {
             connection.budgets().headers().release(entry.heapBytes);
             if (entry.call != null) {
+                countIfAbandoned(entry.call.hasResponded());
                 entry.call.onClosed();
+            } else if (entry.http != null) {
+                countIfAbandoned(entry.http.hasResponded());
+                entry.http.onClosed();
             }
         }
     }
 
+    /** Resetting streams at once would start work faster than the stream limit allows (CVE-2023-44487). */
+    private void countIfAbandoned(boolean hasResponded) {
+        if (hasResponded || !connection.channel().isActive()) {
+            return;
+        }
+        if (++abandonedCount == 1) {
+            connection.channel().eventLoop().schedule(this::forgetAbandoned, 1, TimeUnit.SECONDS);
+        } else if (abandonedCount == ABANDONED_MAX) {
+            connection.budgets().partial().busy();
+        }
+    }
+
+    private void forgetAbandoned() {
+        abandonedCount = 0;
+        connection.budgets().partial().idle();
+    }
+
     /** The call of this stream, or null. */
     GrpcCall<?, ?> call(int streamId) {
-        Http2Stream stream = connection.connection().stream(streamId);
-        Entry entry = stream == null ? null : stream.getProperty(key);
+        Entry entry = entry(streamId);
         return entry == null ? null : entry.call;
+    }
+
+    private Entry entry(int streamId) {
+        Http2Stream stream = connection.connection().stream(streamId);
+        return stream == null ? null : stream.getProperty(key);
     }
 
     private void checkDeadlinesLater() {

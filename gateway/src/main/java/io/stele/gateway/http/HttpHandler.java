@@ -313,6 +313,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
         waiting.forEach(FullHttpRequest::release);
         waiting.clear();
+        room.end();
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.node.NodeCalls;
+import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.gateway.port.UnreadAnswers;
@@ -16,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** HTTP/1.1 on connections that are handed over: the API as JSON, health, versions, metrics. */
+/** HTTP on HTTP/1.1 connections and HTTP/2 streams that are handed over: the API as JSON, health, versions, metrics. */
 public final class HttpServer {
     private static final int LINE_LENGTH_MAX = 4096;
     private static final int HEADERS_LENGTH_MAX = 16 * 1024;
@@ -67,7 +68,6 @@ public final class HttpServer {
 
     private void serve(
             Channel channel, PartialRequests requests, UnreadAnswers unread, ByteBuf received, boolean onlyMetrics) {
-        HttpDoor door = new HttpDoor(access);
         HeaderBudget.Account heap = headerBudget.get().of(channel);
         HeldInput held = new HeldInput(calls.get().gate(requests), requests);
         HttpHandler.Budgets budgets = new HttpHandler.Budgets(requests, unread, heap, held);
@@ -76,14 +76,40 @@ public final class HttpServer {
         channel.pipeline()
                 .addLast(unread)
                 .addLast(new IdleStateHandler(true, 0, 0, IDLE_SECONDS_MAX, TimeUnit.SECONDS))
-                .addLast(headers.beforeCodec(), new HttpServerCodec(DECODING, Integer.MAX_VALUE), headers.afterCodec())
-                .addLast(new OversizedBodies(bodyLengthMax))
-                .addLast(new GatedBodies(held, calls.get()))
-                .addLast(new MeteredAggregator(bodyLengthMax, requests))
-                .addLast(door)
-                .addLast(new HttpHandler(methods, routes, pages, sites, door, budgets, onlyMetrics));
+                .addLast(headers.beforeCodec(), new HttpServerCodec(DECODING, Integer.MAX_VALUE), headers.afterCodec());
+        addHandlers(channel, requests, budgets, onlyMetrics);
         requests.idle();
         channel.pipeline().fireChannelRead(received);
         channel.pipeline().fireChannelReadComplete();
+    }
+
+    /**
+     * Serves one HTTP/2 stream, whose channel carries decoded messages. {@code own}: an account of that channel, so
+     * that one request does not stop the connection from being read. The others are the connection's.
+     */
+    public void serveStream(
+            Channel stream,
+            PartialRequests own,
+            PartialRequests requests,
+            UnreadAnswers unread,
+            CallerGate gate,
+            boolean onlyMetrics) {
+        HeaderBudget.Account heap = headerBudget.get().of(stream.parent());
+        addHandlers(
+                stream,
+                requests,
+                new HttpHandler.Budgets(own, unread, heap, new HeldInput(gate, requests)),
+                onlyMetrics);
+    }
+
+    private void addHandlers(
+            Channel channel, PartialRequests bodies, HttpHandler.Budgets budgets, boolean onlyMetrics) {
+        HttpDoor door = new HttpDoor(access);
+        channel.pipeline()
+                .addLast(new OversizedBodies(bodyLengthMax))
+                .addLast(new GatedBodies(budgets.held(), calls.get()))
+                .addLast(new MeteredAggregator(bodyLengthMax, bodies))
+                .addLast(door)
+                .addLast(new HttpHandler(methods, routes, pages, sites, door, budgets, onlyMetrics));
     }
 }

@@ -31,7 +31,7 @@ final class JsonCall {
         this.headers = headers;
         this.counts = counts;
         caller = Callers.withoutCertificate(channel, credentials(headers));
-        startedNs = counts.onStarted();
+        startedNs = counts.onStarted(metadata("client-api-version"));
     }
 
     /** Empty if there are none. */

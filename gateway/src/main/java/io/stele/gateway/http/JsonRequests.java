@@ -27,7 +27,7 @@ final class JsonRequests<Q> {
             return; // one that was answered at once
         }
         isGoingOn = true;
-        while (!messages.isEmpty() && !answer.isOver() && answer.isReady() && requests.takesMore()) {
+        while (!messages.isEmpty() && !answer.isOver() && requests.takesMore(answer.isReady())) {
             requests.onRequest(messages.remove());
         }
         isGoingOn = false;

@@ -36,6 +36,13 @@ final class MeteredAggregator extends HttpObjectAggregator {
         super.handleOversizedMessage(context, oversized);
     }
 
+    /** An HTTP/2 connection outlives its streams. */
+    @Override
+    public void channelInactive(ChannelHandlerContext context) throws Exception {
+        release();
+        super.channelInactive(context);
+    }
+
     private void release() {
         requests.release(held);
         held = 0;

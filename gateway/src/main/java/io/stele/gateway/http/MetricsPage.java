@@ -3,6 +3,7 @@ package io.stele.gateway.http;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.stele.gateway.call.CallCounts;
+import io.stele.gateway.call.ClientVersions;
 import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.call.Traffic;
 import io.stele.gateway.node.NodeCalls;
@@ -29,6 +30,7 @@ final class MetricsPage {
     private final String version;
     private final List<CertificateExpiry> certificates;
     private final List<CallCounts> calls;
+    private final ClientVersions versions;
     private final Traffic traffic;
     private final HealthCounts health;
     private final MetricsWriter out = new MetricsWriter();
@@ -37,7 +39,8 @@ final class MetricsPage {
         this.node = node;
         version = context.serverVersion();
         certificates = context.certificates().get();
-        calls = methods.counts().stream().filter(counts -> counts.started() > 0).toList();
+        calls = List.copyOf(methods.counts());
+        versions = methods.versions();
         traffic = methods.traffic();
         this.health = health;
     }
@@ -95,18 +98,15 @@ final class MetricsPage {
     }
 
     private void requests() {
-        long unary = 0;
-        long stream = 0;
-        for (CallCounts counts : calls) {
-            if (counts.type().equals("unary")) {
-                unary += counts.started();
-            } else {
-                stream += counts.started();
-            }
-        }
         out.family("etcd_server_client_requests_total", "Requests to the etcd v3 API.", MetricType.COUNTER);
-        out.label("type", "unary").label("client_api_version", "unknown").value(unary);
-        out.label("type", "stream").label("client_api_version", "unknown").value(stream);
+        versions.all().forEach((name, counts) -> {
+            out.label("type", "unary")
+                    .label("client_api_version", name)
+                    .value(counts.unary().sum());
+            out.label("type", "stream")
+                    .label("client_api_version", name)
+                    .value(counts.stream().sum());
+        });
     }
 
     private void calls(String name, String help, ToLongFunction<CallCounts> count) {
@@ -120,18 +120,16 @@ final class MetricsPage {
         out.family("grpc_server_handled_total", "Requests completed, by status code.", MetricType.COUNTER);
         for (CallCounts counts : calls) {
             for (Status.Code code : Status.Code.values()) {
-                long count = counts.handled(code);
-                if (count > 0) {
-                    out.label("grpc_code", GrpcCodes.label(code.value()));
-                    labels(counts).value(count);
-                }
+                out.label("grpc_code", GrpcCodes.label(code.value()));
+                labels(counts).value(counts.handled(code)); // also at 0, so that rate() sees the first failure
             }
         }
     }
 
     private void durations() {
-        List<CallCounts> measured =
-                calls.stream().filter(counts -> counts.durations() != null).toList();
+        List<CallCounts> measured = calls.stream()
+                .filter(counts -> counts.durations() != null && counts.started() > 0)
+                .toList();
         if (!measured.isEmpty()) {
             out.family("grpc_server_handling_seconds", "Request latency.", MetricType.HISTOGRAM);
             measured.forEach(counts -> labels(counts).histogram(counts.durations()));

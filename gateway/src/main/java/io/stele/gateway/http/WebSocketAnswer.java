@@ -55,7 +55,7 @@ final class WebSocketAnswer<Q, R> extends SimpleChannelInboundHandler<WebSocketF
 
     /** Who does not read what he is answered is not read either. */
     private void readOn() {
-        if (channel.isWritable() && requests.takesMore()) {
+        if (requests.takesMore(channel.isWritable())) {
             reading.idle();
         } else {
             reading.busy();

@@ -57,6 +57,10 @@ public final class PartialRequests {
         read();
     }
 
+    public boolean isBusy() {
+        return isBusy;
+    }
+
     public void idle() {
         isBusy = false;
         read();

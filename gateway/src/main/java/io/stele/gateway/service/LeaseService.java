@@ -92,8 +92,8 @@ public final class LeaseService {
         }
 
         @Override
-        public boolean takesMore() {
-            return openCount < RENEWALS_MAX;
+        public boolean takesMore(boolean isCallerReady) {
+            return isCallerReady && openCount < RENEWALS_MAX;
         }
 
         @Override

@@ -70,6 +70,8 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     /** One watch of the stream. */
     private static final class Watch {
         final boolean fragment;
+        /** The store's revision at its creation. As in etcd, responses from history have that in their header. */
+        long createdRevision;
         /** Pieces of a revision that is not whole yet; else null. */
         ArrayDeque<WireMessage> pending;
 
@@ -114,6 +116,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
 
     @Override
     public void onRequest(WatchRequest request) {
+        flow.onRequest();
         switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> create(request.getCreateRequest());
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
@@ -126,8 +129,8 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     }
 
     @Override
-    public boolean takesMore() {
-        return flow.isAllSent() && creatingCount < CREATING_MAX;
+    public boolean takesMore(boolean isCallerReady) {
+        return flow.takesRequest() && creatingCount < CREATING_MAX;
     }
 
     /** Watches go on when the caller has nothing more to ask for. */
@@ -214,6 +217,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         watches.put(created.watchId(), watch);
         hasHadWatch = true;
+        watch.createdRevision = created.revision();
         send(response(created.revision(), created.raftTerm(), created.watchId()).setCreated(true));
     }
 
@@ -372,8 +376,9 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     }
 
     private void sendEvents(long watchId, WireMessage events, long revision, long raftTerm, boolean isFragment) {
-        WatchResponse start =
-                response(revision, raftTerm, watchId).setFragment(isFragment).build();
+        WatchResponse start = response(Math.max(revision, watches.get(watchId).createdRevision), raftTerm, watchId)
+                .setFragment(isFragment)
+                .build();
         flow.send(WireMessage.of(start).append(events));
     }
 

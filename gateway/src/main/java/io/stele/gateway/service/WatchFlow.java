@@ -17,6 +17,9 @@ import java.util.concurrent.TimeUnit;
  * when the first was taken, as if it had only begun.
  */
 final class WatchFlow implements AssemblyBudget.Assembly {
+    /** Requests that a caller may send while it is behind, beyond one for each response that it takes. */
+    private static final int REQUESTS_AHEAD_MAX = 256;
+
     private final NodeCalls node;
     private final Answer<WireMessage> answer;
     private final NodeConnection lane;
@@ -27,6 +30,7 @@ final class WatchFlow implements AssemblyBudget.Assembly {
     private AssemblyBudget.Share share;
 
     private long keptBytes;
+    private int requestsAhead;
     private boolean isHeldBack;
     /** While the caller is to take what the share is for; else null. */
     private ScheduledFuture<?> stalling;
@@ -41,13 +45,27 @@ final class WatchFlow implements AssemblyBudget.Assembly {
         return unsent.isEmpty();
     }
 
+    /** A caller that is behind can still cancel and create watches, but cannot pile up responses by asking. */
+    boolean takesRequest() {
+        return isTaken() || requestsAhead < REQUESTS_AHEAD_MAX;
+    }
+
+    void onRequest() {
+        requestsAhead += isTaken() ? 0 : 1;
+    }
+
+    private void hand(WireMessage message) {
+        requestsAhead = Math.max(0, requestsAhead - 1);
+        answer.send(message);
+    }
+
     private boolean isTaken() {
         return unsent.isEmpty() && answer.isReady();
     }
 
     void send(WireMessage message) {
         if (answer.isOver() || isTaken()) {
-            answer.send(message);
+            hand(message);
         } else {
             unsent.add(message);
             lane.pause();
@@ -57,7 +75,7 @@ final class WatchFlow implements AssemblyBudget.Assembly {
     /** The caller is ready for more. */
     void goOn(long pendingBytes) {
         while (!unsent.isEmpty() && answer.isReady()) {
-            answer.send(unsent.poll());
+            hand(unsent.poll());
         }
         settle(pendingBytes);
     }

@@ -82,7 +82,9 @@ public final class EventsWriter {
                     previous.version(),
                     previous.lease());
         }
-        write(deleted ? TYPE_DELETE : 0, hasPrevious, transition);
+        // As in etcd, a put that creates its key has no prev_kv, even if the same transaction deleted the key before.
+        boolean isCreation = !deleted && event.createRevision() == event.modRevision();
+        write(deleted ? TYPE_DELETE : 0, hasPrevious && !isCreation, transition);
     }
 
     private void write(int type, boolean hasPrevious, int transition) {

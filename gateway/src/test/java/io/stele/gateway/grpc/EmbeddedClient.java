@@ -44,6 +44,8 @@ final class EmbeddedClient extends Http2FrameAdapter implements AutoCloseable {
         final ByteArrayOutputStream data = new ByteArrayOutputStream();
         long returnedWindow;
         boolean hasEnded;
+        /** The error code of the first RST_STREAM; -1 without one. */
+        long resetCode = -1;
 
         String status() {
             return headers.get("grpc-status") + " " + headers.get("grpc-message", "");
@@ -192,6 +194,13 @@ final class EmbeddedClient extends Http2FrameAdapter implements AutoCloseable {
     @Override
     public void onWindowUpdateRead(ChannelHandlerContext context, int streamId, int increment) {
         response(streamId).returnedWindow += increment;
+    }
+
+    @Override
+    public void onRstStreamRead(ChannelHandlerContext context, int streamId, long errorCode) {
+        if (response(streamId).resetCode < 0) {
+            response(streamId).resetCode = errorCode;
+        }
     }
 
     @Override

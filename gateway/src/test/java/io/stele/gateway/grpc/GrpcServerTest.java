@@ -13,6 +13,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.stele.gateway.call.Answer;
@@ -254,7 +255,7 @@ class GrpcServerTest {
     void shouldCancelACallOnResetDeadlineAndDisconnect() {
         client.reset(client.open(headers(STREAM)));
         assertEquals(1, cancelCount);
-        Response late = client.call(headers(UNARY).set("grpc-timeout", "0n"), framed(message(1)));
+        Response late = client.call(headers(UNARY).set("grpc-timeout", "1n"), framed(message(1)));
         Response patient = client.call(headers(UNARY).set("grpc-timeout", "99999999H"), framed(message(1)));
         client.server.advanceTimeBy(1, TimeUnit.SECONDS);
         client.exchange();
@@ -264,6 +265,49 @@ class GrpcServerTest {
         client.close();
         assertEquals(3, cancelCount);
         assertTrue(answers.stream().allMatch(Answer::isOver));
+    }
+
+    @Test
+    void shouldResetAStreamOnlyIfItsCallEndsBeforeItsRequest() {
+        int early = client.open(headers("/test.Echo/None"));
+        client.exchange();
+        assertTrue(client.response(early).hasEnded);
+        assertEquals(0, client.response(early).resetCode);
+        Response whole = client.call(headers(UNARY), framed(message(1)));
+        answers.get(0).fail(Status.NOT_FOUND);
+        client.exchange();
+        assertEquals(-1, whole.resetCode);
+    }
+
+    @Test
+    void shouldRefuseOneMalformedStreamAndKeepTheOthers() {
+        int open = client.open(headers(STREAM));
+        Http2Headers malformed =
+                new DefaultHttp2Headers(false).add(headers(UNARY)).add("connection", "close");
+        assertEquals(1, client.call(malformed, framed(message(1))).resetCode);
+        client.send(open, framed(message(2)), false);
+        assertEquals(List.of(message(2)), requests);
+        assertEquals(List.of(), client.goAways);
+    }
+
+    /** CVE-2023-44487. */
+    @Test
+    void shouldSlowDownAClientThatAbandonsCallsAndKeepItsConnection() {
+        client.server.freezeTime();
+        for (int i = 0; i < 2000; i++) {
+            client.reset(client.open(headers(STREAM)));
+        }
+        assertFalse(client.server.config().isAutoRead());
+        client.server.advanceTimeBy(1, TimeUnit.SECONDS);
+        client.exchange();
+        assertTrue(client.server.config().isAutoRead() && client.server.isActive());
+    }
+
+    @Test
+    void shouldNotStartACallWhoseDeadlineHasPassed() {
+        Response late = client.call(headers(UNARY).set("grpc-timeout", "0n"), framed(message(1)));
+        assertEquals("4 context deadline exceeded", late.status());
+        assertTrue(answers.isEmpty());
     }
 
     @Test
@@ -336,8 +380,8 @@ class GrpcServerTest {
             }
 
             @Override
-            public boolean takesMore() {
-                return takesMore;
+            public boolean takesMore(boolean isCallerReady) {
+                return isCallerReady && takesMore;
             }
         };
     }

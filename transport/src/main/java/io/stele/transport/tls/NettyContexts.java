@@ -53,7 +53,7 @@ final class NettyContexts {
         return isNative;
     }
 
-    /** Prefers HTTP/1.1, which curl and browsers offer beside HTTP/2: the gateway serves only gRPC over HTTP/2. */
+    /** Prefers HTTP/2: a reverse proxy offers both protocols, and can carry gRPC only over that. */
     synchronized SslContext server() {
         if (server == null) {
             server = buildServer(isNative);
@@ -89,7 +89,7 @@ final class NettyContexts {
         return build(
                 SslContextBuilder.forServer(keys(serverIdentity, useNative))
                         .clientAuth(settings.requiresClientCertificate() ? ClientAuth.REQUIRE : ClientAuth.NONE)
-                        .applicationProtocolConfig(alpn("http/1.1", "h2")),
+                        .applicationProtocolConfig(alpn("h2", "http/1.1")),
                 useNative);
     }
 
