@@ -11,11 +11,13 @@ import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
+import io.stele.gateway.etcdserverpb.ClusterGrpc;
 import io.stele.gateway.etcdserverpb.Compare;
 import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
 import io.stele.gateway.etcdserverpb.HashKVRequest;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.MaintenanceGrpc;
+import io.stele.gateway.etcdserverpb.MemberListRequest;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RequestOp;
@@ -40,10 +42,15 @@ class EtcdDetailsTest {
     private static TestNode node;
     private static KVGrpc.KVBlockingStub kv;
     private static int emptyHash;
+    private static int firstClientUrlCount;
 
     @BeforeAll
     static void start(@TempDir Path directory) {
         node = new TestNode(directory, "--max-request-bytes=" + LIMIT);
+        firstClientUrlCount = ClusterGrpc.newBlockingStub(node.channel())
+                .memberList(MemberListRequest.getDefaultInstance())
+                .getMembers(0)
+                .getClientURLsCount();
         kv = KVGrpc.newBlockingStub(node.channel());
         emptyHash = MaintenanceGrpc.newBlockingStub(node.channel())
                 .hashKV(HashKVRequest.getDefaultInstance())
@@ -115,6 +122,11 @@ class EtcdDetailsTest {
                                                         .setKey(bytes("a"))))))
                         .build(),
                 kv::txn);
+    }
+
+    @Test
+    void shouldBeListedAsStartedOnceItIsReady() {
+        assertEquals(1, firstClientUrlCount);
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.stele.server.node.agent.ParkingIdleStrategy;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.watch.WatchLimits;
 import io.stele.storage.file.FileStore;
+import io.stele.storage.file.StorageException;
 import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.NettyClientLink;
 import java.lang.management.ManagementFactory;
@@ -60,6 +61,7 @@ public final class Server implements AutoCloseable {
             + " probably from a copy of the data directory; to add a member, run 'stelectl member add' and"
             + " start it with an empty --data-dir and --initial-cluster-state existing";
     private static final long READY_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long PUBLISH_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long WARM_UP_POLL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final ServerConfig config;
@@ -269,7 +271,10 @@ public final class Server implements AutoCloseable {
             boolean dedicated = config.threadingMode() == ThreadingMode.DEDICATED;
             Node node = openNode(dedicated);
             warmUp = new WarmUp(config, node, warmUpTimeoutNs, link::reopenClientPorts);
-            return new Server(this, node, new NodeThreads(node, idle, dedicated, this::onFailure));
+            return new Server(
+                    this,
+                    node,
+                    new NodeThreads(node, idle, dedicated, (agent, cause) -> onFailure(node, agent, cause)));
         }
 
         private void awaitReady(Server server) {
@@ -285,6 +290,15 @@ public final class Server implements AutoCloseable {
                         : new NoPlaceException(status.duplicate() ? CLONE : REMOVED);
             }
             listeners.awaitReady();
+            awaitPublished(server.node);
+        }
+
+        /** As in etcd, a ready member is listed as started. One that cannot write serves reads all the same. */
+        private void awaitPublished(Node node) {
+            long deadlineNs = System.nanoTime() + PUBLISH_TIMEOUT_NS;
+            while (!node.isPublished() && !failed && System.nanoTime() - deadlineNs < 0) {
+                LockSupport.parkNanos(READY_POLL_NS);
+            }
         }
 
         Server run() {
@@ -308,9 +322,12 @@ public final class Server implements AutoCloseable {
             return server;
         }
 
-        private void onFailure(String agent, Throwable cause) {
+        private void onFailure(Node node, String agent, Throwable cause) {
             failed = true;
-            failStop.stop(agent, cause);
+            boolean isWalDamage = cause instanceof StorageException storage
+                    && storage.kind() == StorageException.Kind.CORRUPT
+                    && node.log().isDamaged();
+            failStop.stop(agent, isWalDamage ? new WalDamageException(cause) : cause);
         }
 
         private static void onSpaceChanged(boolean outOfSpace, long freeBytes) {

@@ -2,6 +2,7 @@ package io.stele.server.cli;
 
 import io.stele.server.NoPlaceException;
 import io.stele.server.Server;
+import io.stele.server.WalDamageException;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.EtcdFlags;
 import io.stele.server.config.FlagDefaults;
@@ -365,7 +366,9 @@ public final class Main implements Callable<Integer> {
         if (isOutOfResources(cause)) {
             return OUT_OF_RESOURCES;
         }
-        return cause instanceof WentBackException ? FAILED : FailStop.STORAGE_FAILURE;
+        return cause instanceof WentBackException || cause instanceof WalDamageException
+                ? FAILED
+                : FailStop.STORAGE_FAILURE;
     }
 
     /** Rule R2: after a failed force nothing may run that could acknowledge, write or tidy up. */

@@ -185,6 +185,11 @@ public final class Node implements AutoCloseable {
         return nodeAgent.status();
     }
 
+    /** Whether the member list has had this member's name and client URLs since its start; any thread. */
+    public boolean isPublished() {
+        return nodeAgent.isPublished();
+    }
+
     /** The other members, as of the applied state; any thread. */
     public List<MemberRecord> others() {
         return peers.others();

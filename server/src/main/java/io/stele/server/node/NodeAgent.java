@@ -60,6 +60,7 @@ public final class NodeAgent implements Agent {
     private final ProvisionalPeers provisionalPeers;
     private final IncarnationHandshake handshake;
     private final CorruptionCheck corruptionCheck;
+    private final NodeConfig config;
     private final StateRecovery recovery;
     private final LeaderHealth health;
     private final LeadershipTransfer transfer;
@@ -75,9 +76,10 @@ public final class NodeAgent implements Agent {
     private long lastCycleNs;
     private boolean areTimersDue;
     private volatile NodeStatus status = new NodeStatus(false, 0, 0, false, false, false, false);
+    private volatile boolean isPublished;
 
     NodeAgent(Owners owners, Superblock superblock, SnapshotReceiver receiver, NanoClock cpuClock) {
-        NodeConfig config = owners.config();
+        config = owners.config();
         time = owners.time();
         tickNs = config.tickNs();
         log = owners.log();
@@ -177,6 +179,8 @@ public final class NodeAgent implements Agent {
         peers.flush();
         if (!status.ready() || !state.serves()) {
             publishStatus(nowNs);
+        } else if (!isPublished) {
+            isPublished = config.isListedIn(state.machine().members());
         }
         return workCount;
     }
@@ -283,6 +287,10 @@ public final class NodeAgent implements Agent {
                 transfer.leadsOthers(nowNs) || pipeline.hasRequestsOfEarlierTerm(),
                 peers.isLongRemoved(nowNs),
                 traffic.isDuplicate());
+    }
+
+    boolean isPublished() {
+        return isPublished;
     }
 
     void waker(Wakeable value) {

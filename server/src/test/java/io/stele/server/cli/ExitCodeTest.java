@@ -2,6 +2,7 @@ package io.stele.server.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stele.server.WalDamageException;
 import io.stele.server.node.member.WentBackException;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;
@@ -14,6 +15,13 @@ class ExitCodeTest {
     void shouldLetAMemberStartAgainThatWentBackInTime() {
         assertEquals(1, Main.exitCode(new WentBackException("with its machine")));
         assertEquals(70, Main.exitCode(new IllegalStateException("anything else")));
+    }
+
+    @Test
+    void shouldLetAMemberStartAgainToRepairItsWal() {
+        StorageException damage = new StorageException(StorageException.Kind.CORRUPT, "entry 7");
+        assertEquals(1, Main.exitCode(new WalDamageException(damage)));
+        assertEquals(70, Main.exitCode(damage));
     }
 
     @Test

@@ -357,10 +357,11 @@ public final class MemberRequests {
         if (nowNs - nextPublishNs < 0 || raft.leaderId() == 0) {
             return 0;
         }
+        if (state.machine().members().member(raft.memberId()) == null) {
+            return 0; // a joining member has yet to apply its own addition
+        }
         nextPublishNs = nowNs + PUBLISH_INTERVAL_NS;
-        MemberRecord known = state.machine().members().member(raft.memberId());
-        if (known == null
-                || (known.name().equals(config.name()) && known.clientUrls().equals(config.clientUrls()))) {
+        if (config.isListedIn(state.machine().members())) {
             return 0;
         }
         MemberChangeRequestEncoder request = new MemberChangeRequestEncoder();

@@ -4,6 +4,8 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.config.MemberRules;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.machine.RequestLevel;
+import io.stele.server.machine.cluster.MemberTable;
+import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.watch.WatchLimits;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +47,14 @@ public record NodeConfig(
 
     public List<String> clientUrls() {
         return server.advertiseClientUrls().stream().map(ListenUrl::toString).toList();
+    }
+
+    /** Whether the member list has this member with its name and client URLs. */
+    public boolean isListedIn(MemberTable members) {
+        MemberRecord known = members.member(memberId());
+        return known != null
+                && known.name().equals(name())
+                && known.clientUrls().equals(clientUrls());
     }
 
     public MemberRules memberRules() {
