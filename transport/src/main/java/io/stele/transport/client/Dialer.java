@@ -1,6 +1,7 @@
 package io.stele.transport.client;
 
 import io.netty.bootstrap.Bootstrap;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -11,13 +12,17 @@ import io.netty.util.NetUtil;
 import io.netty.util.concurrent.EventExecutor;
 import io.stele.transport.tls.TlsContext;
 import java.io.FileNotFoundException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLEngine;
 
 /** Connects to servers; owns the client's network threads. */
 @SuppressWarnings("FutureReturnValueIgnored") // what became of a task comes as an event
@@ -29,6 +34,29 @@ public final class Dialer implements AutoCloseable {
 
     private final NetworkThreads threads;
     private final DialerContext context;
+
+    /** Creates the TLS handler of each new connection. */
+    public static final class Security {
+        private interface Handlers {
+            SslHandler create(ByteBufAllocator allocator, String host, int port);
+        }
+
+        private final Handlers handlers;
+
+        private Security(Handlers handlers) {
+            this.handlers = handlers;
+        }
+
+        /** Returns null for null. */
+        public static Security of(TlsContext context) {
+            return context == null ? null : new Security(context::newClientHandler);
+        }
+
+        /** Uses the engines, in client mode, that a function creates for a host and port. */
+        public static Security ofEngines(BiFunction<String, Integer, SSLEngine> engines) {
+            return new Security((allocator, host, port) -> new SslHandler(engines.apply(host, port)));
+        }
+    }
 
     public Dialer(DialerContext context) {
         this.context = context;
@@ -46,15 +74,24 @@ public final class Dialer implements AutoCloseable {
 
     /** Likewise, with this TLS context; null for plaintext. */
     public void dial(String host, int port, TlsContext tls, ServerHandler handler) {
-        start(InetSocketAddress.createUnresolved(host, port), host, port, tls, handler);
+        start(InetSocketAddress.createUnresolved(host, port), host, port, Security.of(tls), handler);
     }
 
     /** Likewise, to a Unix domain socket. With TLS, the server's certificate must be valid for localhost. */
     public void dial(Path socket, TlsContext tls, ServerHandler handler) {
-        start(UnixDomainSocketAddress.of(socket), "localhost", 0, tls, handler);
+        start(UnixDomainSocketAddress.of(socket), "localhost", 0, Security.of(tls), handler);
     }
 
-    private void start(SocketAddress target, String host, int port, TlsContext tls, ServerHandler handler) {
+    /** Likewise, with any source of TLS; null for plaintext. A negative port makes the host a socket's path. */
+    public void open(String host, int port, Security tls, ServerHandler handler) {
+        if (port < 0) {
+            start(UnixDomainSocketAddress.of(host), "localhost", 0, tls, handler);
+        } else {
+            start(InetSocketAddress.createUnresolved(host, port), host, port, tls, handler);
+        }
+    }
+
+    private void start(SocketAddress target, String host, int port, Security tls, ServerHandler handler) {
         ServerConnection connection = new ServerConnection(context, handler);
         Bootstrap bootstrap = new Bootstrap()
                 .group(threads.group())
@@ -67,7 +104,7 @@ public final class Dialer implements AutoCloseable {
                     protected void initChannel(Channel channel) {
                         connection.attach(channel, (ReplyWait) threads.strategy(channel.eventLoop()));
                         if (tls != null) {
-                            SslHandler ssl = tls.newClientHandler(channel.alloc(), host, port);
+                            SslHandler ssl = tls.handlers.create(channel.alloc(), host, port);
                             ssl.setHandshakeTimeoutMillis(0); // the reader's deadline covers it
                             channel.pipeline().addLast(ssl);
                         }
@@ -82,14 +119,18 @@ public final class Dialer implements AutoCloseable {
         if (NetUtil.createByteArrayFromIpAddressString(host) != null) {
             connect(bootstrap, connection, new InetSocketAddress(host, port));
         } else {
-            resolve(host, port, bootstrap.disableResolver(), connection);
+            resolve(host, port, bootstrap.disableResolver(), connection, handler);
         }
     }
 
     /** On a thread of its own: a name server that does not answer must not keep replies from being read. */
-    private void resolve(String host, int port, Bootstrap bootstrap, ServerConnection connection) {
+    private void resolve(
+            String host, int port, Bootstrap bootstrap, ServerConnection connection, ServerHandler handler) {
         Runnable lookUp = () -> {
-            InetSocketAddress address = context.resolver.apply(host, port);
+            List<InetAddress> found = context.resolver.apply(host);
+            InetSocketAddress address = found.isEmpty()
+                    ? InetSocketAddress.createUnresolved(host, port)
+                    : new InetSocketAddress(handler.chooseAddress(found), port);
             execute(() -> connect(bootstrap, connection, address));
         };
         Consumer<Throwable> onFailure = e -> execute(() -> connection.failed(host + ":" + port + ": " + e));

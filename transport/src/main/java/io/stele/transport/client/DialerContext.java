@@ -1,9 +1,11 @@
 package io.stele.transport.client;
 
 import io.stele.transport.tls.TlsContext;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** How a client's connections are to be. */
@@ -17,7 +19,7 @@ public final class DialerContext {
     Supplier<String> credentials = () -> "";
     TlsContext tls;
     String clientName = "stele-java";
-    BiFunction<String, Integer, InetSocketAddress> resolver = InetSocketAddress::new;
+    Function<String, List<InetAddress>> resolver = DialerContext::resolve;
     long replyWaitNs = Runtime.getRuntime().availableProcessors() > 1 ? TimeUnit.MICROSECONDS.toNanos(500) : 0;
 
     /** Network threads. */
@@ -71,5 +73,14 @@ public final class DialerContext {
     public DialerContext tls(TlsContext value) {
         tls = value;
         return this;
+    }
+
+    /** All addresses of a name; none if it is unknown. */
+    private static List<InetAddress> resolve(String host) {
+        try {
+            return List.of(InetAddress.getAllByName(host));
+        } catch (UnknownHostException e) {
+            return List.of();
+        }
     }
 }

@@ -1,9 +1,16 @@
 package io.stele.transport.client;
 
+import java.net.InetAddress;
+import java.util.List;
 import org.agrona.DirectBuffer;
 
 /** What happens on a client's connection, told on its network thread. */
 public interface ServerHandler {
+
+    /** Picks the address to connect to among those of a host name. Called on the thread that resolved the name. */
+    default InetAddress chooseAddress(List<InetAddress> addresses) {
+        return addresses.get(0);
+    }
 
     /** The handshake is done: requests may be sent. */
     void onConnected(ServerConnection connection, ServerIdentity server);

@@ -3,7 +3,7 @@ package io.stele.transport.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -41,13 +41,13 @@ class DialerTest {
     void shouldGoOnWhileANameIsLookedUp() throws Exception {
         CountDownLatch answer = new CountDownLatch(1);
         DialerContext context = new DialerContext();
-        context.resolver = (host, port) -> {
+        context.resolver = host -> {
             try {
                 assertTrue(answer.await(30, TimeUnit.SECONDS));
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
-            return InetSocketAddress.createUnresolved(host, port);
+            return List.of();
         };
         try (Dialer dialer = new Dialer(context)) {
             Refused handler = new Refused();
