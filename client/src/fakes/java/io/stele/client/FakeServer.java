@@ -18,6 +18,8 @@ import io.stele.transport.codec.LeaseGrantReplyEncoder;
 import io.stele.transport.codec.LeaseGrantRequestDecoder;
 import io.stele.transport.codec.LeaseKeepAliveReplyEncoder;
 import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
+import io.stele.transport.codec.LeaseTimeToLiveReplyEncoder;
+import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
 import io.stele.transport.codec.MemberListRequestDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.OpenSessionRequestDecoder;
@@ -232,6 +234,10 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
             return;
         }
         long correlationId = ReplySplitter.correlationId(frame, offset);
+        if (RequestFrame.templateId(frame, offset) == LeaseTimeToLiveRequestDecoder.TEMPLATE_ID) {
+            timeToLive(connectionId, correlationId);
+            return;
+        }
         boolean isRefused = isCutOff && RequestFrame.templateId(frame, offset) != MemberListRequestDecoder.TEMPLATE_ID;
         if (isRefused || refusals.get() > 0) {
             refusals.updateAndGet(count -> Math.max(0, count - 1));
@@ -410,6 +416,14 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
         reply.flags().clear();
         reply.leaseId(request.leaseId()).ttl(request.leaseId());
         end = reply.limit();
+    }
+
+    /** Answers the client's check for a restore. Fake members share no revision, so it reports none. */
+    private void timeToLive(long connectionId, long correlationId) {
+        LeaseTimeToLiveReplyEncoder reply = new LeaseTimeToLiveReplyEncoder().wrapAndApplyHeader(buffer, 0, header);
+        buffer.setMemory(MessageHeaderEncoder.ENCODED_LENGTH, LeaseTimeToLiveReplyEncoder.BLOCK_LENGTH, (byte) 0);
+        reply.correlationId(correlationId).ttl(-1);
+        send(connectionId, 0, reply.limit());
     }
 
     private void status(long correlationId) {

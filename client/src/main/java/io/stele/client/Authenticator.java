@@ -124,8 +124,8 @@ final class Authenticator {
         if (cause instanceof SteleException known) {
             return known;
         }
-        SteleException error = new SteleException(
-                ErrorCode.UNAUTHENTICATED, Outcome.NOT_APPLIED, "the token supplier failed: " + cause);
+        SteleException error =
+                new SteleException(ErrorCode.UNAUTHENTICATED, Outcome.NOT_APPLIED, "the login failed: " + cause);
         error.initCause(cause);
         return error;
     }

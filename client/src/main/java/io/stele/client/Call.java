@@ -44,6 +44,12 @@ abstract class Call<T> implements ReplyHandler {
 
     boolean isLogin;
 
+    /** One of the client's own checks, which request listeners do not see. */
+    boolean isProbe;
+
+    /** Selects the connection, so that the requests of one thread keep their order. */
+    final long threadId = Thread.currentThread().getId();
+
     /** Whether a server without label indexes must not get this request. */
     boolean needsIndexes;
 
@@ -173,7 +179,12 @@ abstract class Call<T> implements ReplyHandler {
     @Override
     public final void onFailure(long token, ErrorCode code, Outcome outcome, String text) {
         boolean again = restart() && client.retry(this, code, outcome, text);
-        if (!again) {
+        if (again) {
+            return;
+        }
+        if (client.isClosed() && code == ErrorCode.UNAVAILABLE) {
+            fail(ErrorCode.CANCELLED, outcome, SteleClient.CLOSED);
+        } else {
             fail(code, outcome, text);
         }
     }

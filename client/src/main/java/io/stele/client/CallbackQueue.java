@@ -2,6 +2,7 @@ package io.stele.client;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -77,7 +78,9 @@ final class CallbackQueue {
     private volatile Worker worker;
     private volatile boolean isBusy;
     private volatile boolean isLate;
-    private volatile boolean isBacklogged;
+
+    /** Closed while new requests should wait for the callbacks of earlier ones; otherwise null. */
+    private volatile CountDownLatch backlogGate;
 
     CallbackQueue(Executor threads) {
         this.threads = threads;
@@ -97,8 +100,8 @@ final class CallbackQueue {
         if (!isBusy) {
             isBusy = true;
         }
-        if (queue.size() > BACKLOG_MAX) {
-            isBacklogged = true;
+        if (queue.size() > BACKLOG_MAX && backlogGate == null) {
+            backlogGate = new CountDownLatch(1);
         }
     }
 
@@ -182,7 +185,31 @@ final class CallbackQueue {
 
     /** Whether new requests should wait for the callbacks of earlier ones. */
     boolean isBacklogged() {
-        return isBacklogged;
+        return backlogGate != null;
+    }
+
+    /** Blocks while {@link #isBacklogged}. Returns false if the deadline passes first. */
+    boolean awaitBacklog(long deadlineNs) {
+        CountDownLatch gate = backlogGate;
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            return gate == null || gate.await(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            wasInterrupted = true;
+            return true;
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Wakes the threads in {@link #awaitBacklog}. */
+    synchronized void openBacklogGate() {
+        if (backlogGate != null) {
+            backlogGate.countDown();
+            backlogGate = null;
+        }
     }
 
     /** Whether all tasks have finished. */
@@ -211,8 +238,8 @@ final class CallbackQueue {
                 self.isRunning = !self.isParked;
                 if (self.isRunning) {
                     startedCount++;
-                    if (isBacklogged && queue.size() <= BACKLOG_MAX) {
-                        isBacklogged = false;
+                    if (queue.size() <= BACKLOG_MAX && backlogGate != null) {
+                        openBacklogGate();
                     }
                     return queue.poll();
                 }

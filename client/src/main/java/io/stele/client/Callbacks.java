@@ -28,8 +28,10 @@ final class Callbacks implements Executor {
     private final boolean isDirect;
     private final long timeoutNs;
     private final List<Consumer<ConnectionState>> connectionListeners;
+    private final List<Consumer<ClusterState>> clusterListeners;
     private final List<RequestListener> requestListeners;
     private ConnectionState state = ConnectionState.DISCONNECTED;
+    private ClusterState clusterState = ClusterState.DISCONNECTED;
 
     private static final class CallbackThread extends Thread {
         CallbackThread(Runnable task) {
@@ -43,6 +45,7 @@ final class Callbacks implements Executor {
         isDirect = context.directCallbacks;
         timeoutNs = context.requestTimeoutNs;
         connectionListeners = List.copyOf(context.connectionListeners);
+        clusterListeners = List.copyOf(context.clusterListeners);
         requestListeners = List.copyOf(context.requestListeners);
     }
 
@@ -125,8 +128,16 @@ final class Callbacks implements Executor {
         }
     }
 
+    synchronized void onClusterChange(Supplier<ClusterState> current) {
+        ClusterState next = current.get();
+        if (next != clusterState) {
+            clusterState = next;
+            clusterListeners.forEach(listener -> stateChanges.execute(() -> listener.accept(next)));
+        }
+    }
+
     void onFinished(Call<?> call, ErrorCode code) {
-        if (requestListeners.isEmpty()) {
+        if (requestListeners.isEmpty() || call.isProbe) {
             return;
         }
         long nowNs = System.nanoTime();

@@ -1,7 +1,7 @@
 package io.stele.client;
 
 import io.stele.transport.HostAndPort;
-import io.stele.transport.tls.TlsContext;
+import io.stele.transport.client.Dialer;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +17,7 @@ public final class ClientContext {
 
     private final List<String> urls = new ArrayList<>();
     final List<Consumer<ConnectionState>> connectionListeners = new ArrayList<>();
+    final List<Consumer<ClusterState>> clusterListeners = new ArrayList<>();
     final List<RequestListener> requestListeners = new ArrayList<>();
     List<Endpoint> endpoints = List.of();
     long connectTimeoutNs = Duration.ofSeconds(5).toNanos();
@@ -27,8 +28,8 @@ public final class ClientContext {
     boolean useEpoll = true;
     boolean failFast;
     long answerTimeoutNs = Duration.ofMillis(500).toNanos();
-    String user;
-    String password;
+    boolean connectLazily;
+    Supplier<Credentials> credentials;
     Supplier<String> tokenSupplier;
     Executor callbackExecutor;
     boolean directCallbacks;
@@ -97,11 +98,16 @@ public final class ClientContext {
      * #token}.
      */
     public ClientContext credentials(String name, String secret) {
-        if (name.isEmpty()) {
-            throw new IllegalArgumentException("the user name is empty");
-        }
-        user = name;
-        password = Objects.requireNonNull(secret);
+        Credentials fixed = new Credentials(name, secret);
+        return credentials(() -> fixed);
+    }
+
+    /**
+     * Like {@link #credentials(String, String)}, but calls the supplier for each login, so that a password can rotate.
+     * It may block for up to the request timeout.
+     */
+    public ClientContext credentials(Supplier<Credentials> supplier) {
+        credentials = Objects.requireNonNull(supplier);
         tokenSupplier = null;
         return this;
     }
@@ -112,8 +118,7 @@ public final class ClientContext {
      */
     public ClientContext token(Supplier<String> supplier) {
         tokenSupplier = Objects.requireNonNull(supplier);
-        user = null;
-        password = null;
+        credentials = null;
         return this;
     }
 
@@ -142,6 +147,21 @@ public final class ClientContext {
         return this;
     }
 
+    /** Adds a listener that receives every change of {@link SteleClient#clusterState}, in order. */
+    public ClientContext clusterListener(Consumer<ClusterState> listener) {
+        clusterListeners.add(Objects.requireNonNull(listener));
+        return this;
+    }
+
+    /**
+     * Whether {@link SteleClient#connect} returns at once and connects in the background. Requests wait for a
+     * connection until their timeout, and then report why there is none. Default: false.
+     */
+    public ClientContext connectLazily(boolean value) {
+        connectLazily = value;
+        return this;
+    }
+
     /** Adds a listener that receives the outcome and duration of every request. */
     public ClientContext requestListener(RequestListener listener) {
         requestListeners.add(Objects.requireNonNull(listener));
@@ -149,7 +169,7 @@ public final class ClientContext {
     }
 
     /** Null if no endpoint uses TLS. */
-    TlsContext loadTls() {
+    Dialer.Security loadTls() {
         for (Endpoint endpoint : endpoints) {
             if (endpoint.isTls()) {
                 return (tls == null ? ClientTls.DEFAULT : tls).load();
@@ -191,8 +211,9 @@ public final class ClientContext {
 
     /**
      * Whether a request beyond {@link #inFlightMax} fails at once with {@code RESOURCE_EXHAUSTED}. Otherwise the
-     * calling thread blocks until there is capacity or the request times out. The client's network and callback threads
-     * never block; their requests are queued. Default: false.
+     * calling thread blocks, in order of arrival, until there is capacity. Its timeout does not run while the requests
+     * ahead of it succeed. The client's network and callback threads never block; their requests are queued. Default:
+     * false.
      */
     public ClientContext failFast(boolean value) {
         failFast = value;

@@ -1,11 +1,16 @@
 package io.stele.client;
 
+import io.stele.transport.client.Dialer;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsException;
 import io.stele.transport.tls.TlsProvider;
 import io.stele.transport.tls.TlsSettings;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 
 /**
  * TLS settings of a client. Immutable: each {@code with} method returns a modified copy.
@@ -14,7 +19,7 @@ import java.util.Objects;
  */
 public final class ClientTls {
     /** Verifies servers against the JVM's trust store and presents no client certificate. */
-    public static final ClientTls DEFAULT = new ClientTls(null, null, null, "", false, false);
+    public static final ClientTls DEFAULT = new ClientTls(null, null, null, "", false, false, null);
 
     private final Path caFile;
     private final Path certFile;
@@ -22,9 +27,17 @@ public final class ClientTls {
     private final String serverName;
     private final boolean skipsVerification;
     private final boolean isNative;
+    private final Supplier<SSLContext> contexts;
 
     private ClientTls(
-            Path caFile, Path certFile, Path keyFile, String serverName, boolean skipsVerification, boolean isNative) {
+            Path caFile,
+            Path certFile,
+            Path keyFile,
+            String serverName,
+            boolean skipsVerification,
+            boolean isNative,
+            Supplier<SSLContext> contexts) {
+        this.contexts = contexts;
         this.isNative = isNative;
         this.caFile = caFile;
         this.certFile = certFile;
@@ -35,7 +48,8 @@ public final class ClientTls {
 
     /** Trusts only the certificate authorities in this bundle, like {@code etcdctl --cacert}. */
     public ClientTls withTrustedCa(Path file) {
-        return new ClientTls(Objects.requireNonNull(file), certFile, keyFile, serverName, skipsVerification, isNative);
+        return new ClientTls(
+                Objects.requireNonNull(file), certFile, keyFile, serverName, skipsVerification, isNative, contexts);
     }
 
     /** Presents this certificate to servers (mutual TLS), like {@code etcdctl --cert --key}. */
@@ -46,17 +60,19 @@ public final class ClientTls {
                 Objects.requireNonNull(key),
                 serverName,
                 skipsVerification,
-                isNative);
+                isNative,
+                contexts);
     }
 
     /** Expects this name in server certificates instead of the endpoint's host. */
     public ClientTls withServerName(String name) {
-        return new ClientTls(caFile, certFile, keyFile, Objects.requireNonNull(name), skipsVerification, isNative);
+        return new ClientTls(
+                caFile, certFile, keyFile, Objects.requireNonNull(name), skipsVerification, isNative, contexts);
     }
 
     /** Accepts any server certificate. Traffic is encrypted, but the server can be impersonated. */
     public ClientTls withInsecureSkipVerify() {
-        return new ClientTls(caFile, certFile, keyFile, serverName, true, isNative);
+        return new ClientTls(caFile, certFile, keyFile, serverName, true, isNative, contexts);
     }
 
     /**
@@ -64,10 +80,39 @@ public final class ClientTls {
      * warning unless the JVM runs with {@code --enable-native-access=ALL-UNNAMED}.
      */
     public ClientTls withNativeProvider() {
-        return new ClientTls(caFile, certFile, keyFile, serverName, skipsVerification, true);
+        return new ClientTls(caFile, certFile, keyFile, serverName, skipsVerification, true, contexts);
     }
 
-    TlsContext load() {
+    /**
+     * Takes keys and trust from a JDK context instead of PEM files. The supplier is called on a network thread for each
+     * new connection, so it must not block. The client verifies the server's host name.
+     */
+    public ClientTls withSslContext(Supplier<SSLContext> supplier) {
+        return new ClientTls(
+                caFile, certFile, keyFile, serverName, skipsVerification, isNative, Objects.requireNonNull(supplier));
+    }
+
+    Dialer.Security load() {
+        if (contexts == null) {
+            return Dialer.Security.of(loadFiles());
+        }
+        if (caFile != null || certFile != null || skipsVerification || isNative) {
+            throw new IllegalArgumentException("withSslContext can only be combined with withServerName");
+        }
+        Objects.requireNonNull(contexts.get(), "the supplier of withSslContext returned null");
+        return Dialer.Security.ofEngines(this::newEngine);
+    }
+
+    private SSLEngine newEngine(String host, int port) {
+        SSLEngine engine = contexts.get().createSSLEngine(serverName.isEmpty() ? host : serverName, port);
+        engine.setUseClientMode(true);
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        engine.setSSLParameters(parameters);
+        return engine;
+    }
+
+    private TlsContext loadFiles() {
         try {
             return TlsContext.forClient(
                     TlsSettings.builder()

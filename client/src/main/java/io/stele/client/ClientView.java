@@ -22,4 +22,17 @@ public interface ClientView {
     default BlockingClient blocking() {
         return new BlockingClient(this);
     }
+
+    /**
+     * Returns how often the client has found the cluster restored or replaced. Revisions and fencing tokens that were
+     * obtained under different counts cannot be compared.
+     */
+    default long restoreCount() {
+        return lease().owner().restoreCount();
+    }
+
+    /** Returns whether the client was closed. */
+    default boolean isClosed() {
+        return lease().owner().isClosed();
+    }
 }

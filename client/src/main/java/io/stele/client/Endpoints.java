@@ -3,12 +3,13 @@ package io.stele.client;
 import io.stele.client.ClientContext.Endpoint;
 import io.stele.transport.client.Dialer;
 import io.stele.transport.client.ServerHandler;
-import io.stele.transport.tls.TlsContext;
-import java.nio.file.Path;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -32,6 +33,12 @@ final class Endpoints {
         private boolean hasFailed;
         private long failedNs;
 
+        /** What the host name resolved to last; empty for an IP address or a socket. */
+        private List<InetAddress> addresses = List.of();
+
+        /** The addresses whose last connection failed, the oldest failure first. */
+        private final Set<InetAddress> failedAddresses = new LinkedHashSet<>();
+
         Known(Endpoint endpoint, boolean isConfigured, long memberId) {
             this.endpoint = endpoint;
             this.isConfigured = isConfigured;
@@ -47,9 +54,9 @@ final class Endpoints {
     private long term;
 
     /** Null if no configured endpoint uses TLS. */
-    private final TlsContext tls;
+    private final Dialer.Security tls;
 
-    Endpoints(List<Endpoint> configured, TlsContext tls) {
+    Endpoints(List<Endpoint> configured, Dialer.Security tls) {
         this.tls = tls;
         for (Endpoint endpoint : configured) {
             all.add(new Known(endpoint, true, 0));
@@ -57,16 +64,43 @@ final class Endpoints {
     }
 
     void dial(Dialer dialer, Endpoint endpoint, ServerHandler handler) {
-        TlsContext security = endpoint.isTls() ? tls : null;
-        if (endpoint.isUnix()) {
-            dialer.dial(Path.of(endpoint.host()), security, handler);
-        } else {
-            dialer.dial(endpoint.host(), endpoint.port(), security, handler);
+        dialer.open(endpoint.host(), endpoint.port(), endpoint.isTls() ? tls : null, handler);
+    }
+
+    /** Of a name's addresses, returns one that has not failed, or else the one that failed longest ago. */
+    synchronized InetAddress choose(Endpoint endpoint, List<InetAddress> addresses) {
+        Known known = find(endpoint);
+        if (known == null) {
+            return addresses.get(0);
+        }
+        known.addresses = addresses.stream().distinct().toList();
+        known.failedAddresses.retainAll(addresses);
+        return addresses.stream()
+                .filter(address -> !known.failedAddresses.contains(address))
+                .findFirst()
+                .orElseGet(() -> known.failedAddresses.iterator().next());
+    }
+
+    /** The address is null if the endpoint is not a resolved name. */
+    synchronized void addressFailed(Endpoint endpoint, InetAddress address) {
+        Known known = find(endpoint);
+        if (known != null && address != null) {
+            known.failedAddresses.remove(address);
+            known.failedAddresses.add(address);
         }
     }
 
+    synchronized boolean hasUntriedAddress() {
+        return all.stream().anyMatch(known -> !known.failedAddresses.containsAll(known.addresses));
+    }
+
+    /** The number of places to connect to. A name counts once for each of its addresses. */
     synchronized int count() {
-        return all.size();
+        int count = 0;
+        for (Known known : all) {
+            count += Math.max(1, known.addresses.size());
+        }
+        return count;
     }
 
     /** The one to connect to; {@code turn} counts the attempts of one place for a connection. */
@@ -126,16 +160,18 @@ final class Endpoints {
     }
 
     /** A member has answered there. */
-    synchronized void connected(Endpoint endpoint, long memberId) {
+    synchronized void connected(Endpoint endpoint, InetAddress address, long memberId) {
         Known known = find(endpoint);
         if (known != null) {
             known.memberId = memberId;
             known.hasFailed = false;
+            known.failedAddresses.remove(address);
         }
     }
 
     /** There is no connection there, or it is of no use. */
-    synchronized void failed(Endpoint endpoint, long nowNs) {
+    synchronized void failed(Endpoint endpoint, InetAddress address, long nowNs) {
+        addressFailed(endpoint, address);
         Known known = find(endpoint);
         if (known != null) {
             known.hasFailed = true;

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.Background;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import java.util.List;
@@ -65,8 +66,7 @@ public final class IndexClient {
             } else if (found.get(0).isReady()) {
                 ready.complete(new IndexResult(listed.header(), found));
             } else if (!ready.isDone()) {
-                CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS)
-                        .execute(() -> poll(name, ready));
+                Background.after(TimeUnit.MILLISECONDS.toNanos(POLL_MS), () -> poll(name, ready));
             }
         });
     }

@@ -85,8 +85,16 @@ final class Lane {
         return client.authenticator();
     }
 
-    void onRepliesRead() {
+    Endpoints endpoints() {
+        return endpoints;
+    }
+
+    void onRepliesRead(Session reader, long highestRevision) {
+        if (highestRevision > 0) {
+            client.history().onRevision(reader.identity().clusterId(), highestRevision);
+        }
         client.callbacks().queue().flush();
+        client.onCapacity();
     }
 
     boolean isOfCluster() {
@@ -113,7 +121,7 @@ final class Lane {
     private synchronized void giveUp(Session slow) {
         if (dialled == slow && !isClosed) {
             hastyCount++;
-            endpoints.failed(slow.endpoint(), System.nanoTime());
+            endpoints.failed(slow.endpoint(), slow.address(), System.nanoTime());
             if (endpoints.count() > 1) {
                 dialled = null; // closes itself should it be opened yet
                 dial();
@@ -131,10 +139,14 @@ final class Lane {
                 opened.close(); // and counts as failed when it is closed
                 return;
             }
+            if (!client.isForStreams()) {
+                client.history().onConnecting(opened.identity().clusterId());
+            }
             dialled = null;
             failureCount = 0;
             hastyCount = 0;
-            endpoints.connected(opened.endpoint(), opened.identity().memberId());
+            endpoints.connected(
+                    opened.endpoint(), opened.address(), opened.identity().memberId());
             Session before = session;
             session = opened;
             leaving = null;
@@ -161,7 +173,7 @@ final class Lane {
             if (!isOurs || isClosed) {
                 return;
             }
-            endpoints.failed(closed.endpoint(), System.nanoTime());
+            endpoints.failed(closed.endpoint(), closed.address(), System.nanoTime());
             if ((session != null && session != leaving) || dialled != null) {
                 return; // there is another
             }
@@ -186,7 +198,7 @@ final class Lane {
         synchronized (this) {
             if (session == left && context.isCluster() && endpoints.count() > 1) {
                 leaving = left;
-                endpoints.failed(left.endpoint(), System.nanoTime());
+                endpoints.failed(left.endpoint(), left.address(), System.nanoTime());
             }
         }
         if (leaving == left) {
@@ -213,7 +225,7 @@ final class Lane {
     }
 
     private synchronized void replace(Session old) {
-        endpoints.failed(old.endpoint(), System.nanoTime());
+        endpoints.failed(old.endpoint(), old.address(), System.nanoTime());
         if (session == old) {
             session = null;
             client.onConnectionChange();

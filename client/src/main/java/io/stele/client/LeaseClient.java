@@ -83,9 +83,25 @@ public sealed class LeaseClient permits NamespacedLease {
      */
     public CompletableFuture<LeaseKeeping> grantAndKeepAlive(long ttl, LeaseListener listener) {
         long sentNs = System.nanoTime();
-        return grant(ttl)
-                .thenApply(granted ->
-                        renewals.keep(granted.leaseId(), sentNs + TimeUnit.SECONDS.toNanos(granted.ttl()), listener));
+        long restoreCount = client.restoreCount();
+        return grant(ttl).thenApply(granted -> {
+            LeaseKeeping keeping =
+                    renewals.keep(granted.leaseId(), sentNs + TimeUnit.SECONDS.toNanos(granted.ttl()), listener);
+            boolean isOfOldCluster = restoreCount != client.restoreCount()
+                    && !client.history().isCurrent(granted.header().clusterId());
+            if (isOfOldCluster) {
+                keeping.lose(History.RESTORED);
+            }
+            return keeping;
+        });
+    }
+
+    SteleClient owner() {
+        return client;
+    }
+
+    void onRestore() {
+        renewals.loseAll(History.RESTORED);
     }
 
     /** Ends with the client. */

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -7,8 +8,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Renews a lease in the background until closed.
  *
- * <p>The lease counts as lost when the server reports it gone, or when a full TTL has passed since the last
- * acknowledged renewal was <em>sent</em>. A process that was paused for longer finds it lost on resuming.
+ * <p>The lease counts as lost when the server reports it gone, when the cluster was restored, or when a full
+ * TTL has passed since the last acknowledged renewal was <em>sent</em>. A process that was paused for longer finds it
+ * lost on resuming.
  */
 public final class LeaseKeeping implements AutoCloseable {
     /** How long a lease of unknown time counts as live before the first answer. */
@@ -50,6 +52,11 @@ public final class LeaseKeeping implements AutoCloseable {
     /** Whether the lease is still being renewed and has not been lost. */
     public boolean isLive() {
         return !isOver.get() && System.nanoTime() - deadlineNs < 0;
+    }
+
+    /** Returns how long the lease is certain to last without another renewal, unless it is revoked or restored. */
+    public Duration remaining() {
+        return Duration.ofNanos(Math.max(0, deadlineNs - System.nanoTime()));
     }
 
     /** Completes with the reason when the lease is lost. Never completes after {@link #close}. */

@@ -67,6 +67,10 @@ final class LeaseRenewals implements AutoCloseable {
             }
             executor.shutdownNow();
         }
-        kept.forEach(keeping -> keeping.lose("the client was closed"));
+        loseAll(SteleClient.CLOSED);
+    }
+
+    void loseAll(String why) {
+        kept.forEach(keeping -> keeping.lose(why));
     }
 }

@@ -46,6 +46,16 @@ final class NamespacedView implements ClientView {
             }
 
             @Override
+            public void onDisconnected() {
+                listener.onDisconnected();
+            }
+
+            @Override
+            public void onReconnected() {
+                listener.onReconnected();
+            }
+
+            @Override
             public void onEnd(WatchEnd end) {
                 listener.onEnd(end);
             }

@@ -1,5 +1,7 @@
 package io.stele.client;
 
+import io.stele.client.internal.GuardedFuture;
+import io.stele.client.internal.Signal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +18,6 @@ import java.util.function.BooleanSupplier;
 final class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue.Task {
     private final BooleanSupplier inProducerThread;
 
-    /** Null if the producer completes the future directly. */
     private final Callbacks callbacks;
 
     /** Whether the outcome comes only after a stream handler has had its turn in the queue. */
@@ -34,10 +35,6 @@ final class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue
 
     /** Whether the blocked caller is the callback that the queue waits for. */
     private volatile boolean waiterHasTurn;
-
-    ReplyFuture(BooleanSupplier inProducerThread) {
-        this(inProducerThread, null, false);
-    }
 
     ReplyFuture(BooleanSupplier inProducerThread, Callbacks callbacks, boolean followsHandler) {
         this.inProducerThread = inProducerThread;
@@ -131,19 +128,14 @@ final class ReplyFuture<T> extends CompletableFuture<T> implements CallbackQueue
             return null;
         }
         if (inProducerThread.getAsBoolean()) {
-            throw new IllegalStateException(
-                    "cannot wait for this result on " + Thread.currentThread().getName()
-                            + ", the thread that has to receive it; use thenCompose, or wait on another thread");
-        }
-        if (callbacks == null) {
-            return null;
+            throw GuardedFuture.selfWait();
         }
         boolean hasStages = getNumberOfDependents() > 0;
         callbacks.queue().mayAwaitQueue(hasStages || followsHandler);
         if (hasStages) {
             return null;
         }
-        CompletableFuture<Void> signal = new CompletableFuture<>();
+        CompletableFuture<Void> signal = new Signal<>();
         var unused = handle((result, cause) -> signal.complete(null));
         waiterHasTurn = callbacks.queue().hasTurn();
         waiter = signal;

@@ -16,6 +16,7 @@ import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PutReplyDecoder;
 import io.stele.transport.codec.PutRequestEncoder;
+import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,9 @@ final class Session implements ServerHandler {
     /** All replies have their term at one place. */
     private static final int TERM_OFFSET =
             MessageHeaderDecoder.ENCODED_LENGTH + PutReplyDecoder.raftTermEncodingOffset();
+
+    private static final int REVISION_OFFSET =
+            MessageHeaderDecoder.ENCODED_LENGTH + PutReplyDecoder.revisionEncodingOffset();
 
     private static final int VARIABLE_HEADER_LENGTH = PutRequestEncoder.keyHeaderLength();
 
@@ -93,6 +97,8 @@ final class Session implements ServerHandler {
 
     private ServerIdentity identity;
     private ConnectionToken credentials;
+    private volatile InetAddress address;
+    private long highestRevision;
     private int sentCount;
     private boolean isSweeping;
 
@@ -130,6 +136,17 @@ final class Session implements ServerHandler {
 
     Endpoint endpoint() {
         return endpoint;
+    }
+
+    /** The chosen address of the endpoint's name; null if it has no name. */
+    InetAddress address() {
+        return address;
+    }
+
+    @Override
+    public InetAddress chooseAddress(List<InetAddress> addresses) {
+        address = lane.endpoints().choose(endpoint, addresses);
+        return address;
     }
 
     ServerIdentity identity() {
@@ -352,6 +369,7 @@ final class Session implements ServerHandler {
             handler.onFailure(token, code, outcome, text);
             return;
         }
+        highestRevision = Math.max(highestRevision, buffer.getLong(offset + REVISION_OFFSET, LITTLE_ENDIAN));
         boolean isPartial = ReplySplitter.isPartial(buffer, offset);
         if (!isPartial) {
             done(pending);
@@ -368,7 +386,9 @@ final class Session implements ServerHandler {
             hasHeard = false;
             heard();
         }
-        lane.onRepliesRead();
+        long revision = highestRevision;
+        highestRevision = 0;
+        lane.onRepliesRead(this, revision);
     }
 
     /** The server lives, and is of use. */

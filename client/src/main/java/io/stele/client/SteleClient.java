@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.Background;
 import io.stele.transport.ApiError;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.SendResult;
@@ -13,14 +14,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
 /**
@@ -38,11 +38,12 @@ import org.agrona.DirectBuffer;
  */
 public final class SteleClient implements ClientView, AutoCloseable {
 
+    static final String CLOSED = "the client was closed";
+
     private static final long RETRY_MIN_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long RETRY_MAX_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long EXPIRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(30);
-    private static final long FULL_PARK_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
     /** For requests whose replies nobody needs. */
     static final ReplyHandler IGNORE_REPLY = new ReplyHandler() {
@@ -65,6 +66,9 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private final CompletableFuture<Void> firstOpen = new CompletableFuture<>();
     private final Endpoints endpoints;
     private final OnceSessions once;
+    private final Backlog backlog;
+    private final History history;
+    private final LeaderMonitor leaderMonitor;
     private final ThreadLocal<RequestWriter> writers = ThreadLocal.withInitial(RequestWriter::new);
 
     /** Those that no connection knows of at the moment, for whatever reason. */
@@ -101,7 +105,8 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     /**
-     * Returns once a member is connected and the login, if any, has succeeded.
+     * Returns once a member is connected and the login, if any, has succeeded, or at once with {@link
+     * ClientContext#connectLazily}.
      *
      * @throws SteleException if no endpoint is reachable, the TLS handshake fails or the password is rejected
      * @throws IllegalArgumentException if a setting is invalid or a TLS file cannot be used
@@ -109,6 +114,9 @@ public final class SteleClient implements ClientView, AutoCloseable {
     public static SteleClient connect(ClientContext context) {
         context.conclude();
         SteleClient client = new SteleClient(context, null);
+        if (context.connectLazily) {
+            return client;
+        }
         try {
             client.awaitFirst();
             if (client.authenticator.hasCredentials()) {
@@ -128,7 +136,11 @@ public final class SteleClient implements ClientView, AutoCloseable {
         isForStreams = parent != null;
         endpoints = isForStreams ? parent.endpoints : new Endpoints(context.endpoints, context.loadTls());
         callbacks = isForStreams ? parent.callbacks : new Callbacks(context);
-        authenticator = isForStreams ? parent.authenticator : new Authenticator(tokenSource(), this::findLeader);
+        authenticator =
+                isForStreams ? parent.authenticator : new Authenticator(Logins.source(this, context), this::findLeader);
+        history = isForStreams ? parent.history : new History(this, this::onRestore);
+        backlog = new Backlog(new BacklogSender(), context.requestTimeoutNs);
+        leaderMonitor = new LeaderMonitor(this, context);
         dialer = new Dialer(new DialerContext()
                 .loopCount(context.threadCount)
                 .useEpoll(context.useEpoll)
@@ -140,13 +152,21 @@ public final class SteleClient implements ClientView, AutoCloseable {
             lanes[i] = new Lane(this, context, dialer, endpoints, i);
         }
         raw = new RawClient(lanes);
-        watch = new WatchClient(context, endpoints, authenticator);
+        watch = new WatchClient(context, endpoints, authenticator, history);
         for (Lane lane : lanes) {
             lane.dial();
         }
         if (context.isCluster()) {
             dialer.schedule(this::refresh, REFRESH_NS);
         }
+        if (!isForStreams && !context.clusterListeners.isEmpty()) {
+            leaderMonitor.start();
+        }
+    }
+
+    private void onRestore() {
+        watch.onRestore();
+        lease.onRestore();
     }
 
     /** Asks now and then who the members are, for addresses come and go. */
@@ -163,22 +183,14 @@ public final class SteleClient implements ClientView, AutoCloseable {
         }
     }
 
-    private Supplier<CompletableFuture<String>> tokenSource() {
-        String user = context.user;
-        String password = context.password;
-        Supplier<String> supplier = context.tokenSupplier;
-        if (supplier != null) {
-            return () -> CompletableFuture.supplyAsync(() -> Authenticator.checked(supplier.get()), callbacks.threads())
-                    .orTimeout(context.requestTimeoutNs, TimeUnit.NANOSECONDS);
-        }
-        return user == null ? null : () -> startInternal(auth.login(user, password));
-    }
-
     private void awaitFirst() {
         try {
-            firstOpen.get(context.connectTimeoutNs * context.endpoints.size(), TimeUnit.NANOSECONDS);
-        } catch (TimeoutException e) {
-            throw new SteleException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, cannotConnect());
+            int waitCount = 0;
+            while (!isFirstOpen(context.connectTimeoutNs)) {
+                if (++waitCount >= endpoints.count()) { // which grows as names are resolved
+                    throw new SteleException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, cannotConnect());
+                }
+            }
         } catch (ExecutionException e) {
             throw new SteleException(
                     hasTlsFailed ? ErrorCode.UNAUTHENTICATED : ErrorCode.UNAVAILABLE,
@@ -187,6 +199,15 @@ public final class SteleClient implements ClientView, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SteleException(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, "interrupted while connecting");
+        }
+    }
+
+    private boolean isFirstOpen(long timeoutNs) throws ExecutionException, InterruptedException {
+        try {
+            firstOpen.get(timeoutNs, TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
         }
     }
 
@@ -250,6 +271,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         }
         onConnectionChange();
         lease.close();
+        callbacks.queue().openBacklogGate();
         long deadlineNs = System.nanoTime() + Shutdown.WAIT_NS;
         shutdown.start();
         watch.beginClose();
@@ -275,6 +297,32 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return isConnected() ? ConnectionState.CONNECTED : ConnectionState.DISCONNECTED;
     }
 
+    /**
+     * Like {@link #connectionState}, but also tells whether the connected member knows a leader. From the first call
+     * on, which waits for the member's answer, the client asks once a second.
+     */
+    public ClusterState clusterState() {
+        leaderMonitor.start();
+        if (!leaderMonitor.hasResult() && isConnected() && !dialer.inNetworkThread()) {
+            leaderMonitor.awaitFirstResult();
+        }
+        return switch (connectionState()) {
+            case CONNECTED -> leaderMonitor.hasLeader() ? ClusterState.CONNECTED : ClusterState.NO_LEADER;
+            case DISCONNECTED -> ClusterState.DISCONNECTED;
+            case CLOSED -> ClusterState.CLOSED;
+        };
+    }
+
+    @Override
+    public long restoreCount() {
+        return history.restoreCount();
+    }
+
+    @Override
+    public boolean isClosed() {
+        return isClosed;
+    }
+
     private void end() {
         for (Lane lane : lanes) {
             lane.close();
@@ -290,10 +338,14 @@ public final class SteleClient implements ClientView, AutoCloseable {
         }
     }
 
+    /** None of these is on a connection. {@link Call#fail} knows whether an earlier attempt was. */
     private void failWaiting() {
-        for (Call<?> call : waiting) {
-            call.fail(ErrorCode.CANCELLED, Outcome.UNKNOWN, "the client was closed");
+        for (Call<?> call : new ArrayList<>(waiting)) {
+            if (waiting.remove(call)) {
+                call.fail(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, CLOSED);
+            }
         }
+        backlog.drain();
     }
 
     /** A courtesy: the servers would forget them by themselves. */
@@ -313,7 +365,19 @@ public final class SteleClient implements ClientView, AutoCloseable {
     void onConnectionChange() {
         if (!isForStreams) {
             callbacks.onConnectionChange(this::connectionState);
+            if (leaderMonitor.hasResult()) {
+                callbacks.onClusterChange(this::clusterState);
+            }
         }
+    }
+
+    History history() {
+        return history;
+    }
+
+    /** Replies have freed capacity. */
+    void onCapacity() {
+        backlog.drain();
     }
 
     Authenticator authenticator() {
@@ -324,6 +388,12 @@ public final class SteleClient implements ClientView, AutoCloseable {
         hasTlsFailed = false;
         onConnectionChange();
         firstOpen.complete(null);
+        if (context.connectLazily && authenticator.hasCredentials()) {
+            var unused = authenticator.refresh(Authenticator.Token.NONE); // requests report a failed login
+        }
+        if (!isForStreams) {
+            history.verify();
+        }
         sendParked();
     }
 
@@ -332,7 +402,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
             lastFailure = text;
             hasTlsFailed = isTlsFailure;
         }
-        if (failureCount >= context.endpoints.size()) {
+        if (failureCount >= context.endpoints.size() && !endpoints.hasUntriedAddress()) {
             firstOpen.completeExceptionally(new IllegalStateException(cannotConnect()));
         }
     }
@@ -383,73 +453,97 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     /** Starts one of the client's own requests without ever blocking. */
     <T> CompletableFuture<T> startInternal(Call<T> call) {
+        return startInternal(call, context.requestTimeoutNs);
+    }
+
+    <T> CompletableFuture<T> startInternal(Call<T> call, long timeoutNs) {
         call.isInternal = true;
-        call.hasPriority |= call.isLogin;
-        call.begin(context.requestTimeoutNs);
+        call.hasPriority = true;
+        call.begin(timeoutNs);
         submit(call);
         return call.future;
     }
 
     private void admit(Call<?> call) {
-        boolean isNumbered = once != null && OnceSessions.concerns(call);
-        while (!isClosed && (callbacks.queue().isBacklogged() || (isNumbered && !once.hasRoom()))) {
-            if (context.failFast || call.isOver(System.nanoTime())) {
-                giveUp(call, true);
-                return;
-            }
-            if (!mayBlock()) {
-                break;
-            }
-            LockSupport.parkNanos(FULL_PARK_NS);
-        }
-        if (!isNumbered || isClosed) {
-            send(call, false);
+        CallbackQueue queue = callbacks.queue();
+        if (queue.isBacklogged()
+                && !isClosed
+                && !call.hasPriority
+                && (context.failFast || (mayBlock() && !queue.awaitBacklog(call.deadlineNs)))) {
+            call.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, "too many requests wait for their callbacks");
             return;
         }
-        waiting.add(call); // first: once it is numbered, another thread may send it
-        if (once.assign(call)) {
-            submit(call);
-        } else {
-            watchDeadlines();
+        if ((backlog.isEmpty() || call.hasPriority) && dispatch(call)) {
+            return;
+        }
+        if (context.failFast && !isClosed) {
+            refuse(call);
+            return;
+        }
+        CountDownLatch left = enqueue(call, true);
+        if (mayBlock()) {
+            Backlog.await(left);
         }
     }
 
-    /** Sends, or waits for room, or plans to send when there is a connection again. */
+    /** Numbers a write if necessary and sends the request. Returns false if there is no capacity. */
+    private boolean dispatch(Call<?> call) {
+        if (once == null || isClosed || call.once != null || !OnceSessions.concerns(call)) {
+            return send(call, false);
+        }
+        if (!once.hasRoom()) {
+            return false;
+        }
+        waiting.add(call); // first: once it is numbered, another thread may send it
+        if (once.assign(call)) {
+            return !waiting.remove(call) || send(call, true);
+        }
+        watchDeadlines();
+        return true;
+    }
+
+    /** Sends a request that was admitted earlier, or queues it ahead of new ones. Never blocks. */
     void submit(Call<?> call) {
         boolean hadPlace = waiting.remove(call); // not after it is sent: it may have failed by then, and wait again
         if (call.future.isSettled()) { // given up by its caller, who may have written something else since
             settled(call, true);
+        } else if (send(call, hadPlace || call.isInternal)) {
+            return;
+        } else if (context.failFast && !call.isUncertain() && !call.isInternal) {
+            refuse(call);
         } else {
-            send(call, hadPlace);
+            enqueue(call, false);
         }
     }
 
-    private void send(Call<?> call, boolean hadPlace) {
-        while (true) {
-            int result = trySend(call);
-            if (result == SendResult.QUEUED && !isClosed) {
-                return;
-            }
-            if (isClosed) {
-                call.fail(ErrorCode.CANCELLED, Outcome.UNKNOWN, "the client was closed");
-                return;
-            }
-            boolean isFull = result == SendResult.BACK_PRESSURED || !(hadPlace || mayWait());
-            boolean isRefused = context.failFast && isFull && !call.isUncertain();
-            if (isRefused || System.nanoTime() - call.deadlineNs > 0) {
-                giveUp(call, isRefused || result == SendResult.BACK_PRESSURED);
-                return;
-            }
-            if (!isFull) {
-                park(call);
-                return;
-            }
-            if (call.isInternal || !mayBlock()) {
-                retryLater(call);
-                return;
-            }
-            LockSupport.parkNanos(FULL_PARK_NS);
+    private CountDownLatch enqueue(Call<?> call, boolean isNew) {
+        boolean isFirst = backlog.isEmpty();
+        CountDownLatch left = backlog.add(call, isNew);
+        if (isFirst) { // the last reply may have come since the attempt
+            dialer.execute(backlog::drain);
         }
+        watchDeadlines();
+        return left;
+    }
+
+    /** Returns false if there is no capacity. Otherwise the request is sent, waits for a connection or has failed. */
+    private boolean send(Call<?> call, boolean hadPlace) {
+        if (isClosed) {
+            giveUp(call);
+            return true;
+        }
+        int result = trySend(call);
+        if (result == SendResult.QUEUED) {
+            if (isClosed) { // the network thread may have ended
+                call.fail(ErrorCode.CANCELLED, Outcome.UNKNOWN, CLOSED);
+            }
+            return true;
+        }
+        if (result == SendResult.BACK_PRESSURED || !(hadPlace || mayWait())) {
+            return false;
+        }
+        park(call);
+        return true;
     }
 
     /** As many as the connections would take may wait for one. */
@@ -457,16 +551,48 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return waiting.size() < context.inFlightMax * context.connectionCount;
     }
 
-    private void giveUp(Call<?> call, boolean isFull) {
-        call.fail(
-                isFull ? ErrorCode.RESOURCE_EXHAUSTED : ErrorCode.UNAVAILABLE,
-                Outcome.NOT_APPLIED,
-                isFull ? "too many requests in flight" : cannotConnect());
+    private static void refuse(Call<?> call) {
+        call.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, "too many requests in flight");
+    }
+
+    /** Fails a request that is on no connection. */
+    private void giveUp(Call<?> call) {
+        if (isClosed) {
+            call.fail(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, CLOSED);
+        } else if (isConnected()) {
+            call.fail(
+                    ErrorCode.UNAVAILABLE,
+                    Outcome.NOT_APPLIED,
+                    "the cluster did not become available in time; it may have no leader");
+        } else {
+            call.fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, cannotConnect());
+        }
+    }
+
+    private final class BacklogSender implements Backlog.Sender {
+        @Override
+        public boolean dispatch(Call<?> call) {
+            return SteleClient.this.dispatch(call);
+        }
+
+        @Override
+        public void giveUp(Call<?> call) {
+            if (!isClosed && isConnected()) {
+                refuse(call);
+            } else {
+                SteleClient.this.giveUp(call);
+            }
+        }
+
+        @Override
+        public boolean isClosed() {
+            return isClosed;
+        }
     }
 
     private int trySend(Call<?> call) {
         int result = SendResult.NOT_CONNECTED;
-        int first = lanes.length == 1 ? 0 : Math.floorMod(Thread.currentThread().getId(), lanes.length);
+        int first = lanes.length == 1 ? 0 : Math.floorMod(call.threadId, lanes.length);
         for (int i = 0; i < lanes.length; i++) {
             Session session = lanes[(first + i) % lanes.length].session();
             if (session == null) {
@@ -575,12 +701,13 @@ public final class SteleClient implements ClientView, AutoCloseable {
         }
         for (Call<?> call : late) {
             waiting.remove(call);
-            giveUp(call, false);
+            giveUp(call);
         }
         if (!parked.isEmpty() && isConnected()) { // it came while these were looked at
             sendParked();
         }
-        if (mustWatch) {
+        backlog.drain();
+        if (mustWatch || !backlog.isEmpty()) {
             watchDeadlines();
         }
     }
@@ -638,26 +765,24 @@ public final class SteleClient implements ClientView, AutoCloseable {
                 .refresh(call.authToken)
                 .handle((done, failure) ->
                         failure == null ? refreshed.complete(null) : refreshed.completeExceptionally(failure));
-        var unused = refreshed
-                .orTimeout(call.deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)
-                .whenComplete((done, failure) -> {
-                    if (failure == null) {
-                        retryLater(call);
-                    } else {
-                        failWaiting(
-                                call,
-                                failure instanceof SteleException e
-                                        ? e
-                                        : new SteleException(
-                                                ErrorCode.DEADLINE_EXCEEDED,
-                                                Outcome.NOT_APPLIED,
-                                                "context deadline exceeded while logging in"));
-                    }
-                });
+        Background.unlessDone(
+                refreshed,
+                call.deadlineNs - System.nanoTime(),
+                () -> refreshed.completeExceptionally(Logins.timedOut()));
+        var unused = refreshed.whenComplete((done, failure) -> {
+            if (failure == null) {
+                retryLater(call);
+            } else {
+                failWaiting(call, failure instanceof SteleException e ? e : Logins.timedOut());
+            }
+        });
     }
 
     /** Nothing will be sent for it any more: another write may have its place. */
     void settled(Call<?> call, boolean hasFailed) {
+        if (!hasFailed && !call.hasPriority) {
+            backlog.onProgress();
+        }
         Call<?> next = call.once == null ? null : once.release(call);
         if (next != null && hasFailed) {
             submitSoon(next); // it may fail as well, and so may thousands after it: not on one stack
@@ -669,9 +794,5 @@ public final class SteleClient implements ClientView, AutoCloseable {
     /** On a network thread. */
     void schedule(Runnable task, long delayNs) {
         dialer.schedule(task, delayNs);
-    }
-
-    boolean isClosed() {
-        return isClosed;
     }
 }

@@ -29,8 +29,8 @@ public class SteleException extends RuntimeException {
         return outcome == Outcome.UNKNOWN;
     }
 
-    /** Whether the failure is about availability or load, not about the request. */
-    boolean isTransient() {
+    /** Whether the failure is about availability or load, not the request. A write may still have been applied. */
+    public boolean isTransient() {
         return code == ErrorCode.UNAVAILABLE
                 || code == ErrorCode.DEADLINE_EXCEEDED
                 || code == ErrorCode.RESOURCE_EXHAUSTED

@@ -1,5 +1,6 @@
 package io.stele.client;
 
+import io.stele.client.internal.GuardedFuture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,11 @@ public final class Watch implements AutoCloseable {
 
     int tokenRefreshCount;
 
+    /** The client's restore count when this watch's revisions were determined. */
+    volatile long restoreCount;
+
+    private boolean isDisconnected;
+
     /** Events of a revision of which more are to come. */
     private final List<WatchEvent> open = new ArrayList<>();
 
@@ -53,7 +59,7 @@ public final class Watch implements AutoCloseable {
 
     Watch(WatchClient client, long watchId, Bytes key, WatchOptions options, WatchListener listener) {
         this.client = client;
-        created = new ReplyFuture<>(() -> client.inOwnThread());
+        created = new GuardedFuture<>(this::inListenerThread);
         this.watchId = watchId;
         this.key = key;
         this.options = options;
@@ -64,6 +70,11 @@ public final class Watch implements AutoCloseable {
     /** Completes with the store revision when a server has created the watch, or fails if it is rejected. */
     public CompletableFuture<Long> created() {
         return created;
+    }
+
+    /** Whether the caller is the thread that delivers this watch's events, and so must not wait for them. */
+    public boolean inListenerThread() {
+        return client.inOwnThread();
     }
 
     /** Returns the first undelivered revision; 0 until a watch without a start revision has been created. */
@@ -108,6 +119,19 @@ public final class Watch implements AutoCloseable {
         }
         if (created.complete(revision)) {
             listener.onCreated(revision);
+        }
+        if (isDisconnected) {
+            isDisconnected = false;
+            listener.onReconnected();
+        }
+    }
+
+    /** The connection has ended. */
+    void onDisconnected() {
+        onLost();
+        if (state == State.ABSENT && !isDisconnected && pausesSeen == pausesAsked.get()) {
+            isDisconnected = true;
+            listener.onDisconnected();
         }
     }
 

@@ -1,13 +1,17 @@
 package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
+import io.stele.client.internal.Background;
+import io.stele.client.internal.GuardedFuture;
 import io.stele.transport.ApiError;
 import io.stele.transport.client.Dialer;
 import io.stele.transport.client.DialerContext;
 import io.stele.transport.codec.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,6 +25,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 public final class WatchClient implements AutoCloseable {
     static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
+    private static final WatchEnd CLOSED = new WatchEnd(WatchEnd.Cause.CLOSED, SteleClient.CLOSED, 0);
     private static final long BACKOFF_MIN_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long BACKOFF_MAX_NS = TimeUnit.SECONDS.toNanos(1);
     private static final List<ApiError> CODED_REFUSALS = List.of(
@@ -35,6 +40,10 @@ public final class WatchClient implements AutoCloseable {
     private final Endpoints endpoints;
 
     private final Authenticator authenticator;
+    private final History history;
+
+    /** The futures that the watch thread has yet to complete. Closing fails them even if a listener blocks it. */
+    private final Set<CompletableFuture<?>> promised = ConcurrentHashMap.newKeySet();
 
     /** Serves watches with non-blocking listeners; null in that instance itself. */
     private final WatchClient nonBlocking;
@@ -54,12 +63,22 @@ public final class WatchClient implements AutoCloseable {
     private int failureCount;
     private String lastTlsFailure;
 
-    WatchClient(ClientContext context, Endpoints endpoints, Authenticator authenticator) {
-        this(context, endpoints, authenticator, new WatchClient(context, endpoints, authenticator, null));
+    WatchClient(ClientContext context, Endpoints endpoints, Authenticator authenticator, History history) {
+        this(
+                context,
+                endpoints,
+                authenticator,
+                history,
+                new WatchClient(context, endpoints, authenticator, history, null));
     }
 
     private WatchClient(
-            ClientContext context, Endpoints endpoints, Authenticator authenticator, WatchClient nonBlocking) {
+            ClientContext context,
+            Endpoints endpoints,
+            Authenticator authenticator,
+            History history,
+            WatchClient nonBlocking) {
+        this.history = history;
         this.authenticator = authenticator;
         this.nonBlocking = nonBlocking;
         this.context = context;
@@ -78,8 +97,12 @@ public final class WatchClient implements AutoCloseable {
             return nonBlocking.watch(key, options, listener);
         }
         Watch watch = new Watch(this, lastWatchId.incrementAndGet(), key, options, listener);
-        run(() -> {
+        watch.restoreCount = history.restoreCount();
+        run(watch.created(), () -> {
             watches.put(watch.watchId, watch);
+            if (endIfRestored(watch)) {
+                return;
+            }
             if (connection == null) {
                 dial();
             } else if (connection.isOpen()) {
@@ -89,10 +112,11 @@ public final class WatchClient implements AutoCloseable {
         return watch;
     }
 
-    /** Requests a progress notification for this client's watches. Fails if the connection is lost meanwhile. */
+    /** Requests a progress notification for this client's watches. Fails on a timeout or a lost connection. */
     public CompletableFuture<WatchProgress> requestProgress() {
-        CompletableFuture<WatchProgress> result = new ReplyFuture<>(this::inOwnThread);
-        run(() -> {
+        CompletableFuture<WatchProgress> result = new GuardedFuture<>(this::inOwnThread);
+        run(result, () -> {
+            unasked.removeIf(CompletableFuture::isDone);
             if (connection == null) {
                 dial();
             }
@@ -102,6 +126,11 @@ public final class WatchClient implements AutoCloseable {
                 unasked.add(result);
             }
         });
+        Background.unlessDone(
+                result,
+                context.requestTimeoutNs,
+                () -> result.completeExceptionally(new SteleException(
+                        ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED, "context deadline exceeded")));
         return result;
     }
 
@@ -170,6 +199,10 @@ public final class WatchClient implements AutoCloseable {
         if (dialer != null) {
             shutdown.start();
         }
+        if (!promised.isEmpty()) {
+            Background.EXECUTOR.execute(
+                    () -> promised.forEach(future -> future.completeExceptionally(failure(CLOSED))));
+        }
         if (nonBlocking != null) {
             nonBlocking.beginClose();
         }
@@ -193,17 +226,44 @@ public final class WatchClient implements AutoCloseable {
     private void end() {
         dialer.close();
         // The thread has ended: what was its is this one's now.
-        WatchEnd end = new WatchEnd(WatchEnd.Cause.CLOSED, "the client was closed", 0);
         for (Watch watch : new ArrayList<>(watches.values())) {
-            end(watch, end);
+            end(watch, CLOSED);
         }
-        unasked.forEach(result -> result.completeExceptionally(failure(end)));
     }
 
-    private void run(Runnable task) {
-        if (!runUnlessClosed(task)) {
-            throw new IllegalStateException("the client was closed");
+    private synchronized void run(CompletableFuture<?> result, Runnable task) {
+        if (isClosed) {
+            throw new IllegalStateException(SteleClient.CLOSED);
         }
+        promised.add(result);
+        var unused = result.whenComplete((value, failure) -> promised.remove(result));
+        runUnlessClosed(task);
+    }
+
+    /** Ends the watches whose revisions belong to the history before a restore. */
+    synchronized void onRestore() {
+        if (dialer != null) {
+            runUnlessClosed(this::endRestored);
+        }
+        if (nonBlocking != null) {
+            nonBlocking.onRestore();
+        }
+    }
+
+    private void endRestored() {
+        new ArrayList<>(watches.values()).forEach(this::endIfRestored);
+        if (connection != null && connection.isOpen() && !history.isCurrent(connection.clusterId())) {
+            leave(connection, History.RESTORED);
+        }
+    }
+
+    private boolean endIfRestored(Watch watch) {
+        if (watch.restoreCount == history.restoreCount() || watch.nextRevision() == 0) {
+            return false;
+        }
+        forget(watch);
+        end(watch, new WatchEnd(WatchEnd.Cause.COMPACTED, History.RESTORED, 0));
+        return true;
     }
 
     /**
@@ -236,8 +296,11 @@ public final class WatchClient implements AutoCloseable {
     }
 
     void opened(WatchConnection opened) {
-        for (Watch watch : watches.values()) {
-            if (watch.state == Watch.State.ABSENT) {
+        if (failureCount > 0) {
+            history.verify();
+        }
+        for (Watch watch : new ArrayList<>(watches.values())) {
+            if (!endIfRestored(watch) && watch.state == Watch.State.ABSENT) {
                 opened.create(watch);
             }
         }
@@ -295,8 +358,9 @@ public final class WatchClient implements AutoCloseable {
         LOG.log(System.Logger.Level.DEBUG, "watches lost their connection: {0}", text);
         connection = null;
         failureCount++;
-        for (Watch watch : watches.values()) {
-            watch.onLost();
+        endpoints.addressFailed(closed.endpoint(), closed.address());
+        for (Watch watch : new ArrayList<>(watches.values())) {
+            guarded(watch, watch::onDisconnected);
         }
         dialer.schedule(this::redial, delayNs());
     }
@@ -325,8 +389,21 @@ public final class WatchClient implements AutoCloseable {
         }
     }
 
-    boolean isStranger(Endpoint endpoint, long clusterId) {
-        return endpoints.isStranger(endpoint, clusterId);
+    /** Whether requests go to another cluster. They may have missed a restore, so this makes them check. */
+    boolean isStranger(long clusterId) {
+        if (history.isCurrent(clusterId)) {
+            return false;
+        }
+        history.verify();
+        return true;
+    }
+
+    Endpoints endpoints() {
+        return endpoints;
+    }
+
+    History history() {
+        return history;
     }
 
     boolean hasOtherEndpoints() {

@@ -19,7 +19,9 @@ import io.stele.transport.codec.WatchCanceledReplyDecoder;
 import io.stele.transport.codec.WatchCreatedReplyDecoder;
 import io.stele.transport.codec.WatchEventsDecoder;
 import io.stele.transport.codec.WatchProgressReplyDecoder;
+import java.net.InetAddress;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -67,6 +69,7 @@ final class WatchConnection implements ServerHandler {
     private final WatchProgressReplyDecoder progress = new WatchProgressReplyDecoder();
     private final ErrorReplyDecoder error = new ErrorReplyDecoder();
     private ServerConnection connection;
+    private volatile InetAddress address;
     private ServerIdentity server;
     private ConnectionToken credentials;
     private long lastCorrelationId;
@@ -82,6 +85,24 @@ final class WatchConnection implements ServerHandler {
 
     boolean isOpen() {
         return server != null && !isClosed;
+    }
+
+    Endpoint endpoint() {
+        return endpoint;
+    }
+
+    InetAddress address() {
+        return address;
+    }
+
+    long clusterId() {
+        return server.clusterId();
+    }
+
+    @Override
+    public InetAddress chooseAddress(List<InetAddress> addresses) {
+        address = client.endpoints().choose(endpoint, addresses);
+        return address;
     }
 
     // ---- requests
@@ -176,7 +197,7 @@ final class WatchConnection implements ServerHandler {
     @Override
     public void onConnected(ServerConnection value, ServerIdentity identity) {
         connection = value;
-        if (client.isStranger(endpoint, identity.clusterId())) {
+        if (client.isStranger(identity.clusterId())) {
             value.close();
             return;
         }
@@ -235,6 +256,7 @@ final class WatchConnection implements ServerHandler {
 
     private void onEvents(DirectBuffer buffer, int offset, int length) {
         WatchEvents events = frames.read(buffer, offset, length, server);
+        client.history().onRevision(server.clusterId(), events.header().revision());
         for (int i = 0; i < frames.watchCount(); i++) {
             Watch watch = client.find(frames.watchId(i));
             if (watch != null) {
@@ -249,7 +271,11 @@ final class WatchConnection implements ServerHandler {
         long revision = created.revision();
         Question question = answered(buffer, offset);
         client.served();
+        client.history().onRevision(server.clusterId(), revision);
         if (question != null && question.watch != null && isAsked(question.watch, question.watchId)) {
+            if (question.watch.nextRevision() == 0 && client.history().isCurrent(server.clusterId())) {
+                question.watch.restoreCount = client.history().restoreCount();
+            }
             client.guarded(question.watch, () -> question.watch.onCreated(revision));
         }
     }
@@ -285,6 +311,7 @@ final class WatchConnection implements ServerHandler {
         WatchProgress reached = new WatchProgress(progress.revision(), progress.synced() != 0);
         Header upTo = new Header(server.clusterId(), server.memberId(), progress.revision(), progress.raftTerm());
         long watchId = progress.watchId();
+        client.history().onRevision(server.clusterId(), upTo.revision());
         if (progress.correlationId() == 0) {
             Watch watch = client.find(watchId);
             if (watch != null) {

@@ -4,18 +4,32 @@ package io.stele.client;
  * Why a watch ended.
  *
  * @param text a one-line description
- * @param compactRevision for {@link Cause#COMPACTED}, the oldest revision that can still be watched
+ * @param compactRevision for {@link Cause#COMPACTED}, the oldest revision that can still be watched; 0 after a
+ *     restore
  */
 public record WatchEnd(Cause cause, String text, long compactRevision) {
     /** The category of the reason. */
     public enum Cause {
         /** The watch was closed, or its listener threw an exception. */
         CANCELED,
-        /** Undelivered events were compacted. Read the keys again and watch from the following revision. */
+        /**
+         * Undelivered events were compacted, or the cluster {@linkplain WatchEnd#isRestore was restored}. Read the keys
+         * again and watch from the following revision.
+         */
         COMPACTED,
         /** The server rejected or ended the watch, for example for lack of permission or of an index. */
         REFUSED,
         /** The client was closed. */
         CLOSED
+    }
+
+    /** Whether the cluster was restored or replaced, so that delivered events may have been undone. */
+    public boolean isRestore() {
+        return cause == Cause.COMPACTED && text.equals(History.RESTORED);
+    }
+
+    /** Returns the reason as an exception with the matching error code. */
+    public SteleException toException() {
+        return WatchClient.failure(this);
     }
 }

@@ -17,6 +17,12 @@ public interface WatchListener {
     /** All events up to the header's revision have been delivered. */
     default void onProgress(Header upTo) {}
 
+    /** The watch has no member, or its member has no leader. Events are delayed until {@link #onReconnected}. */
+    default void onDisconnected() {}
+
+    /** A member has taken the watch over. Missed events follow. */
+    default void onReconnected() {}
+
     /** The last call. By default, logs a warning if the watch was compacted or refused. */
     default void onEnd(WatchEnd end) {
         if (end.cause() == WatchEnd.Cause.COMPACTED || end.cause() == WatchEnd.Cause.REFUSED) {

@@ -1,9 +1,12 @@
 package io.stele.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.ClientContext.Endpoint;
+import java.net.InetAddress;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -43,5 +46,20 @@ final class ClientContextTest {
                 new ClientContext().endpoints("http://a:1").tls(ClientTls.DEFAULT);
         contradictory.conclude();
         assertThrows(IllegalArgumentException.class, contradictory::loadTls);
+    }
+
+    @Test
+    void shouldTryEveryAddressOfANameInAnyOrderOfAnswers() throws Exception {
+        Endpoint name = new Endpoint("stele.test", 1, false);
+        Endpoints endpoints = new Endpoints(List.of(name), null);
+        InetAddress first = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
+        InetAddress second = InetAddress.getByAddress(new byte[] {127, 0, 0, 2});
+        assertEquals(first, endpoints.choose(name, List.of(first, second)));
+        endpoints.failed(name, first, 0);
+        assertEquals(second, endpoints.choose(name, List.of(first, second)));
+        assertTrue(endpoints.hasUntriedAddress());
+        endpoints.failed(name, second, 0);
+        assertFalse(endpoints.hasUntriedAddress());
+        assertEquals(first, endpoints.choose(name, List.of(second, first)));
     }
 }

@@ -1,6 +1,9 @@
 package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
+import io.stele.client.ClientView;
+import io.stele.client.internal.Background;
+import io.stele.client.internal.Signal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -11,6 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A fair, reentrant {@link Lock} that excludes both other processes and other threads, whether or not they share this
@@ -23,38 +29,50 @@ import java.util.concurrent.locks.ReentrantLock;
  * a request fails.
  */
 public final class DistributedLock implements Lock {
-    private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
-    private static final long RELEASE_RETRY_MS = 1000;
+    private static final long RELEASE_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final LeaseSession session;
-    private final Bytes name;
+    private final String name;
+    private final Function<Duration, CompletableFuture<Optional<Hold>>> acquirer;
 
     /** Held for as long as the distributed lock, and guards the fields below. */
     private final ReentrantLock local = new ReentrantLock(true);
 
-    private Mutex mutex;
-    private Mutex.Held held;
+    private Hold hold;
+
+    private record Hold(Mutex.Held held, BooleanSupplier isValid, Supplier<CompletableFuture<Void>> release) {}
 
     private interface Wait<E extends Exception> {
-        Optional<Mutex.Held> on(CompletableFuture<Optional<Mutex.Held>> attempt) throws E;
+        Optional<Hold> on(CompletableFuture<Optional<Hold>> attempt) throws E;
     }
 
+    /** A lock on an existing session. It cannot be acquired once that session has ended. */
     public DistributedLock(LeaseSession session, String name) {
-        this.session = session;
-        this.name = Bytes.of(name);
+        this.name = name;
+        acquirer = timeout -> tryOn(session, name, timeout);
+    }
+
+    /**
+     * A lock that takes a new lease for each acquisition, so it survives outages and restores. {@link #lock} waits
+     * until the cluster is back. The TTL is in whole seconds.
+     */
+    public DistributedLock(ClientView client, String name, Duration ttl) {
+        this.name = name;
+        DistributedSemaphore semaphore = new DistributedSemaphore(client, name, 1, ttl);
+        acquirer = timeout -> holding(
+                semaphore.tryAcquire(timeout), permit -> new Hold(permit.held(), permit::isValid, permit::release));
     }
 
     @Override
     @SuppressWarnings("LockNotBeforeTry") // acquire unlocks on failure
     public void lock() {
         local.lock();
-        acquire(FOREVER, DistributedLock::join);
+        acquire(Queueing.FOREVER, DistributedLock::join);
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
         local.lockInterruptibly();
-        acquire(FOREVER, DistributedLock::get);
+        acquire(Queueing.FOREVER, DistributedLock::get);
     }
 
     @Override
@@ -78,14 +96,14 @@ public final class DistributedLock implements Lock {
 
     /**
      * Releases the lock. If the cluster cannot be reached this throws, and the release is retried in the background
-     * until it succeeds or the session ends.
+     * until it succeeds or the session ends. A lock without a session is freed after its TTL.
      */
     @Override
     public void unlock() {
         requireOwner();
         try {
             if (local.getHoldCount() == 1) {
-                join(release(mutex));
+                join(hold.release.get());
             }
         } finally {
             local.unlock();
@@ -95,7 +113,13 @@ public final class DistributedLock implements Lock {
     /** Returns the current acquisition with its fencing token. Only the holding thread may call this. */
     public Mutex.Held held() {
         requireOwner();
-        return held;
+        return hold.held;
+    }
+
+    /** Whether the acquisition's lease is believed to be alive. Only the holding thread may call this. */
+    public boolean isValid() {
+        requireOwner();
+        return hold.isValid.getAsBoolean();
     }
 
     /** Not supported. */
@@ -110,43 +134,66 @@ public final class DistributedLock implements Lock {
         }
     }
 
-    /** Each acquisition has its own key, so a delayed release can never delete a later one's. */
     private <E extends Exception> boolean acquire(Duration timeout, Wait<E> wait) throws E {
         if (local.getHoldCount() > 1) {
             return true;
         }
-        held = null;
-        mutex = new Mutex(session, name, "-" + UUID.randomUUID());
-        boolean isAnswered = false;
+        hold = null;
+        CompletableFuture<Optional<Hold>> attempt = CompletableFuture.completedFuture(Optional.empty());
         try {
-            held = wait.on(mutex.tryLock(timeout)).orElse(null);
-            isAnswered = true;
-            return held != null;
+            attempt = acquirer.apply(timeout);
+            hold = wait.on(attempt).orElse(null);
+            return hold != null;
         } finally {
-            Mutex attempted = mutex;
-            if (held == null) {
+            if (hold == null) {
                 local.unlock();
-            }
-            if (!isAnswered) {
-                var unused = release(attempted);
+                attempt.cancel(false);
+                var unused = attempt.thenAccept(late -> late.ifPresent(DistributedLock::discard));
             }
         }
     }
 
-    private CompletableFuture<Void> release(Mutex acquired) {
+    /** Maps an attempt's result. Cancelling the mapped future cancels the attempt, or releases what it acquired. */
+    private static <T> CompletableFuture<Optional<Hold>> holding(
+            CompletableFuture<Optional<T>> attempt, Function<T, Hold> toHold) {
+        CompletableFuture<Optional<Hold>> result = new CompletableFuture<>();
+        var unusedEnd = result.whenComplete((acquired, failure) -> attempt.cancel(false));
+        var unused = attempt.whenComplete((acquired, failure) -> {
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            } else if (!result.complete(acquired.map(toHold))) {
+                acquired.map(toHold).ifPresent(DistributedLock::discard);
+            }
+        });
+        return result;
+    }
+
+    private static void discard(Hold unwanted) {
+        var unused = unwanted.release.get();
+    }
+
+    /** Each acquisition has its own key, so a delayed release can never delete a later one's. */
+    private static CompletableFuture<Optional<Hold>> tryOn(LeaseSession session, String name, Duration timeout) {
+        Mutex mutex = new Mutex(session, Bytes.of(name), "-" + UUID.randomUUID());
+        CompletableFuture<Optional<Mutex.Held>> attempt = mutex.tryLock(timeout);
+        var unused = attempt.exceptionallyCompose( // a put of unknown outcome may have left the key
+                failure -> release(session, mutex).thenApply(released -> Optional.empty()));
+        return holding(attempt, held -> new Hold(held, session::isLive, () -> release(session, mutex)));
+    }
+
+    private static CompletableFuture<Void> release(LeaseSession session, Mutex acquired) {
         return acquired.abandon().whenComplete((done, failure) -> {
             if (failure != null && session.isLive()) {
-                CompletableFuture.delayedExecutor(RELEASE_RETRY_MS, TimeUnit.MILLISECONDS)
-                        .execute(() -> {
-                            var unused = release(acquired);
-                        });
+                Background.after(RELEASE_RETRY_NS, () -> {
+                    var unused = release(session, acquired);
+                });
             }
         });
     }
 
     private static <T> T join(CompletableFuture<T> future) {
         try {
-            return future.join();
+            return Signal.of(future).join();
         } catch (CompletionException e) {
             throw unwrapped(e);
         }
@@ -154,7 +201,7 @@ public final class DistributedLock implements Lock {
 
     private static <T> T get(CompletableFuture<T> future) throws InterruptedException {
         try {
-            return future.get();
+            return Signal.of(future).get();
         } catch (ExecutionException e) {
             throw unwrapped(e);
         }

@@ -44,13 +44,17 @@ public final class DoubleBarrier {
 
     /**
      * Completes when all participants have entered. Fails with {@link RecipeException.Reason#TOO_MANY} if the barrier
-     * is full, or {@link RecipeException.Reason#SESSION_EXPIRED} if the lease ended first.
+     * is full, or {@link RecipeException.Reason#SESSION_EXPIRED} if the lease ended first. Cancel the future to
+     * withdraw.
      */
     public CompletableFuture<Void> enter() {
-        return queue.enter(session, queue.keyOf(session), Bytes.EMPTY).thenCompose(this::awaitAll);
+        Queueing own = new Queueing(client, queue.prefix());
+        Bytes key = queue.keyOf(session);
+        CompletableFuture<Queueing.Place> entered = own.enter(session, key, Bytes.EMPTY);
+        return own.orLeave(session, key, entered, entered.thenCompose(place -> awaitAll(own, place)));
     }
 
-    private CompletableFuture<Void> awaitAll(Queueing.Place place) {
+    private CompletableFuture<Void> awaitAll(Queueing own, Queueing.Place place) {
         return waiters(0).thenCompose(found -> {
             int before = (int) found.pairs().stream()
                     .filter(pair -> pair.createRevision() < place.revision())
@@ -60,20 +64,20 @@ public final class DoubleBarrier {
                     throw new RecipeException(RecipeException.Reason.TOO_MANY);
                 });
             }
-            return before == count - 1 ? open(place) : awaitOpening(place, place.revision() + 1);
+            return before == count - 1 ? open(place) : awaitOpening(own, place, place.revision() + 1);
         });
     }
 
     /** An event does not say it, for a watch also ends with one when its revisions are compacted. */
-    private CompletableFuture<Void> awaitOpening(Queueing.Place place, long revision) {
-        return Queueing.awaitEvent(client, ready, PUTS.withStartRevision(revision))
+    private CompletableFuture<Void> awaitOpening(Queueing own, Queueing.Place place, long revision) {
+        return own.untilStopped(Queueing.awaitEvent(client, ready, PUTS.withStartRevision(revision)))
                 .thenCompose(woken -> queue.verify(place))
                 .thenCompose(there -> client.kv().get(ready))
                 .thenCompose(found -> {
                     KeyValue opened = found.first();
                     return opened != null && opened.modRevision() > place.revision()
                             ? CompletableFuture.completedFuture(null)
-                            : awaitOpening(place, found.header().revision() + 1);
+                            : awaitOpening(own, place, found.header().revision() + 1);
                 });
     }
 
@@ -92,15 +96,16 @@ public final class DoubleBarrier {
 
     /** Completes when every participant has called this method or lost its session. */
     public CompletableFuture<Void> leave() {
-        return client.kv().get(ready).thenCompose(found -> {
+        Queueing waits = new Queueing(client, queue.prefix());
+        return session.whileLive(waits, client.kv().get(ready).thenCompose(found -> {
             KeyValue opened = found.first();
             return opened == null
                     ? client.kv().delete(queue.keyOf(session)).thenAccept(left -> {}) // it was never entered
-                    : leave(opened.modRevision());
-        });
+                    : leave(waits, opened.modRevision());
+        }));
     }
 
-    private CompletableFuture<Void> leave(long round) {
+    private CompletableFuture<Void> leave(Queueing waits, long round) {
         return waiters(round - 1).thenCompose(found -> {
             List<KeyValue> waiters = found.pairs();
             Bytes own = queue.keyOf(session);
@@ -113,12 +118,13 @@ public final class DoubleBarrier {
             if (!oldest.equals(own)) {
                 return client.kv()
                         .delete(own)
-                        .thenCompose(left -> Queueing.awaitDeletion(client, oldest, next))
-                        .thenCompose(gone -> leave(round));
+                        .thenCompose(left -> waits.untilStopped(Queueing.awaitDeletion(client, oldest, next)))
+                        .thenCompose(gone -> leave(waits, round));
             }
             return waiters.size() == 1
                     ? client.kv().delete(own).thenCompose(left -> close(round))
-                    : Queueing.awaitDeletion(client, youngest, next).thenCompose(gone -> leave(round));
+                    : waits.untilStopped(Queueing.awaitDeletion(client, youngest, next))
+                            .thenCompose(gone -> leave(waits, round));
         });
     }
 

@@ -3,6 +3,8 @@ package io.stele.client.recipes;
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.LeaseKeeping;
+import io.stele.client.internal.Background;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,15 +25,58 @@ public final class LeaseSession implements AutoCloseable {
     /** Who takes a key again before the last attempt has given it up would lose it with what is on its way. */
     private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
 
+    /** One for each pending wait; run when the session ends. */
+    private final Set<Runnable> waits = ConcurrentHashMap.newKeySet();
+
+    private final long restoreCount;
+
+    /** Why the session has ended; null until then. */
+    private volatile String endReason;
+
     private LeaseSession(ClientView client, LeaseKeeping keeping) {
         this.client = client;
         this.keeping = keeping;
-        var unused = keeping.lost().thenAccept(why -> attempts.forEach(LeaseSession::expire));
+        restoreCount = client.restoreCount();
+        var unused = keeping.lost().thenAccept(this::end);
     }
 
-    /** Its place in the queue has gone with the lease, and no event will tell. */
-    private static void expire(Attempt attempt) {
-        attempt.result.completeExceptionally(new RecipeException(RecipeException.Reason.SESSION_EXPIRED));
+    /** The waiters' keys go with the lease, and no event would wake them. */
+    private void end(String why) {
+        if (endReason == null) {
+            endReason = why;
+        }
+        waits.forEach(Background.EXECUTOR::execute);
+    }
+
+    private void failOnEnd(CompletableFuture<?> result) {
+        Runnable fail = () -> result.completeExceptionally(
+                client.isClosed()
+                        ? Failures.clientClosed()
+                        : new RecipeException(RecipeException.Reason.SESSION_EXPIRED, endReason));
+        waits.add(fail);
+        var unused = result.whenComplete((value, failure) -> waits.remove(fail));
+        if (endReason != null) {
+            fail.run();
+        }
+    }
+
+    /** Completes like the wait, or fails when the session ends. However it ends, the queue's watches end too. */
+    <T> CompletableFuture<T> whileLive(Queueing queue, CompletableFuture<T> wait) {
+        CompletableFuture<T> result = wait.copy();
+        failOnEnd(result);
+        var unused = result.whenComplete((value, failure) -> queue.stopWaiting());
+        return result;
+    }
+
+    static long seconds(Duration ttl) {
+        if (ttl.getSeconds() < 1 || ttl.getNano() != 0) {
+            throw new IllegalArgumentException("the TTL must be a positive, whole number of seconds, not " + ttl);
+        }
+        return ttl.getSeconds();
+    }
+
+    Duration remaining() {
+        return keeping.remaining();
     }
 
     /** Grants a lease with a TTL in seconds and keeps it alive. Cancelling the future revokes the lease. */
@@ -39,7 +84,10 @@ public final class LeaseSession implements AutoCloseable {
         CompletableFuture<LeaseSession> opened = new CompletableFuture<>();
         var unused = client.lease().grantAndKeepAlive(ttl, why -> {}).whenComplete((kept, failure) -> {
             if (failure != null) {
-                opened.completeExceptionally(failure);
+                opened.completeExceptionally(
+                        Failures.cause(failure) instanceof IllegalStateException && client.isClosed()
+                                ? Failures.clientClosed()
+                                : failure);
                 return;
             }
             LeaseSession session = new LeaseSession(client, kept);
@@ -72,9 +120,7 @@ public final class LeaseSession implements AutoCloseable {
     void attempts(Bytes key, CompletableFuture<?> result, CompletableFuture<Void> over) {
         Attempt attempt = new Attempt(key, result, over);
         attempts.add(attempt);
-        if (keeping.lost().isDone()) {
-            expire(attempt);
-        }
+        failOnEnd(result);
         var unused = over.whenComplete((done, failure) -> attempts.remove(attempt));
     }
 
@@ -100,11 +146,19 @@ public final class LeaseSession implements AutoCloseable {
     /** Stops renewing the lease and lets it expire. */
     public void orphan() {
         keeping.close();
+        Background.after(keeping.remaining().toNanos(), () -> end("the session was orphaned"));
     }
 
-    /** Revokes the lease, which releases the session's locks and candidacies. */
+    /**
+     * Revokes the lease, which releases the session's locks and candidacies and fails its pending waits. After a
+     * restore nothing is sent, because the ID may belong to another client by now; a restored lease expires.
+     */
     public CompletableFuture<Void> revoke() {
         keeping.close();
+        end("the session was closed");
+        if (restoreCount != client.restoreCount()) {
+            return CompletableFuture.completedFuture(null);
+        }
         return client.lease().revoke(leaseId()).thenAccept(revoked -> {});
     }
 

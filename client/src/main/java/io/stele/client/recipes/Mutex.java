@@ -112,7 +112,7 @@ public final class Mutex {
     private CompletableFuture<Optional<Held>> turnOrEmpty(Queueing own, Queueing.Place place) {
         return own.awaitTurn(place)
                 .thenApply(turn -> Optional.of(held(place)))
-                .exceptionallyCompose(failure -> Queueing.isCancellation(failure)
+                .exceptionallyCompose(failure -> Failures.isCancellation(failure)
                         ? own.leave(place).thenApply(left -> Optional.empty())
                         : CompletableFuture.failedFuture(failure));
     }

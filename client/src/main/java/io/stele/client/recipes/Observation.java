@@ -12,16 +12,15 @@ import io.stele.client.WatchEvent;
 import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
+import io.stele.client.internal.Background;
 import io.stele.transport.codec.ErrorCode;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A running {@link Election#observe}. Close it to stop the notifications. */
 public final class Observation implements AutoCloseable, WatchListener {
-    private static final long PAUSE_MS = 500;
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final System.Logger LOG = System.getLogger(Observation.class.getName());
 
     private final ClientView client;
@@ -48,10 +47,11 @@ public final class Observation implements AutoCloseable, WatchListener {
         if (isClosed()) {
             return;
         }
+        long restoreCount = client.restoreCount();
         client.kv().get(prefix, GetOptions.DEFAULT.withPrefix()).whenComplete((found, failure) -> {
             if (found != null) {
                 // The listener may block, as on the watch's thread: here it would wait for its own thread.
-                CompletableFuture.runAsync(() -> begin(found));
+                Background.EXECUTOR.execute(() -> begin(found, restoreCount));
             } else if (!isEnd(failure)) {
                 readLater(failure.getMessage());
             }
@@ -63,20 +63,19 @@ public final class Observation implements AutoCloseable, WatchListener {
             isFailing = true;
             LOG.log(System.Logger.Level.WARNING, "cannot observe election {0}, retrying: {1}", prefix, error);
         }
-        CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS).execute(this::read);
+        Background.after(PAUSE_NS, this::read);
     }
 
     /** Whether the client was closed. */
     private static boolean isEnd(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof SteleException e && e.code() == ErrorCode.CANCELLED;
+        return Failures.cause(failure) instanceof SteleException e && e.code() == ErrorCode.CANCELLED;
     }
 
     private synchronized boolean isClosed() {
         return isClosed;
     }
 
-    private synchronized void begin(GetResult found) {
+    private synchronized void begin(GetResult found, long restoreCount) {
         if (isClosed) {
             return;
         }
@@ -86,7 +85,16 @@ public final class Observation implements AutoCloseable, WatchListener {
         WatchOptions options = WatchOptions.DEFAULT
                 .withPrefix()
                 .withStartRevision(found.header().revision() + 1);
-        watch = client.watch(prefix, options, this);
+        try {
+            watch = client.watch(prefix, options, this);
+        } catch (IllegalStateException closed) {
+            isClosed = true;
+            return;
+        }
+        if (restoreCount != client.restoreCount()) { // the candidates may be from before it
+            watch.close();
+            Background.EXECUTOR.execute(this::read);
+        }
     }
 
     @Override
@@ -118,7 +126,7 @@ public final class Observation implements AutoCloseable, WatchListener {
 
     private void tell() {
         KeyValue leader = candidates.isEmpty() ? null : candidates.firstEntry().getValue();
-        boolean isNews = leader != null && (seen == null || leader.modRevision() != seen.modRevision());
+        boolean isNews = leader != null && !leader.equals(seen);
         if (isNews && !isClosed) {
             seen = leader;
             try {

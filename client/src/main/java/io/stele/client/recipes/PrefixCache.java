@@ -6,6 +6,7 @@ import io.stele.client.GetOptions;
 import io.stele.client.GetResult;
 import io.stele.client.Header;
 import io.stele.client.KeyValue;
+import io.stele.client.Outcome;
 import io.stele.client.SteleException;
 import io.stele.client.Watch;
 import io.stele.client.WatchEnd;
@@ -13,6 +14,8 @@ import io.stele.client.WatchEvent;
 import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
+import io.stele.client.internal.Background;
+import io.stele.client.internal.GuardedFuture;
 import io.stele.transport.codec.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,20 +31,20 @@ import java.util.function.Consumer;
 
 /**
  * A local copy of all keys with a prefix, or of those that match a label selector. It lists them, follows them with a
- * watch, and lists them again if the revisions it needs were compacted.
+ * watch, and lists them again if the revisions it needs were compacted or the cluster was restored.
  *
- * <p>Reads are local and always show the store as it was at one revision, which never decreases. They lag behind the
- * store, without limit while the cluster is unreachable; use {@link #awaitRevision} to read your own write.
+ * <p>Reads are local and always show the store as it was at one revision, which decreases only after a restore. They
+ * lag behind the store, without limit while {@link #isStale}; use {@link #awaitRevision} to read your own write.
  */
 public final class PrefixCache implements AutoCloseable {
-    private static final long RETRY_MS = 500;
-    private static final long PROGRESS_MIN_MS = 5;
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long PROGRESS_MIN_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final System.Logger LOG = System.getLogger(PrefixCache.class.getName());
 
     /** The cached keys as they were at one revision. Immutable. */
     public record Snapshot(long revision, NavigableMap<Bytes, KeyValue> pairs) {}
 
-    private record Waiter(long revision, CompletableFuture<Void> reached) {}
+    private record Waiter(long revision, long restoreCount, CompletableFuture<Void> reached) {}
 
     private final ClientView client;
     private final Bytes prefix;
@@ -56,7 +59,15 @@ public final class PrefixCache implements AutoCloseable {
     /** A copy of the pairs, made on demand; null after a change. */
     private NavigableMap<Bytes, KeyValue> frozen;
 
-    private Watch watch;
+    /** The client's restore count when the pairs were listed. */
+    private long restoreCount;
+
+    /** The thread that reports a listing. The watch starts after it. */
+    private volatile Thread lister;
+
+    private final Staleness staleness;
+    private volatile Watch watch;
+    private Updates updates;
     private boolean isFailing;
     private boolean isPolling;
     private volatile boolean isClosed;
@@ -66,6 +77,7 @@ public final class PrefixCache implements AutoCloseable {
         this.client = client;
         this.prefix = Bytes.of(prefix);
         this.listener = listener;
+        staleness = new Staleness("the cache of prefix " + prefix);
         listOptions = list.withPrefix();
         this.options = options.withPrefix().withProgressNotify();
     }
@@ -74,7 +86,7 @@ public final class PrefixCache implements AutoCloseable {
     public static CompletableFuture<PrefixCache> open(ClientView client, String prefix) {
         return new PrefixCache(
                         client, prefix, event -> {}, GetOptions.DEFAULT, WatchOptions.DEFAULT.withNonBlockingListener())
-                .start();
+                .open();
     }
 
     /**
@@ -82,7 +94,7 @@ public final class PrefixCache implements AutoCloseable {
      * them. After a compaction only the net differences are reported. The cache waits for the listener.
      */
     public static CompletableFuture<PrefixCache> open(ClientView client, String prefix, Consumer<WatchEvent> listener) {
-        return new PrefixCache(client, prefix, listener, GetOptions.DEFAULT, WatchOptions.DEFAULT).start();
+        return new PrefixCache(client, prefix, listener, GetOptions.DEFAULT, WatchOptions.DEFAULT).open();
     }
 
     /**
@@ -91,14 +103,41 @@ public final class PrefixCache implements AutoCloseable {
      */
     public static CompletableFuture<PrefixCache> open(ClientView client, String prefix, String selector) {
         WatchOptions options = WatchOptions.DEFAULT.withSelector(selector).withNonBlockingListener();
-        return new PrefixCache(client, prefix, event -> {}, GetOptions.DEFAULT.withSelector(selector), options).start();
+        return new PrefixCache(client, prefix, event -> {}, GetOptions.DEFAULT.withSelector(selector), options).open();
     }
 
     /** Also reports changes. A key that stopped matching while a compaction overtook the cache is reported deleted. */
     public static CompletableFuture<PrefixCache> open(
             ClientView client, String prefix, String selector, Consumer<WatchEvent> listener) {
         WatchOptions options = WatchOptions.DEFAULT.withSelector(selector);
-        return new PrefixCache(client, prefix, listener, GetOptions.DEFAULT.withSelector(selector), options).start();
+        return new PrefixCache(client, prefix, listener, GetOptions.DEFAULT.withSelector(selector), options).open();
+    }
+
+    /**
+     * Returns at once, and lists the keys as soon as the cluster allows it. Until then the cache is empty, at revision
+     * 0, and {@link #isStale}. The listener is called as for {@link #open(ClientView, String, Consumer)}.
+     */
+    public static PrefixCache start(ClientView client, String prefix, Consumer<WatchEvent> listener) {
+        PrefixCache cache = new PrefixCache(client, prefix, listener, GetOptions.DEFAULT, WatchOptions.DEFAULT);
+        Background.EXECUTOR.execute(cache::reload);
+        return cache;
+    }
+
+    /**
+     * Whether the cache is known not to follow the store: its member is unreachable or has no leader, or it is catching
+     * up after that, a compaction or a restore. A member that falls silent is noticed within eight seconds.
+     */
+    public synchronized boolean isStale() {
+        return staleness.isStale() || restoreCount != client.restoreCount() || isClosed();
+    }
+
+    /** Calls the listener with the current value of {@link #isStale}, and then with each change, in order. */
+    public void onStaleChange(Consumer<Boolean> staleListener) {
+        staleness.addListener(staleListener);
+    }
+
+    boolean isClosed() {
+        return isClosed || client.isClosed();
     }
 
     /** Returns the pair with this full key, if it exists. */
@@ -125,30 +164,45 @@ public final class PrefixCache implements AutoCloseable {
         return revision;
     }
 
-    /** Completes when the cache has reached the revision, whether or not that changed a cached key. */
+    /**
+     * Completes when the cache has reached the revision, whether or not that changed a cached key. Fails if the cluster
+     * is restored first. A listener that the cache waits for cannot block on the result: {@code join} and {@code get}
+     * throw {@link IllegalStateException} there.
+     */
     public synchronized CompletableFuture<Void> awaitRevision(long wanted) {
         requireOpen();
-        if (revision >= wanted) {
+        long count = client.restoreCount();
+        if (revision >= wanted && count == restoreCount) {
             return CompletableFuture.completedFuture(null);
         }
-        Waiter waiter = new Waiter(wanted, new CompletableFuture<>());
+        Waiter waiter = new Waiter(wanted, count, new GuardedFuture<>(this::inUpdatingThread));
         waiters.add(waiter);
         var unused = waiter.reached.whenComplete((done, failure) -> waiters.remove(waiter));
         if (!isPolling) {
             isPolling = true;
-            pollProgress(PROGRESS_MIN_MS);
+            pollProgress(PROGRESS_MIN_NS);
         }
         return waiter.reached;
     }
 
+    private boolean inUpdatingThread() {
+        Watch current = watch;
+        return Thread.currentThread().equals(lister) || (current != null && current.inListenerThread());
+    }
+
     /** A revision that changed no cached key brings no event, so ask the server how far the watch is. */
-    private void pollProgress(long delayMs) {
-        CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS).execute(() -> {
+    private void pollProgress(long delayNs) {
+        Background.after(delayNs, () -> {
+            if (client.isClosed()) { // a blocked listener would keep the watch from reporting it
+                close();
+            }
             synchronized (this) {
                 isPolling = !isClosed && !waiters.isEmpty();
                 if (isPolling) {
-                    watch.requestProgress();
-                    pollProgress(Math.min(RETRY_MS, 2 * delayMs));
+                    if (watch != null) {
+                        watch.requestProgress();
+                    }
+                    pollProgress(Math.min(RETRY_NS, 2 * delayNs));
                 }
             }
         });
@@ -158,12 +212,15 @@ public final class PrefixCache implements AutoCloseable {
     @Override
     public synchronized void close() {
         isClosed = true;
+        staleness.begin();
         if (watch != null) {
             watch.close();
         }
-        waiters.forEach(waiter -> waiter.reached.completeAsync(() -> {
-            throw closed();
-        }));
+        failWaiters(closed());
+    }
+
+    private void failWaiters(Throwable cause) {
+        waiters.forEach(waiter -> Background.fail(waiter.reached, cause));
     }
 
     private void requireOpen() {
@@ -173,13 +230,14 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     private IllegalStateException closed() {
-        return new IllegalStateException("the cache of prefix " + prefix + " is closed");
+        return new IllegalStateException(
+                "the cache of prefix " + prefix + " is closed", client.isClosed() ? Failures.clientClosed() : null);
     }
 
-    private CompletableFuture<PrefixCache> start() {
+    private CompletableFuture<PrefixCache> open() {
         var unused = load().whenComplete((done, failure) -> {
             if (failure != null) {
-                opened.completeExceptionally(failure);
+                opened.completeExceptionally(client.isClosed() ? Failures.clientClosed() : failure);
             } else if (!opened.complete(this)) {
                 close();
             }
@@ -188,10 +246,23 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     private CompletableFuture<Void> load() {
-        return client.kv().get(prefix, listOptions).thenAcceptAsync(listed -> {
-            report(replace(listed));
-            follow();
-        });
+        long count = client.restoreCount();
+        return client.kv()
+                .get(prefix, listOptions)
+                .thenComposeAsync(
+                        listed -> {
+                            if (count != client.restoreCount()) { // the listing may be from either side of the restore
+                                return load();
+                            }
+                            lister = Thread.currentThread();
+                            try {
+                                report(replace(listed, count));
+                            } finally {
+                                lister = null;
+                            }
+                            return follow() ? CompletableFuture.completedFuture(null) : load();
+                        },
+                        Background.EXECUTOR);
     }
 
     private void reload() {
@@ -199,30 +270,67 @@ public final class PrefixCache implements AutoCloseable {
             return;
         }
         var unused = load().exceptionally(failure -> {
-            if (failure.getCause() instanceof SteleException e && e.code() == ErrorCode.CANCELLED) {
+            if (client.isClosed()) {
                 close();
             } else {
-                reloadLater(failure.getMessage());
+                reloadLater(Failures.cause(failure));
             }
             return null;
         });
     }
 
-    private synchronized void reloadLater(String error) {
+    private synchronized void reloadLater(Throwable cause) {
         if (!isFailing) {
             isFailing = true;
-            LOG.log(System.Logger.Level.WARNING, "the cache of prefix {0} is stale, retrying: {1}", prefix, error);
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the cache of prefix {0} is stale, retrying: {1}",
+                    prefix,
+                    cause.getMessage());
         }
-        CompletableFuture.delayedExecutor(RETRY_MS, TimeUnit.MILLISECONDS).execute(this::reload);
+        if (cause instanceof SteleException e && e.code() == ErrorCode.PERMISSION_DENIED) {
+            failWaiters(cause);
+        }
+        Background.after(RETRY_NS, this::reload);
     }
 
-    private synchronized void follow() {
-        if (!isClosed) {
-            watch = client.watch(prefix, options.withStartRevision(revision + 1), new Updates());
+    /** Returns false if the cluster was restored since the listing. */
+    private synchronized boolean follow() {
+        if (isClosed) {
+            return true;
         }
+        updates = new Updates();
+        watch = client.watch(prefix, options.withStartRevision(revision + 1), updates);
+        if (restoreCount != client.restoreCount()) {
+            updates = null;
+            watch.close();
+            return false;
+        }
+        if (!isFailing) { // otherwise the watch may be refused again
+            staleness.end();
+        }
+        return true;
     }
 
-    private synchronized List<WatchEvent> replace(GetResult listed) {
+    /** Ends the staleness once the cache has reached the revision of a linearizable read. */
+    private void catchUp(long outage) {
+        if (isClosed() || !staleness.isLatest(outage)) {
+            return;
+        }
+        var unused = client.kv()
+                .get(prefix.isEmpty() ? Bytes.of(new byte[1]) : prefix, GetOptions.DEFAULT.withCountOnly())
+                .thenCompose(found -> awaitRevision(found.header().revision()))
+                .whenComplete((reached, failure) -> {
+                    if (failure == null) {
+                        staleness.end(outage);
+                    } else {
+                        Background.after(RETRY_NS, () -> catchUp(outage));
+                    }
+                });
+    }
+
+    private synchronized List<WatchEvent> replace(GetResult listed, long count) {
+        restoreCount = count;
         List<WatchEvent> changes = new ArrayList<>();
         TreeMap<Bytes, KeyValue> old = pairs;
         pairs = new TreeMap<>();
@@ -256,8 +364,15 @@ public final class PrefixCache implements AutoCloseable {
     private synchronized void advance(long reached) {
         revision = reached;
         for (Waiter waiter : List.copyOf(waiters)) {
-            if (waiter.revision <= reached && waiters.remove(waiter)) {
-                waiter.reached.completeAsync(() -> null);
+            if (waiter.restoreCount < restoreCount && waiters.remove(waiter)) {
+                Background.fail(
+                        waiter.reached,
+                        new SteleException(
+                                ErrorCode.ABORTED,
+                                Outcome.NOT_APPLIED,
+                                "the cluster was restored before the cache reached revision " + waiter.revision));
+            } else if (waiter.restoreCount == restoreCount && waiter.revision <= reached && waiters.remove(waiter)) {
+                Background.complete(waiter.reached, null);
             }
         }
     }
@@ -266,35 +381,69 @@ public final class PrefixCache implements AutoCloseable {
         for (int i = 0; i < changes.size() && !isClosed; i++) {
             try {
                 listener.accept(changes.get(i));
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 LOG.log(System.Logger.Level.ERROR, "the listener of the cache of prefix " + prefix + " threw", e);
             }
         }
     }
 
     private final class Updates implements WatchListener {
-        @Override
-        public void onCreated(long createdAt) {
+        private long outage;
+
+        /** A watch that {@link #follow} has discarded must not change the cache. */
+        private boolean isCurrent() {
             synchronized (PrefixCache.this) {
-                isFailing = false;
+                return equals(updates);
             }
         }
 
         @Override
+        public void onCreated(long createdAt) {
+            synchronized (PrefixCache.this) {
+                if (isFailing && isCurrent()) {
+                    isFailing = false;
+                    onDisconnected();
+                    onReconnected();
+                }
+            }
+        }
+
+        @Override
+        public void onDisconnected() {
+            if (isCurrent()) {
+                outage = staleness.begin();
+            }
+        }
+
+        @Override
+        public void onReconnected() {
+            long ended = outage;
+            Background.EXECUTOR.execute(() -> catchUp(ended));
+        }
+
+        @Override
         public void onEvents(WatchEvents events) {
-            report(apply(events));
+            if (isCurrent()) {
+                report(apply(events));
+            }
         }
 
         @Override
         public void onProgress(Header upTo) {
-            advance(upTo.revision());
+            if (isCurrent()) {
+                advance(upTo.revision());
+            }
         }
 
         @Override
         public void onEnd(WatchEnd end) {
+            if (!isCurrent()) {
+                return;
+            }
+            staleness.begin();
             switch (end.cause()) {
-                case COMPACTED -> opened.defaultExecutor().execute(PrefixCache.this::reload);
-                case REFUSED -> reloadLater(end.text());
+                case COMPACTED -> Background.EXECUTOR.execute(PrefixCache.this::reload);
+                case REFUSED -> reloadLater(end.toException());
                 case CANCELED, CLOSED -> close();
             }
         }

@@ -7,7 +7,6 @@ import io.stele.client.GetOptions;
 import io.stele.client.GetResult;
 import io.stele.client.KeyValue;
 import io.stele.client.Op;
-import io.stele.client.Outcome;
 import io.stele.client.PutOptions;
 import io.stele.client.SteleException;
 import io.stele.client.Watch;
@@ -15,6 +14,7 @@ import io.stele.client.WatchEnd;
 import io.stele.client.WatchEvents;
 import io.stele.client.WatchListener;
 import io.stele.client.WatchOptions;
+import io.stele.client.internal.Background;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.SortOrder;
@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,10 +35,15 @@ import java.util.concurrent.atomic.AtomicLong;
  * whether its <em>own</em> key is still there: while it waited its lease may have ended, and its turn with it.
  */
 final class Queueing {
-    private static final long LEAVE_AGAIN_MS = 1000;
+    static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
+
+    private static final long LEAVE_AGAIN_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ClientView client;
     private final Bytes prefix;
+
+    /** How many of the oldest keys have their turn at once. */
+    private final int permits;
 
     /** Those that are under way. */
     private final Map<Long, CompletableFuture<Void>> waits = new ConcurrentHashMap<>();
@@ -49,6 +53,11 @@ final class Queueing {
     private volatile boolean isStopped;
 
     Queueing(ClientView client, Bytes prefix) {
+        this(client, prefix, 1);
+    }
+
+    Queueing(ClientView client, Bytes prefix, int permits) {
+        this.permits = permits;
         this.client = client;
         this.prefix = prefix;
     }
@@ -82,9 +91,8 @@ final class Queueing {
                         isLeaseGone(failure) ? new RecipeException(RecipeException.Reason.SESSION_EXPIRED) : failure));
     }
 
-    private static boolean isLeaseGone(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        return cause instanceof SteleException e && e.code() == ErrorCode.NOT_FOUND;
+    static boolean isLeaseGone(Throwable failure) {
+        return Failures.cause(failure) instanceof SteleException e && e.code() == ErrorCode.NOT_FOUND;
     }
 
     /** A key under the prefix, and the one that was there already, if any. */
@@ -99,7 +107,7 @@ final class Queueing {
         return client.kv().get(prefix, options).thenApply(GetResult::first);
     }
 
-    /** Completes when no key under the prefix is older than a place, and the place is still there. */
+    /** Completes when fewer keys than there are permits are older than a place, and the place is still there. */
     CompletableFuture<Void> awaitTurn(Place place) {
         return awaitNoneBefore(place).thenCompose(none -> verify(place));
     }
@@ -137,8 +145,7 @@ final class Queueing {
         if (entered.isCompletedExceptionally() || !session.isLive()) {
             return CompletableFuture.failedFuture(notLeft);
         }
-        return CompletableFuture.runAsync(
-                        () -> {}, CompletableFuture.delayedExecutor(LEAVE_AGAIN_MS, TimeUnit.MILLISECONDS))
+        return Background.delay(LEAVE_AGAIN_NS)
                 .thenCompose(now -> entered.thenCompose(this::leave))
                 .exceptionallyCompose(again -> leaveLater(session, entered, again));
     }
@@ -174,18 +181,23 @@ final class Queueing {
                 .withPrefix()
                 .withSort(SortTarget.CREATE, SortOrder.DESCEND)
                 .withCreateRevisions(0, place.revision() - 1)
-                .withLimit(1);
+                .withLimit(permits);
         return client.kv().get(prefix, before).thenCompose(found -> {
-            KeyValue predecessor = found.first();
-            return predecessor == null
-                    ? CompletableFuture.completedFuture(null)
-                    : untilStopped(awaitDeletion(
-                                    client, predecessor.key(), found.header().revision() + 1))
-                            .thenCompose(gone -> awaitNoneBefore(place));
+            if (found.pairs().size() < permits) {
+                return CompletableFuture.completedFuture(null);
+            }
+            WatchOptions deletions = WatchOptions.DEFAULT
+                    .withStartRevision(found.header().revision() + 1)
+                    .withoutPuts();
+            CompletableFuture<Void> gone = permits == 1
+                    ? awaitEvent(client, found.first().key(), deletions)
+                    : awaitEvent(client, prefix, deletions.withPrefix()); // any holder may release first
+            return untilStopped(gone).thenCompose(woken -> awaitNoneBefore(place));
         });
     }
 
-    private CompletableFuture<Void> untilStopped(CompletableFuture<Void> wait) {
+    /** Cancels the wait on {@link #stopWaiting}. */
+    CompletableFuture<Void> untilStopped(CompletableFuture<Void> wait) {
         long id = waitCount.incrementAndGet();
         waits.put(id, wait);
         if (isStopped) {
@@ -206,36 +218,34 @@ final class Queueing {
      */
     static CompletableFuture<Void> awaitEvent(ClientView client, Bytes key, WatchOptions options) {
         CompletableFuture<Void> happened = new CompletableFuture<>();
-        Watch watch = client.watch(key, options.withNonBlockingListener(), new WatchListener() {
+        WatchListener listener = new WatchListener() {
             @Override
             public void onEvents(WatchEvents events) {
-                happened.completeAsync(() -> null); // what follows may block; this is the watch thread
+                if (!happened.isDone()) {
+                    Background.complete(happened, null); // what follows may block; this is the watch thread
+                }
             }
 
             @Override
             public void onEnd(WatchEnd end) {
                 if (end.cause() == WatchEnd.Cause.COMPACTED) {
-                    happened.completeAsync(() -> null);
-                } else if (end.cause() != WatchEnd.Cause.CANCELED) {
-                    happened.completeAsync(() -> {
-                        throw new SteleException(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, end.text());
-                    });
+                    Background.complete(happened, null);
+                } else if (!happened.isDone()) {
+                    Background.fail(happened, end.toException());
                 }
             }
-        });
-        var unused = happened.whenComplete((done, failure) -> watch.close());
+        };
+        try {
+            Watch watch = client.watch(key, options.withNonBlockingListener(), listener);
+            var unused = happened.whenComplete((done, failure) -> watch.close());
+        } catch (IllegalStateException e) {
+            happened.completeExceptionally(client.isClosed() ? Failures.clientClosed() : e);
+        }
         return happened;
     }
 
     /** Runs the action after the timeout, unless the result is complete by then. */
     static void onTimeout(Duration timeout, CompletableFuture<?> result, Runnable action) {
-        CompletableFuture<Void> timer = new CompletableFuture<Void>()
-                .completeOnTimeout(null, TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
-        var unusedAction = timer.thenRunAsync(action);
-        var unused = result.whenComplete((value, failure) -> timer.cancel(false));
-    }
-
-    static boolean isCancellation(Throwable failure) {
-        return (failure instanceof CompletionException ? failure.getCause() : failure) instanceof CancellationException;
+        Background.unlessDone(result, TimeUnit.NANOSECONDS.convert(timeout), action);
     }
 }

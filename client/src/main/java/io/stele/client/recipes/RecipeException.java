@@ -32,6 +32,12 @@ public final class RecipeException extends RuntimeException {
         this.reason = reason;
     }
 
+    /** The message stays etcd's; the cause has the details. */
+    RecipeException(Reason reason, String details) {
+        super(reason.text, new IllegalStateException(details));
+        this.reason = reason;
+    }
+
     public Reason reason() {
         return reason;
     }

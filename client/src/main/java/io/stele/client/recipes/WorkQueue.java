@@ -83,7 +83,7 @@ public final class WorkQueue {
         Taker<Optional<Bytes>> taker = new Taker<>(Optional::of);
         Queueing.onTimeout(timeout, taker.item, taker::stopWaiting);
         var unused = serve(taker).whenComplete((served, failure) -> {
-            if (Queueing.isCancellation(failure)) {
+            if (Failures.isCancellation(failure)) {
                 taker.item.complete(Optional.empty());
             } else if (failure != null) {
                 taker.item.completeExceptionally(failure);

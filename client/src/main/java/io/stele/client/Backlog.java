@@ -1,0 +1,125 @@
+package io.stele.client;
+
+import java.util.ArrayDeque;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The requests for which the connections have no capacity yet, in order. A network thread sends them as replies free
+ * capacity, and then wakes their callers, so no caller polls and none has to be scheduled for the queue to move.
+ *
+ * <p>Keep-alives go first, then retries, then new requests. The timeout of a new request does not run while requests
+ * ahead of it succeed, as if the caller had waited for a semaphore.
+ */
+final class Backlog {
+    /** The client's side of the queue. */
+    interface Sender {
+        /** Returns false if there is still no capacity. */
+        boolean dispatch(Call<?> call);
+
+        /** Fails a request that has waited too long, or whose client is closed. */
+        void giveUp(Call<?> call);
+
+        boolean isClosed();
+    }
+
+    /** A queued request. {@code left} opens when it has left the queue. */
+    private record Entry(Call<?> call, boolean isNew, CountDownLatch left) {}
+
+    private final Sender sender;
+    private final long timeoutNs;
+    private final ArrayDeque<Entry> retries = new ArrayDeque<>();
+    private final ArrayDeque<Entry> arrivals = new ArrayDeque<>();
+
+    /** Includes the entry that is being dispatched, so that a new request cannot overtake it. */
+    private final AtomicInteger count = new AtomicInteger();
+
+    private final AtomicInteger drainsAsked = new AtomicInteger();
+    private volatile boolean hasProgressed;
+    private long progressNs = System.nanoTime();
+
+    Backlog(Sender sender, long timeoutNs) {
+        this.sender = sender;
+        this.timeoutNs = timeoutNs;
+    }
+
+    boolean isEmpty() {
+        return count.get() == 0;
+    }
+
+    /** Queues a request. The result opens when the request has been sent or has failed. */
+    synchronized CountDownLatch add(Call<?> call, boolean isNew) {
+        Entry entry = new Entry(call, isNew && !call.hasPriority, new CountDownLatch(1));
+        count.incrementAndGet();
+        if (call.hasPriority) {
+            retries.addFirst(entry);
+        } else {
+            (isNew ? arrivals : retries).addLast(entry);
+        }
+        return entry.left;
+    }
+
+    /** Blocks until the request has left the queue. An interrupt ends the wait, and the request stays queued. */
+    static void await(CountDownLatch left) {
+        boolean wasInterrupted = Thread.interrupted(); // an earlier interrupt must not switch back pressure off
+        try {
+            left.await();
+        } catch (InterruptedException e) {
+            wasInterrupted = true;
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** An application's request has succeeded. */
+    void onProgress() {
+        if (!isEmpty() && !hasProgressed) {
+            hasProgressed = true;
+        }
+    }
+
+    /** Sends as many requests as there is capacity for, and fails the overdue ones. One thread does it at a time. */
+    void drain() {
+        if (isEmpty() || drainsAsked.getAndIncrement() != 0) {
+            return;
+        }
+        int served = 1;
+        do {
+            long nowNs = System.nanoTime();
+            if (hasProgressed) {
+                hasProgressed = false;
+                progressNs = nowNs;
+            }
+            boolean hasCapacity = drain(retries, true, nowNs);
+            drain(arrivals, hasCapacity, nowNs);
+            served = drainsAsked.addAndGet(-served);
+        } while (served != 0);
+    }
+
+    private boolean drain(ArrayDeque<Entry> queue, boolean hasCapacity, long nowNs) {
+        for (Entry entry = poll(queue); entry != null; entry = poll(queue)) {
+            Call<?> call = entry.call;
+            if (entry.isNew && progressNs + timeoutNs - call.deadlineNs > 0) {
+                call.deadlineNs = progressNs + timeoutNs;
+            }
+            if (sender.isClosed() || call.isOver(nowNs)) {
+                sender.giveUp(call);
+            } else if (!hasCapacity || !sender.dispatch(call)) {
+                putBack(queue, entry);
+                return false;
+            }
+            count.decrementAndGet();
+            entry.left.countDown();
+        }
+        return hasCapacity;
+    }
+
+    private synchronized Entry poll(ArrayDeque<Entry> queue) {
+        return queue.poll();
+    }
+
+    private synchronized void putBack(ArrayDeque<Entry> queue, Entry entry) {
+        queue.addFirst(entry);
+    }
+}

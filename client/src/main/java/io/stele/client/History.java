@@ -1,0 +1,111 @@
+package io.stele.client;
+
+import io.stele.transport.MessageSequence;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Detects that the cluster no longer has the history that this client has seen, as after a restore.
+ *
+ * <p>A new cluster ID shows that at once. The ID stays the same when a snapshot is restored twice or the data
+ * directories are wiped or rolled back, so each new connection also compares revisions. A member that lags reports a
+ * low revision too; only a linearizable read proves that the revision went back.
+ */
+final class History {
+    static final String RESTORED = "stele: the cluster was restored or replaced";
+
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final System.Logger LOG = System.getLogger(History.class.getName());
+
+    private final SteleClient client;
+    private final Runnable onRestore;
+    private long clusterId;
+    private long highestRevision;
+    private boolean isVerifying;
+    private boolean mustVerifyAgain;
+    private volatile long restoreCount;
+
+    History(SteleClient client, Runnable onRestore) {
+        this.client = client;
+        this.onRestore = onRestore;
+    }
+
+    long restoreCount() {
+        return restoreCount;
+    }
+
+    /** Whether requests go to this cluster. A watch on another would not match what they read. */
+    synchronized boolean isCurrent(long otherClusterId) {
+        return clusterId == otherClusterId;
+    }
+
+    synchronized void onRevision(long otherClusterId, long revision) {
+        if (clusterId == otherClusterId) {
+            highestRevision = Math.max(highestRevision, revision);
+        }
+    }
+
+    /** Call before a new connection carries requests. */
+    void onConnecting(long newClusterId) {
+        String evidence = null;
+        synchronized (this) {
+            if (clusterId != 0 && clusterId != newClusterId) {
+                evidence =
+                        "its ID changed from " + Long.toHexString(clusterId) + " to " + Long.toHexString(newClusterId);
+                highestRevision = 0;
+                restoreCount++;
+            }
+            clusterId = newClusterId;
+        }
+        report(evidence);
+    }
+
+    /** Checks, in the background, that the cluster has reached every revision seen so far. */
+    void verify() {
+        long expected;
+        long count;
+        synchronized (this) {
+            mustVerifyAgain = isVerifying;
+            if (isVerifying || highestRevision == 0 || client.isClosed()) {
+                return;
+            }
+            isVerifying = true;
+            expected = highestRevision;
+            count = restoreCount;
+        }
+        // No lease has ID 0. The leader answers after a read index, and the user needs no permission on any key.
+        Call<Header> call = new Call<>(client, client.writer().leaseTimeToLive(0, false), false) {
+            @Override
+            Header decode(ReplyReader reader, MessageSequence reply) {
+                return reader.leaseTimeToLive(reply).header();
+            }
+        };
+        call.isProbe = true;
+        var unused = client.startInternal(call).whenComplete((header, failure) -> {
+            report(header == null ? null : compare(header.revision(), expected, count));
+            finish(failure instanceof SteleException e && e.isTransient());
+        });
+    }
+
+    private synchronized String compare(long revision, long expected, long count) {
+        if (count != restoreCount || revision == 0 || revision >= expected) {
+            return null;
+        }
+        highestRevision = revision;
+        restoreCount++;
+        return "its revision went back from " + expected + " to " + revision;
+    }
+
+    private synchronized void finish(boolean mustRetry) {
+        isVerifying = false;
+        if (mustRetry || mustVerifyAgain) {
+            client.schedule(this::verify, mustRetry ? RETRY_NS : 0);
+        }
+    }
+
+    private void report(String evidence) {
+        if (evidence != null) {
+            onRestore.run();
+            LOG.log(System.Logger.Level.WARNING, "{0}: {1}; watches end and leases are lost", RESTORED, evidence);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.stele.client;
+
+import io.stele.client.internal.Background;
+import io.stele.transport.codec.ErrorCode;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/** Obtains auth tokens from the application's supplier of tokens or credentials, which may block or throw. */
+final class Logins {
+    private Logins() {}
+
+    /** Returns the source of an {@link Authenticator}; null if the client has no credentials. */
+    static Supplier<CompletableFuture<String>> source(SteleClient client, ClientContext context) {
+        Supplier<String> tokens = context.tokenSupplier;
+        Supplier<Credentials> credentials = context.credentials;
+        long timeoutNs = context.requestTimeoutNs;
+        if (tokens != null) {
+            return () -> call(client, "token", () -> Authenticator.checked(tokens.get()), timeoutNs);
+        }
+        if (credentials == null) {
+            return null;
+        }
+        return () -> call(client, "credentials", () -> Objects.requireNonNull(credentials.get(), "null"), timeoutNs)
+                .thenCompose(given -> client.startInternal(client.auth().login(given.user(), given.password())));
+    }
+
+    static SteleException timedOut() {
+        return new SteleException(
+                ErrorCode.DEADLINE_EXCEEDED, Outcome.NOT_APPLIED, "context deadline exceeded while logging in");
+    }
+
+    private static <T> CompletableFuture<T> call(
+            SteleClient client, String subject, Supplier<T> supplier, long timeoutNs) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        client.callbacks().threads().execute(() -> {
+            try {
+                result.complete(supplier.get());
+            } catch (RuntimeException | Error e) {
+                result.completeExceptionally(failure(subject, e));
+            }
+        });
+        Background.unlessDone(
+                result, timeoutNs, () -> result.completeExceptionally(failure(subject, new TimeoutException())));
+        return result;
+    }
+
+    private static SteleException failure(String subject, Throwable cause) {
+        SteleException error = new SteleException(
+                ErrorCode.UNAUTHENTICATED, Outcome.NOT_APPLIED, "the " + subject + " supplier failed: " + cause);
+        error.initCause(cause);
+        return error;
+    }
+}

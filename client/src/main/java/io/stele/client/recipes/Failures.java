@@ -1,0 +1,36 @@
+package io.stele.client.recipes;
+
+import io.stele.client.Outcome;
+import io.stele.client.SteleException;
+import io.stele.transport.codec.ErrorCode;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+
+/** Classifies the failures of the futures that recipes compose. */
+final class Failures {
+    private Failures() {}
+
+    static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+
+    static boolean isCancellation(Throwable failure) {
+        return cause(failure) instanceof CancellationException;
+    }
+
+    /** Whether a new attempt on a new session may succeed without anything being reconfigured. */
+    static boolean isPassing(Throwable failure) {
+        Throwable cause = cause(failure);
+        if (cause instanceof SteleException e) {
+            return e.code() == ErrorCode.UNAVAILABLE
+                    || e.code() == ErrorCode.DEADLINE_EXCEEDED
+                    || e.code() == ErrorCode.ABORTED
+                    || (e.isTransient() && String.valueOf(e.getMessage()).contains("too many requests"));
+        }
+        return cause instanceof RecipeException e && e.reason() == RecipeException.Reason.SESSION_EXPIRED;
+    }
+
+    static SteleException clientClosed() {
+        return new SteleException(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, "the client was closed");
+    }
+}

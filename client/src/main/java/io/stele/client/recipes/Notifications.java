@@ -1,0 +1,38 @@
+package io.stele.client.recipes;
+
+import io.stele.client.internal.Background;
+import java.util.concurrent.CompletableFuture;
+
+/** Calls one recipe's listeners in order and one at a time, on a background thread, so they may block. */
+final class Notifications {
+    private static final System.Logger LOG = System.getLogger(Notifications.class.getName());
+
+    private final String subject;
+    private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+    private volatile Thread caller;
+
+    Notifications(String subject) {
+        this.subject = subject;
+    }
+
+    /** The result completes when the listener has returned or thrown. */
+    synchronized CompletableFuture<Void> send(Runnable call) {
+        last = last.thenRunAsync(() -> run(call), Background.EXECUTOR);
+        return last;
+    }
+
+    boolean inListener() {
+        return Thread.currentThread().equals(caller);
+    }
+
+    private void run(Runnable call) {
+        caller = Thread.currentThread();
+        try {
+            call.run();
+        } catch (RuntimeException | Error e) {
+            LOG.log(System.Logger.Level.ERROR, "the listener of " + subject + " threw", e);
+        } finally {
+            caller = null;
+        }
+    }
+}

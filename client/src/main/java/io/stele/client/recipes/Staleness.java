@@ -1,0 +1,58 @@
+package io.stele.client.recipes;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/** Whether a cache is stale, and the listeners for that. Outages are numbered, so a late recovery ends no newer one. */
+final class Staleness {
+    private final Notifications notifications;
+    private final List<Consumer<Boolean>> listeners = new ArrayList<>();
+    private boolean isStale = true;
+    private long outageCount;
+
+    Staleness(String subject) {
+        notifications = new Notifications(subject);
+    }
+
+    synchronized boolean isStale() {
+        return isStale;
+    }
+
+    synchronized void addListener(Consumer<Boolean> listener) {
+        listeners.add(Objects.requireNonNull(listener));
+        report(listener, isStale);
+    }
+
+    /** Returns the number of the new outage. */
+    synchronized long begin() {
+        change(true);
+        return ++outageCount;
+    }
+
+    synchronized boolean isLatest(long outage) {
+        return outage == outageCount;
+    }
+
+    synchronized void end() {
+        change(false);
+    }
+
+    synchronized void end(long outage) {
+        if (isLatest(outage)) {
+            change(false);
+        }
+    }
+
+    private void change(boolean value) {
+        if (isStale != value) {
+            isStale = value;
+            listeners.forEach(listener -> report(listener, value));
+        }
+    }
+
+    private void report(Consumer<Boolean> listener, boolean value) {
+        var unused = notifications.send(() -> listener.accept(value));
+    }
+}
