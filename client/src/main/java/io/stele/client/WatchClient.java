@@ -9,7 +9,7 @@ import io.stele.transport.client.DialerContext;
 import io.stele.transport.codec.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -43,7 +43,9 @@ public final class WatchClient implements AutoCloseable {
     private final History history;
 
     /** The futures that the watch thread has yet to complete. Closing fails them even if a listener blocks it. */
-    private final Set<CompletableFuture<?>> promised = ConcurrentHashMap.newKeySet();
+    private final Map<Long, CompletableFuture<?>> promised = new ConcurrentHashMap<>();
+
+    private long promiseCount;
 
     /** Serves watches with non-blocking listeners; null in that instance itself. */
     private final WatchClient nonBlocking;
@@ -201,7 +203,7 @@ public final class WatchClient implements AutoCloseable {
         }
         if (!promised.isEmpty()) {
             Background.EXECUTOR.execute(
-                    () -> promised.forEach(future -> future.completeExceptionally(failure(CLOSED))));
+                    () -> promised.values().forEach(future -> future.completeExceptionally(failure(CLOSED))));
         }
         if (nonBlocking != null) {
             nonBlocking.beginClose();
@@ -235,8 +237,9 @@ public final class WatchClient implements AutoCloseable {
         if (isClosed) {
             throw new IllegalStateException(SteleClient.CLOSED);
         }
-        promised.add(result);
-        var unused = result.whenComplete((value, failure) -> promised.remove(result));
+        long id = promiseCount++;
+        promised.put(id, result);
+        var unused = result.whenComplete((value, failure) -> promised.remove(id));
         runUnlessClosed(task);
     }
 

@@ -1,0 +1,163 @@
+package io.stele.client.recipes;
+
+import io.stele.client.Bytes;
+import io.stele.client.ClientView;
+import io.stele.client.PutOptions;
+import io.stele.client.WatchOptions;
+import io.stele.client.internal.Background;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps the key {@code SERVICE/INSTANCE} in the store for as long as this process runs. It writes the key again, on a
+ * new lease if necessary, after an expiry, an outage, a restore, or a change by another client. See {@link Discovery}.
+ */
+public final class Registration implements AutoCloseable {
+    /** Limits the writes of two processes that claim the same key. */
+    private static final long REWRITE_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final System.Logger LOG = System.getLogger(Registration.class.getName());
+
+    private final ClientView client;
+    private final Bytes key;
+    private final SessionLoop loop;
+    private Bytes value;
+
+    /** Completes when {@link #value} has been written. */
+    private CompletableFuture<Void> written = new CompletableFuture<>();
+
+    /** Completes when the key must be written again. */
+    private CompletableFuture<Void> outdated = CompletableFuture.completedFuture(null);
+
+    /** The session that holds the key; null while the key may be missing. */
+    private volatile LeaseSession holder;
+
+    private Registration(ClientView client, Bytes key, Bytes value, Duration ttl) {
+        this.client = client;
+        this.key = key;
+        this.value = Objects.requireNonNull(value);
+        loop = new SessionLoop(client, ttl, "the registration " + key, this::maintain);
+        var unused = loop.finished().thenRun(this::failPending);
+    }
+
+    /**
+     * Registers an instance in the background and returns at once, even if the cluster is unreachable.
+     *
+     * @param instance unique within the service
+     * @param value typically the instance's address
+     * @param ttl whole seconds; the key of a dead process disappears after this time
+     */
+    public static Registration start(ClientView client, String service, String instance, Bytes value, Duration ttl) {
+        if (instance.isEmpty() || instance.contains("/")) {
+            throw new IllegalArgumentException("the instance name \"" + instance + "\" is empty or contains a slash");
+        }
+        Registration registration = new Registration(client, Bytes.of(service + "/" + instance), value, ttl);
+        registration.loop.start();
+        return registration;
+    }
+
+    /** Completes when the latest value has been written for the first time. Fails if closed before that. */
+    public synchronized CompletableFuture<Void> registered() {
+        return written.copy();
+    }
+
+    /** Whether the key is believed to exist now. */
+    public boolean isRegistered() {
+        LeaseSession session = holder;
+        return session != null && session.isLive();
+    }
+
+    /** Replaces the value. Completes when it, or a later one, has been written. */
+    public synchronized CompletableFuture<Void> update(Bytes newValue) {
+        value = Objects.requireNonNull(newValue);
+        CompletableFuture<Void> earlier = written;
+        written = new CompletableFuture<>();
+        var unused = written.handle(
+                (done, failure) -> failure == null ? earlier.complete(null) : earlier.completeExceptionally(failure));
+        Background.complete(outdated, null);
+        if (loop.finished().isDone()) {
+            failPending();
+        }
+        return written.copy();
+    }
+
+    /** Removes the key. Waits up to three seconds for that. */
+    @Override
+    public void close() {
+        loop.stop();
+        loop.awaitFinished();
+    }
+
+    private synchronized void failPending() {
+        Background.fail(
+                written,
+                client.isClosed()
+                        ? Failures.clientClosed()
+                        : new IllegalStateException("the registration " + key + " is closed"));
+    }
+
+    private CompletableFuture<?> maintain(LeaseSession session, CompletableFuture<String> end) {
+        write(session, end);
+        return end.thenRun(() -> {
+            synchronized (this) {
+                holder = null;
+                Background.complete(outdated, null);
+            }
+        });
+    }
+
+    private void write(LeaseSession session, CompletableFuture<String> end) {
+        Bytes wanted;
+        CompletableFuture<Void> done;
+        CompletableFuture<Void> again = new CompletableFuture<>();
+        synchronized (this) {
+            if (end.isDone()) {
+                return;
+            }
+            wanted = value;
+            done = written;
+            outdated = again;
+        }
+        var unused = client.kv()
+                .put(key, wanted, PutOptions.DEFAULT.withLease(session.leaseId()))
+                .thenCompose(put -> {
+                    synchronized (this) {
+                        holder = end.isDone() ? holder : session;
+                    }
+                    Background.complete(done, null);
+                    awaitChange(put.header().revision() + 1, again);
+                    return again;
+                })
+                .whenCompleteAsync(
+                        (due, failure) -> {
+                            if (failure == null) {
+                                write(session, end);
+                            } else if (Failures.isPassing(failure)) { // the lease may well outlive this
+                                Background.after(REWRITE_PAUSE_NS, () -> write(session, end));
+                            } else {
+                                end.complete(
+                                        String.valueOf(Failures.cause(failure).getMessage()));
+                            }
+                        },
+                        Background.EXECUTOR);
+    }
+
+    private void awaitChange(long revision, CompletableFuture<Void> again) {
+        CompletableFuture<Void> changed =
+                Queueing.awaitEvent(client, key, WatchOptions.DEFAULT.withStartRevision(revision));
+        var unusedEnd = again.whenComplete((due, failure) -> changed.cancel(false));
+        var unused = changed.whenComplete((seen, failure) -> {
+            if (failure != null) {
+                again.completeExceptionally(failure);
+                return;
+            }
+            synchronized (this) {
+                holder = again.isDone() ? holder : null;
+            }
+            LOG.log(System.Logger.Level.INFO, "the registered key {0} may have changed; writing it again", key);
+            Background.after(REWRITE_PAUSE_NS, () -> again.complete(null));
+        });
+    }
+}

@@ -1,0 +1,133 @@
+package io.stele.client.recipes;
+
+import io.stele.client.ClientView;
+import io.stele.client.internal.Background;
+import io.stele.client.internal.Signal;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Runs a recipe on one session after another, until it is stopped or the client is closed. */
+final class SessionLoop {
+    private static final long PAUSE_MIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long PAUSE_MAX_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long STOP_WAIT_SECONDS = 3;
+    private static final System.Logger LOG = System.getLogger(SessionLoop.class.getName());
+
+    /** What a recipe does during one session. */
+    interface Round {
+        /**
+         * Returns a future that completes once the lease may be revoked.
+         *
+         * @param end completes with the reason when the round must end; the round may complete it too
+         */
+        CompletableFuture<?> run(LeaseSession session, CompletableFuture<String> end);
+    }
+
+    private final ClientView client;
+    private final long ttl;
+    private final String subject;
+    private final Round round;
+    private final CompletableFuture<Void> finished = new CompletableFuture<>();
+    private volatile CompletableFuture<String> end = CompletableFuture.completedFuture("not started");
+    private volatile boolean isStopped;
+
+    // Each step of the loop starts the next, so these need no lock.
+    private LeaseSession unrevoked;
+    private int failureCount;
+    private long nextWarningNs = System.nanoTime();
+
+    SessionLoop(ClientView client, Duration ttl, String subject, Round round) {
+        this.client = client;
+        this.ttl = LeaseSession.seconds(ttl);
+        this.subject = subject;
+        this.round = round;
+    }
+
+    void start() {
+        Background.EXECUTOR.execute(this::open);
+    }
+
+    /** Completes when the loop has ended and has tried to revoke its last lease. */
+    CompletableFuture<Void> finished() {
+        return finished;
+    }
+
+    void stop() {
+        isStopped = true;
+        Background.complete(end, "closed");
+    }
+
+    /** Waits briefly, so that the lease is revoked even if the caller closes the client next. */
+    void awaitFinished() {
+        try {
+            Signal.of(finished).get(STOP_WAIT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.log(System.Logger.Level.WARNING, "{0} is still closing; its key may stay until its TTL ends", subject);
+        }
+    }
+
+    private boolean isOver() {
+        return isStopped || client.isClosed();
+    }
+
+    private void open() {
+        if (isOver()) {
+            finished.complete(null);
+            return;
+        }
+        var unused = LeaseSession.open(client, ttl)
+                .thenComposeAsync(this::run, Background.EXECUTOR)
+                .exceptionally(failure -> String.valueOf(Failures.cause(failure).getMessage()))
+                .thenAcceptAsync(this::again, Background.EXECUTOR);
+    }
+
+    private CompletableFuture<String> run(LeaseSession session) {
+        if (unrevoked != null) { // a new leader gave its lease a full TTL again, and its key is in the way
+            unrevoked.close();
+            unrevoked = null;
+        }
+        long startNs = System.nanoTime();
+        CompletableFuture<String> own = new CompletableFuture<>();
+        end = own;
+        var unused = session.lost().thenAccept(own::complete);
+        if (isStopped) {
+            own.complete("closed");
+        }
+        return CompletableFuture.completedFuture(session)
+                .thenCompose(opened -> round.run(opened, own))
+                .handle((done, failure) -> {
+                    own.complete(
+                            failure == null
+                                    ? "ended"
+                                    : String.valueOf(Failures.cause(failure).getMessage()));
+                    failureCount = System.nanoTime() - startNs > PAUSE_MAX_NS ? 0 : failureCount;
+                    return null;
+                })
+                .thenCompose(done -> session.revoke())
+                .handle((revoked, failure) -> {
+                    unrevoked = failure == null ? null : session;
+                    return own.getNow("ended");
+                });
+    }
+
+    private void again(String why) {
+        if (isOver()) {
+            finished.complete(null);
+            return;
+        }
+        long nowNs = System.nanoTime();
+        if (nowNs - nextWarningNs >= 0) {
+            nextWarningNs = nowNs + WARNING_INTERVAL_NS;
+            LOG.log(System.Logger.Level.WARNING, "{0} is retrying with a new lease: {1}", subject, why);
+        }
+        long ceilingNs = Math.min(PAUSE_MAX_NS, PAUSE_MIN_NS << Math.min(failureCount++, 10));
+        Background.after(ThreadLocalRandom.current().nextLong(ceilingNs / 2, ceilingNs), this::open);
+    }
+}
