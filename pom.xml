@@ -26,6 +26,7 @@
     <module>ctl</module>
     <module>testkit</module>
     <module>gateway</module>
+    <module>testkit-process</module>
     <module>simulator</module>
     <module>perf</module>
     <module>compat</module>

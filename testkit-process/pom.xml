@@ -1,0 +1,106 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.stele</groupId>
+    <artifactId>stele-parent</artifactId>
+    <version>0.3.0</version>
+  </parent>
+
+  <artifactId>stele-testkit-process</artifactId>
+  <description>A Stele cluster of child processes for tests, without JVM flags or server dependencies</description>
+
+  <properties>
+    <test.compiler>1</test.compiler>
+    <bundle>${project.build.outputDirectory}/io/stele/testkit/process/server</bundle>
+  </properties>
+
+  <dependencies>
+    <!-- Packed into the jar as files, so that an application's dependency management cannot change the server. -->
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-gateway</artifactId>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>../config</directory>
+        <includes>
+          <include>jvm.flags</include>
+        </includes>
+        <targetPath>io/stele/testkit/process/server</targetPath>
+      </resource>
+    </resources>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>bundle-server</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <excludeArtifactIds>stele-client</excludeArtifactIds>
+              <outputDirectory>${bundle}</outputDirectory>
+              <outputFile>${bundle}/jars.txt</outputFile>
+              <prefix>.</prefix>
+              <fileSeparator>/</fileSeparator>
+              <pathSeparator>,</pathSeparator>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <!-- The bundled jars are compressed already. -->
+            <compress>false</compress>
+            <manifestEntries>
+              <Automatic-Module-Name>io.stele.testkit.process</Automatic-Module-Name>
+            </manifestEntries>
+          </archive>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <!-- After the server has been bundled, and as an application runs them: no flags, no server classes. -->
+          <execution>
+            <id>default-test</id>
+            <phase>integration-test</phase>
+            <configuration>
+              <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+              <classpathDependencyExcludes>
+                <exclude>io.netty:*</exclude>
+                <exclude>io.stele:stele-server</exclude>
+                <exclude>io.stele:stele-gateway</exclude>
+              </classpathDependencyExcludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

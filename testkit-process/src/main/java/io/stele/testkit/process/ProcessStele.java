@@ -1,0 +1,263 @@
+package io.stele.testkit.process;
+
+import io.stele.client.SteleClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * A Stele node or cluster of child processes, on free loopback ports. The members serve Stele's and etcd's clients, and
+ * bring their own libraries and JVM flags. They stop, and their data is deleted, on {@link #close} or when this JVM
+ * ends, even if it is killed.
+ */
+public final class ProcessStele implements AutoCloseable {
+    private static final long WAIT_SECONDS_MAX = 120;
+    private static final long POLL_MS = 50;
+    private static final int HTTP_TIMEOUT_MS = 5000;
+    private static final int LOG_TAIL_LENGTH = 4000;
+
+    private final Installation installation;
+    private final List<String> flags;
+    private final String scheme;
+
+    /** The client ports, then the peer ports, then the metrics ports. */
+    private final int[] ports;
+
+    /** Null for a stopped member. */
+    private final Process[] processes;
+
+    private boolean isClosed;
+
+    private ProcessStele(int members, List<String> flags) throws IOException {
+        this.flags = flags;
+        scheme = flags.stream().anyMatch(flag -> flag.matches("--(cert-file|auto-tls).*")) ? "https" : "http";
+        ports = Ports.find(3 * members);
+        processes = new Process[members];
+        installation = new Installation();
+    }
+
+    /** Starts one node. */
+    public static ProcessStele start() {
+        return start(1);
+    }
+
+    /**
+     * Starts a cluster and returns when it serves requests.
+     *
+     * @param flags extra flags of {@code stele} for every member; with {@code --cert-file}, clients must use TLS
+     */
+    public static ProcessStele start(int members, String... flags) {
+        if (members < 1) {
+            throw new IllegalArgumentException("members must be at least 1, not " + members);
+        }
+        try {
+            ProcessStele stele = new ProcessStele(members, List.of(flags));
+            try {
+                stele.installation.unpackServer();
+                stele.restartStopped();
+                return stele;
+            } catch (IOException | RuntimeException e) {
+                stele.close();
+                throw e;
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the client URLs of all members, separated by commas, as {@code stele.endpoints} takes them. */
+    public String endpoints() {
+        return IntStream.range(0, processes.length).mapToObj(this::endpoint).collect(Collectors.joining(","));
+    }
+
+    /** Returns the client URL of one member, numbered from 0. */
+    public String endpoint(int member) {
+        return scheme + "://127.0.0.1:" + ports[Objects.checkIndex(member, processes.length)];
+    }
+
+    /** Connects a new client with default settings. The caller closes it. */
+    public SteleClient connect() {
+        return SteleClient.connect(endpoints());
+    }
+
+    /** Waits for a leader and returns its number. */
+    public synchronized int leader() {
+        int[] leader = {-1};
+        await("a leader", () -> {
+            leader[0] = IntStream.range(0, processes.length)
+                    .filter(this::leads)
+                    .findFirst()
+                    .orElse(-1);
+            return leader[0] >= 0;
+        });
+        return leader[0];
+    }
+
+    /** Stops the leader gracefully and returns its number. */
+    public synchronized int stopLeader() {
+        int leader = leader();
+        stop(leader);
+        return leader;
+    }
+
+    /** Stops a member with SIGTERM and keeps its data. */
+    public synchronized void stop(int member) {
+        end(member, false);
+    }
+
+    /** Kills a member with SIGKILL and keeps its data. */
+    public synchronized void kill(int member) {
+        end(member, true);
+    }
+
+    /** Starts all stopped members, with their data and ports, and waits until every member serves requests. */
+    public synchronized void restartStopped() {
+        requireOpen();
+        try {
+            for (int member = 0; member < processes.length; member++) {
+                if (processes[member] == null) {
+                    processes[member] = installation.startServer("m" + member, flagsOf(member));
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        await(
+                "all members to be ready",
+                () -> IntStream.range(0, processes.length)
+                        .allMatch(member -> !fetch(member, "/readyz").isEmpty()));
+    }
+
+    /** Returns everything that a member has logged. */
+    public String log(int member) {
+        try {
+            return installation.log("m" + member);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Stops all members and deletes their data. */
+    @Override
+    public synchronized void close() {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        try {
+            installation.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // the janitor finishes by itself
+        }
+    }
+
+    private void end(int member, boolean isForced) {
+        Process process = processes[member];
+        processes[member] = null;
+        if (process == null) {
+            return;
+        }
+        if (isForced) {
+            process.destroyForcibly();
+        } else {
+            process.destroy();
+        }
+        await("member " + member + " to stop", () -> !process.isAlive());
+    }
+
+    private List<String> flagsOf(int member) {
+        int count = processes.length;
+        Map<String, String> own = new LinkedHashMap<>();
+        own.put("--name", "m" + member);
+        own.put("--data-dir", installation.directory().resolve("m" + member).toString());
+        own.put("--listen-client-urls", endpoint(member));
+        own.put("--listen-metrics-urls", url(2 * count + member));
+        own.put("--wal-segment-bytes", String.valueOf(4 * 1024 * 1024));
+        if (count > 1) {
+            own.put("--listen-peer-urls", url(count + member));
+            own.put("--initial-advertise-peer-urls", url(count + member));
+            own.put(
+                    "--initial-cluster",
+                    IntStream.range(0, count)
+                            .mapToObj(each -> "m" + each + "=" + url(count + each))
+                            .collect(Collectors.joining(",")));
+        }
+        flags.forEach(flag -> own.remove(flag.split("=", 2)[0]));
+        List<String> all = new ArrayList<>(flags);
+        own.forEach((name, value) -> all.add(name + "=" + value));
+        return all;
+    }
+
+    private String url(int portIndex) {
+        return "http://127.0.0.1:" + ports[portIndex];
+    }
+
+    private boolean leads(int member) {
+        return processes[member] != null && fetch(member, "/metrics").contains("\netcd_server_is_leader 1");
+    }
+
+    /** Returns an empty text if the member does not answer with success. */
+    private String fetch(int member, String path) {
+        try {
+            URLConnection connection = URI.create(url(2 * processes.length + member) + path)
+                    .toURL()
+                    .openConnection(Proxy.NO_PROXY);
+            connection.setConnectTimeout(HTTP_TIMEOUT_MS);
+            connection.setReadTimeout(HTTP_TIMEOUT_MS);
+            try (InputStream in = connection.getInputStream()) {
+                return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            }
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    private void await(String subject, BooleanSupplier condition) {
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_SECONDS_MAX);
+        while (!condition.getAsBoolean()) {
+            requireOpen();
+            for (int member = 0; member < processes.length; member++) {
+                if (processes[member] != null && !processes[member].isAlive()) {
+                    throw new IllegalStateException("member " + member + " exited with code "
+                            + processes[member].exitValue() + ":\n" + logTail(member));
+                }
+            }
+            if (System.nanoTime() - deadlineNs > 0) {
+                throw new IllegalStateException(
+                        "timed out waiting for " + subject + "; member 0 logged:\n" + logTail(0));
+            }
+            try {
+                Thread.sleep(POLL_MS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException("interrupted while waiting for " + subject, e);
+            }
+        }
+    }
+
+    private String logTail(int member) {
+        String log = log(member);
+        return log.substring(Math.max(0, log.length() - LOG_TAIL_LENGTH));
+    }
+
+    private void requireOpen() {
+        if (isClosed) {
+            throw new IllegalStateException("the cluster is closed");
+        }
+    }
+}

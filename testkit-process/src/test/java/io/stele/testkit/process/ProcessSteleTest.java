@@ -1,0 +1,87 @@
+package io.stele.testkit.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.client.SteleClient;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+@Timeout(300)
+final class ProcessSteleTest {
+    /** A test JVM that never closes its cluster. */
+    static final class Victim {
+        private Victim() {}
+
+        public static void main(String[] args) throws Exception {
+            ProcessStele.start();
+            System.out.write('!');
+            System.out.flush();
+            System.in.read();
+        }
+    }
+
+    @Test
+    void shouldServeBothProtocolsThroughALeaderKill() throws Exception {
+        try (ProcessStele stele = ProcessStele.start(3);
+                SteleClient client = stele.connect()) {
+            client.blocking().put("a", "1");
+            int killed = stele.leader();
+            stele.kill(killed);
+            assertNotEquals(killed, stele.leader());
+            assertEquals(Optional.of("1"), client.blocking().value("a"));
+
+            stele.restartStopped();
+            HttpRequest range = HttpRequest.newBuilder(URI.create(stele.endpoint(killed) + "/v3/kv/range"))
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"YQ==\"}"))
+                    .build();
+            String body = HttpClient.newHttpClient()
+                    .send(range, HttpResponse.BodyHandlers.ofString())
+                    .body();
+            assertTrue(body.contains("\"MQ==\""), body);
+        }
+    }
+
+    @Test
+    void shouldReportWhyAMemberDidNotStart() {
+        String message = assertThrows(IllegalStateException.class, () -> ProcessStele.start(1, "--no-such-flag"))
+                .getMessage();
+        assertTrue(message.contains("--no-such-flag"), message);
+    }
+
+    @Test
+    void shouldCleanUpAfterAKilledJvm(@TempDir Path temporary) throws Exception {
+        Process victim = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Djava.io.tmpdir=" + temporary,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Victim.class.getName())
+                .start();
+        List<ProcessHandle> children;
+        try {
+            assertEquals('!', victim.getInputStream().read());
+            children = victim.children().toList();
+        } finally {
+            victim.destroyForcibly();
+        }
+        assertEquals(2, children.size());
+        while (temporary.toFile().list().length > 0
+                || children.stream().anyMatch(child -> child.info().command().isPresent())) {
+            Thread.sleep(50);
+        }
+    }
+}
