@@ -27,6 +27,8 @@
     <module>testkit</module>
     <module>gateway</module>
     <module>testkit-process</module>
+    <module>spring-boot-starter</module>
+    <module>bom</module>
     <module>simulator</module>
     <module>perf</module>
     <module>compat</module>

@@ -1,0 +1,106 @@
+package io.stele.spring;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.stele.client.ClientContext;
+import io.stele.client.SteleClient;
+import io.stele.client.metrics.MicrometerMetrics;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/** Configures a {@link SteleClient}, and its integrations with the libraries that the application has. */
+@AutoConfiguration
+@ConditionalOnProperty(name = "stele.enabled", matchIfMissing = true)
+@EnableConfigurationProperties(SteleProperties.class)
+@Import({HealthConfiguration.Boot3.class, HealthConfiguration.Boot4.class})
+public final class SteleAutoConfiguration {
+    @Bean
+    @ConditionalOnMissingBean
+    SteleClient steleClient(
+            SteleProperties properties,
+            ObjectProvider<SslBundles> bundles,
+            ObjectProvider<SteleClientCustomizer> customizers) {
+        ClientContext context = properties.toContext(name -> reloading(bundles.getObject(), name));
+        customizers.orderedStream().forEach(customizer -> customizer.customize(context));
+        return SteleClient.connect(context);
+    }
+
+    @Bean
+    @ConditionalOnProperty(name = "stele.config.refresh", matchIfMissing = true)
+    ConfigRefresher steleConfigRefresher(ConfigurableApplicationContext context, ObjectProvider<SteleClient> client) {
+        return new ConfigRefresher(context, client::getObject);
+    }
+
+    private static Supplier<SSLContext> reloading(SslBundles bundles, String name) {
+        AtomicReference<SSLContext> current =
+                new AtomicReference<>(bundles.getBundle(name).createSslContext());
+        bundles.addBundleUpdateHandler(name, updated -> current.set(updated.createSslContext()));
+        return current::get;
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterRegistry.class)
+    static final class Metrics {
+        @Bean
+        Meters steleMeters() {
+            return new Meters();
+        }
+    }
+
+    /** The client cannot depend on the application's registry, because the registry's binders may need the client. */
+    static final class Meters implements SteleClientCustomizer, MeterBinder {
+        private final CompositeMeterRegistry forwarder = new CompositeMeterRegistry();
+
+        @Override
+        public void customize(ClientContext context) {
+            MicrometerMetrics.bind(context, forwarder);
+        }
+
+        @Override
+        public void bindTo(MeterRegistry registry) {
+            forwarder.add(registry);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LockRegistry.class)
+    static final class Locks {
+        @Bean
+        @ConditionalOnMissingBean(LockRegistry.class)
+        SteleLockRegistry steleLockRegistry(SteleClient client, SteleProperties properties) {
+            return new SteleLockRegistry(
+                    client, properties.lock().prefix(), properties.lock().ttl());
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(RefreshScope.class)
+    static final class Cloud {
+        @Bean
+        ApplicationListener<SteleConfigChangedEvent> steleRefreshScopeListener(
+                ApplicationContext context, ObjectProvider<RefreshScope> scope) {
+            return event -> {
+                context.publishEvent(new EnvironmentChangeEvent(context, event.names()));
+                scope.ifAvailable(RefreshScope::refreshAll);
+            };
+        }
+    }
+}
