@@ -64,6 +64,8 @@
     <test.compiler>4</test.compiler>
     <!-- Test classes at a time: more than one where they mostly wait, or each use a single thread. -->
     <test.forks>1</test.forks>
+    <!-- The JUnit tag of the second tier, which the profile "slow" adds. -->
+    <test.excludedTags>slow</test.excludedTags>
     <junit.version>5.14.1</junit.version>
     <archunit.version>1.5.0</archunit.version>
     <errorprone.version>2.42.0</errorprone.version><!-- 2.43 needs JDK 21 -->
@@ -367,14 +369,19 @@
         <version>3.5.4</version>
         <configuration>
           <forkCount>${test.forks}</forkCount>
-          <!-- Else it is the file system's: another one on each machine. -->
+          <excludedGroups>${test.excludedTags}</excludedGroups>
+          <!-- JUnit's timeout only interrupts a test. This one ends a test that ignores interrupts. -->
+          <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
+          <!-- The default order depends on the file system. -->
           <runOrder>alphabetical</runOrder>
           <enableAssertions>true</enableAssertions>
           <trimStackTrace>false</trimStackTrace>
           <!-- Less inlining saves the optimizing compiler two thirds of its CPU time. -->
           <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler} -XX:InlineSmallCode=800 -XX:FreqInlineSize=150 -XX:MaxInlineLevel=9 ${jvm.flags}</argLine>
           <systemPropertyVariables>
-            <!-- The rules speak of names: whole libraries need not be read for them. -->
+            <junit.jupiter.execution.timeout.default>5m</junit.jupiter.execution.timeout.default>
+            <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+            <!-- The rules match names, so ArchUnit need not load the libraries. -->
             <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
           </systemPropertyVariables>
         </configuration>
@@ -431,6 +438,18 @@
   </build>
 
   <profiles>
+    <!-- Both test tiers. Naming tests with -Dtest also activates it, so that a named slow test runs. -->
+    <profile>
+      <id>slow</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excludedTags/>
+      </properties>
+    </profile>
     <!-- Jars only, without tests or static analysis: what the commands in bin/ build on their first run. -->
     <profile>
       <id>quick</id>
