@@ -19,8 +19,8 @@ import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What every request must be answered, by etcd's rules: written for being read, not for speed, and sharing nothing with
- * the server's state machine but the messages.
+ * The expected reply to every request, by etcd's rules. It favours clarity over speed, and shares only the message
+ * codecs with the server's state machine.
  */
 public final class ReferenceModel implements Reference {
     private static final int TXN_OPERATIONS_MAX = 128;
@@ -40,12 +40,12 @@ public final class ReferenceModel implements Reference {
 
     private final List<Change> changes = new ArrayList<>();
 
-    /** Revision of what the request under way changes. */
+    /** The revision of the current request's changes. */
     private long next;
 
     private boolean changed;
 
-    /** Log indices of a lease's grant and of what was last said of it. */
+    /** The log indexes of a lease's grant and of its last checkpoint. */
     private record Age(long grantedIndex, long epoch) {}
 
     private final Map<Long, Age> ages = new TreeMap<>();
@@ -113,7 +113,7 @@ public final class ReferenceModel implements Reference {
         throw new AssertionError();
     }
 
-    /** The first answer again, if it is short enough to have been remembered. */
+    /** The original reply, if it was short enough for the session to store. */
     private byte[] repeat(Numbers numbers, byte[] request) {
         long correlationId = ReplySplitter.correlationId(new UnsafeBuffer(request), 0);
         byte[] first = sessions.answer(numbers);
@@ -164,7 +164,7 @@ public final class ReferenceModel implements Reference {
                         || op instanceof Op.Leases;
     }
 
-    /** A transaction that reads nothing asks for no more than the member has. */
+    /** A transaction that reads nothing needs no read index. */
     @Override
     public boolean isLocal(byte[] request) {
         Op op = reader.read(request);
@@ -228,7 +228,7 @@ public final class ReferenceModel implements Reference {
         return error == null ? null : refused(request, error);
     }
 
-    /** What can be said against a request without looking at the keys. */
+    /** Validation errors that do not depend on the key space. */
     private ApiError illFormed(Op op, int operationsMax) {
         if (op instanceof Op.Put put) {
             if (put.key().length == 0) {
@@ -274,7 +274,7 @@ public final class ReferenceModel implements Reference {
         return null;
     }
 
-    /** What the keys, as they are before the request, say against it. */
+    /** Errors that depend on the key space before the request. */
     private ApiError impossible(Op op) {
         ApiError indexError = indexes.error(op);
         if (indexError != null) {
@@ -363,7 +363,7 @@ public final class ReferenceModel implements Reference {
             if (isDue(expire)) {
                 end(expire.leaseId());
             }
-            reply.revoke(correlationId, keys.revision); // nobody hears it
+            reply.revoke(correlationId, keys.revision); // no client receives this reply
         } else if (op instanceof Op.Checkpoint checkpoint) {
             note(checkpoint);
             reply.revoke(correlationId, keys.revision);
@@ -395,7 +395,7 @@ public final class ReferenceModel implements Reference {
             reply.index(correlationId, keys.revision);
         } else if (op instanceof Op.Alarm alarm) {
             alarms.note(alarm);
-            reply.revoke(correlationId, keys.revision); // nobody hears it
+            reply.revoke(correlationId, keys.revision); // no client receives this reply
         } else {
             reply.error(correlationId, ApiError.UNIMPLEMENTED);
         }
@@ -411,7 +411,7 @@ public final class ReferenceModel implements Reference {
         keys.forget(leaseId);
     }
 
-    /** Whether it is the leader of this term that says so, and nothing was said of the lease since it was seen. */
+    /** Whether this term's leader proposed the entry, and the lease has had no later entry than the one it names. */
     private boolean isDue(Op.Expire expire) {
         return expire.term() == entryTerm
                 && keys.hasLease(expire.leaseId())
@@ -458,8 +458,8 @@ public final class ReferenceModel implements Reference {
 
     private void put(Op.Put put, long correlationId) {
         Version old = keys.newest(put.key());
-        // A key that is to keep what it has may have been deleted earlier in the same transaction, in a way that the
-        // rule against changing a key twice does not see: then there is nothing to keep.
+        // With ignore_value or ignore_lease, the key may have been deleted earlier in the transaction, in a way that
+        // the duplicate-key rule misses. Then there is nothing to keep.
         byte[] value = put.ignoreValue() && old != null ? old.value() : put.value();
         long lease = put.ignoreLease() && old != null ? old.lease() : put.lease();
         long create = old == null ? next : old.create();
