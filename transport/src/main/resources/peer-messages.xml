@@ -24,7 +24,7 @@
         | ForwardedRequest{requestId} frame              ====> |
         | <==== ForwardedReply{requestId, piece=0, partial=1} frame |
         | <==== ForwardedReply{requestId, piece=1, partial=0} frame |
-        | <====      ForwardedReply{requestId, outcome=…}       |   not taken: no frame
+        | <====      ForwardedReply{requestId, outcome=…}       |   no effect: the request itself comes back, for the next leader
   Either may be repeated on the way: the leader remembers which requests of the sender's life it has taken, the sender
   which piece comes next. When one is lost, the sender says that the outcome is unknown.
 
@@ -186,7 +186,7 @@
     <sbe:message name="ForwardedReply" id="4" description="What the leader answers to it">
         <field name="requestId" id="1" type="int64"/>
         <field name="partial" id="2" type="int8" description="1: more frames follow"/>
-        <field name="outcome" id="3" type="int8" description="0: there is a frame; 1: the receiver does not lead"/>
+        <field name="outcome" id="3" type="int8" description="0: there is a frame; 1: the receiver does not lead, and the frame is the request (empty before 0.3.0)"/>
         <field name="piece" id="5" type="int32" description="Which frame of the reply this is, from 0"/>
         <field name="bootId" id="6" type="int64" description="The life of the receiver that has asked"/>
         <data name="frame" id="4" type="varBytes" description="The reply, as for the client"/>
