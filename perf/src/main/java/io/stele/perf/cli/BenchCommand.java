@@ -61,6 +61,7 @@ public final class BenchCommand implements Callable<Integer> {
         root.addSubcommand(new EverydayCommand(console));
         root.addSubcommand(new LatencyCommand(console));
         root.addSubcommand(new LargeCommand(console));
+        root.addSubcommand(new ChurnCommand(console));
         root.addSubcommand(new DiskCommand(console));
         root.addSubcommand(new SpaceCommand(console));
         root.addSubcommand(new CrashCommand(console));

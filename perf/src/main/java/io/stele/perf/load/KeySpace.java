@@ -21,6 +21,8 @@ public final class KeySpace {
     private final int valueLength;
     private final byte[] values;
     private final boolean isHashed;
+    private final boolean isSkewed;
+    private final int valueLengthMin;
 
     // Key n is number n / part * whole + first + n % part: all keys where whole and part are 1.
     private final long whole;
@@ -45,12 +47,14 @@ public final class KeySpace {
         this.values = new byte[BLOCK_LENGTH + valueLength];
         new SplittableRandom(seed).nextBytes(values);
         this.isHashed = isHashed;
+        this.isSkewed = false;
+        this.valueLengthMin = valueLength;
         this.whole = 1;
         this.first = 0;
         this.part = 1;
     }
 
-    private KeySpace(KeySpace all, long whole, long first, long part) {
+    private KeySpace(KeySpace all, long whole, long first, long part, boolean isSkewed, int valueLengthMin) {
         if (all.whole != 1 || all.keyCount % whole != 0) {
             throw new IllegalArgumentException(all.keyCount + " keys do not divide by " + whole);
         }
@@ -61,6 +65,8 @@ public final class KeySpace {
         this.valueLength = all.valueLength;
         this.values = all.values;
         this.isHashed = all.isHashed;
+        this.isSkewed = isSkewed;
+        this.valueLengthMin = valueLengthMin;
         this.whole = whole;
         this.first = first;
         this.part = part;
@@ -73,12 +79,40 @@ public final class KeySpace {
 
     /** One key of every {@code n}, the first. Its range is still that of all keys. */
     public KeySpace oneOf(int n) {
-        return new KeySpace(this, n, 0, 1);
+        return new KeySpace(this, n, 0, 1, isSkewed, valueLengthMin);
     }
 
     /** The keys that {@link #oneOf} leaves out. */
     public KeySpace allButOneOf(int n) {
-        return new KeySpace(this, n, 1, n - 1);
+        return new KeySpace(this, n, 1, n - 1, isSkewed, valueLengthMin);
+    }
+
+    /** Random loads choose key n with a probability of about 1/n, as in Zipf's law. */
+    public KeySpace skewed() {
+        return new KeySpace(this, 1, 0, 1, true, valueLengthMin);
+    }
+
+    /** Values have any length from this one, at least 1, to {@link #valueLength()}; each doubling is equally likely. */
+    public KeySpace withValuesFrom(int lengthMin) {
+        return new KeySpace(this, 1, 0, 1, isSkewed, lengthMin);
+    }
+
+    /** The number of a key, from any random number. */
+    long pick(long random) {
+        return isSkewed
+                ? Math.min(keyCount, (long) Math.pow((double) keyCount + 1, fraction(random))) - 1
+                : Long.remainderUnsigned(random, keyCount);
+    }
+
+    /** The length of a value, from any random number. */
+    int pickValueLength(long random) {
+        return valueLengthMin == valueLength
+                ? valueLength
+                : (int) (valueLengthMin * Math.pow((double) valueLength / valueLengthMin, fraction(mix(random))));
+    }
+
+    private static double fraction(long random) {
+        return (double) (random >>> 11) * 0x1.0p-53;
     }
 
     /** The shortest key that holds the prefix and every number. */

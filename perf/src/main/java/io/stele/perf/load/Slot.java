@@ -95,14 +95,14 @@ final class Slot implements Completion {
     private void send(long ticket) {
         KeySpace keys = phase.keys();
         long drawn = nextRandom();
-        keys.number(
-                key, phase.sequential() ? ticket % keys.keyCount() : Long.remainderUnsigned(drawn, keys.keyCount()));
+        keys.number(key, phase.sequential() ? ticket % keys.keyCount() : keys.pick(drawn));
         int valueOffset = keys.valueOffset(drawn >>> 20);
+        int valueLength = keys.pickValueLength(drawn);
         lane = READ_LANE;
         switch (phase.scenario()) {
-            case PUT -> session.put(key, keys.values(), valueOffset, keys.valueLength(), this);
+            case PUT -> session.put(key, keys.values(), valueOffset, valueLength, this);
             case RANGE -> session.get(key, phase.serializable(), this);
-            case TXN -> session.txn(key, keys.values(), valueOffset, keys.valueLength(), this);
+            case TXN -> session.txn(key, keys.values(), valueOffset, valueLength, this);
             case DELETE -> session.delete(key, this);
             case LIST -> session.list(keys.from(), keys.to(), phase.listLimit(), phase.serializable(), this);
             case MIXED -> {
@@ -110,7 +110,7 @@ final class Slot implements Completion {
                     session.get(key, phase.serializable(), this);
                 } else {
                     lane = MIXED_WRITE_LANE;
-                    session.put(key, keys.values(), valueOffset, keys.valueLength(), this);
+                    session.put(key, keys.values(), valueOffset, valueLength, this);
                 }
             }
         }

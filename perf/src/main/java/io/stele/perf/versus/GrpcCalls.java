@@ -86,7 +86,12 @@ final class GrpcCalls implements AutoCloseable {
 
     /** Starts a compaction at the current revision. */
     void compact() {
-        long revision = status().getHeader().getRevision();
+        compactKeeping(0);
+    }
+
+    /** Starts a compaction that keeps so many revisions before the current one. */
+    void compactKeeping(long revisions) {
+        long revision = status().getHeader().getRevision() - revisions;
         kv().compact(CompactionRequest.newBuilder().setRevision(revision).build());
     }
 

@@ -94,4 +94,22 @@ class KeySpaceTest {
             assertEquals(1000, count, 150);
         }
     }
+
+    @Test
+    void shouldChooseSkewedKeysAndMixedLengthsByTheirLogarithm() {
+        KeySpace varied =
+                new KeySpace("k/", 8, 9999, 100_000, 1).withValuesFrom(10).skewed();
+        SplittableRandom random = new SplittableRandom(1);
+        int[] keyDigits = new int[4];
+        int[] lengthDigits = new int[4];
+        for (int i = 0; i < 40_000; i++) {
+            long drawn = random.nextLong();
+            keyDigits[Long.toString(varied.pick(drawn) + 1).length() - 1]++;
+            lengthDigits[Integer.toString(varied.pickValueLength(drawn)).length() - 2]++;
+        }
+        for (int i = 0; i < 4; i++) {
+            assertEquals(10_000, keyDigits[i], 500);
+            assertEquals(10_000, lengthDigits[i], 500);
+        }
+    }
 }
