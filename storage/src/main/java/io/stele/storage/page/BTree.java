@@ -261,9 +261,8 @@ public final class BTree {
         int index = path.indexes[leaf];
         into.isWritable = Page.epoch(b, p) == store.epoch();
         into.usedBytes = writer.bytesOf(leaf) - PageDescriptor.PAGE_HEADER_BYTES - Page.free(b, p, LEAF_SLOT_BYTES);
-        into.entryBytes = LEAF_SLOT_BYTES
-                + Page.entryBytes(b, Page.entry(b, p, LEAF_SLOT_BYTES, index))
-                + (Page.isOverflow(b, p, index) ? ValueReference.length(b, p, index) : 0);
+        into.entryBytes = LEAF_SLOT_BYTES + Page.entryBytes(b, Page.entry(b, p, LEAF_SLOT_BYTES, index));
+        into.outsideBytes = Page.isOverflow(b, p, index) ? ValueReference.length(b, p, index) : 0;
         keyAt(0, into.firstKey);
         keyAt(path.count(leaf) - 1, into.lastKey);
         return into;

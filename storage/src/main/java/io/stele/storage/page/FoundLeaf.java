@@ -7,6 +7,7 @@ public final class FoundLeaf {
     boolean isWritable;
     int usedBytes;
     int entryBytes;
+    int outsideBytes;
 
     /** Valid until the next mutation of the leaf's tree. */
     public Slice firstKey() {
@@ -27,8 +28,13 @@ public final class FoundLeaf {
         return usedBytes;
     }
 
-    /** Bytes that the found entry takes, in the leaf and outside. */
+    /** Bytes that the found entry takes in the leaf. */
     public int entryBytes() {
         return entryBytes;
+    }
+
+    /** Bytes of its value that lie outside the leaf. */
+    public int outsideBytes() {
+        return outsideBytes;
     }
 }

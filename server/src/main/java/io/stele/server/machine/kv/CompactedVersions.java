@@ -16,13 +16,16 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Versions that compaction has given up but that are still in the tree of revisions. Removing one would copy its whole
- * leaf, so it is only listed here until the listed versions of that leaf are worth half of the copy. Long values count
- * with their extents, and therefore wait little or not at all.
+ * leaf, so it is only listed here until the listed versions of that leaf are worth the copy: they take half of the
+ * leaf, or their extents four times its length.
  *
  * <p>A listed version counts as removed. An entry has the version's key, and as its value the bytes that the version
  * takes, in 4 bytes, little endian. Every entry is counted.
  */
 public final class CompactedVersions {
+    /** A leaf refers to far more bytes than it takes, so little space waits for a copy that is rarely needed. */
+    private static final int EXTENT_DISCOUNT = 8;
+
     private final PageStore store;
     private final BTree revisions;
     private final BTree listed;
@@ -71,14 +74,15 @@ public final class CompactedVersions {
         to.putBytes(0, leaf.lastKey().buffer(), leaf.lastKey().offset(), KEY_LENGTH);
         // Takes the leaf's other listed versions to be as long as this one. A longer one decides for itself.
         long listedCount = listed.countRange(from, 0, KEY_LENGTH, to, 0, KEY_LENGTH + 1);
-        if (2 * (listedCount + 1) * leaf.entryBytes() >= leaf.usedBytes()) {
+        if (2 * (listedCount + 1) * (leaf.entryBytes() + leaf.outsideBytes() / EXTENT_DISCOUNT) >= leaf.usedBytes()) {
             revisions.removeFound();
             return remove(Integer.MAX_VALUE);
         }
         RevisionDescriptor.encodeKey(key, 0, main, sub);
-        value.putInt(0, leaf.entryBytes(), LITTLE_ENDIAN);
+        int bytes = leaf.entryBytes() + leaf.outsideBytes();
+        value.putInt(0, bytes, LITTLE_ENDIAN);
         listed.put(key, 0, KEY_LENGTH, value, 0, Integer.BYTES, true);
-        stamp.compactedBytes(stamp.compactedBytes() + leaf.entryBytes());
+        stamp.compactedBytes(stamp.compactedBytes() + bytes);
         return 0;
     }
 

@@ -72,13 +72,13 @@ final class LazySweepTest {
     @Test
     void shouldFreeALongValueAtOnce() {
         load(300);
-        lazy.ask(Request.put("long", "v".repeat(50_000)));
+        lazy.ask(Request.put("long", "v".repeat(200_000)));
         lazy.checkpoint();
         long used = lazy.store().spaceUsed();
         lazy.ask(Request.put("long", "short"));
         lazy.ask(new Request.Compact(lazy.machine().revision(), false));
         lazy.settle();
-        assertTrue(lazy.store().spaceUsed() < used - 40_000);
+        assertTrue(lazy.store().spaceUsed() < used - 190_000);
     }
 
     @Test
