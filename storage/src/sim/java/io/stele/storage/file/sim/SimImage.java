@@ -160,8 +160,9 @@ final class SimImage {
         buffer.getBytes(offset, written, position, count);
         // A write makes pages dirty even if it changes no byte; a store through a mapping that changes none is not
         // seen.
+        // The marker varies by position, so that no later store, such as of a full bitmap, makes a sector look clean.
         for (int i = position; i < position + count; i++) {
-            before[i] = (byte) ~written[i];
+            before[i] = (byte) (written[i] ^ (i | 1));
         }
         for (Mapping mapping : mappings) {
             int from = Math.max(position, mapping.position);
