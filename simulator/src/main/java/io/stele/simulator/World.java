@@ -9,6 +9,7 @@ import io.stele.simulator.check.DiskCheck;
 import io.stele.simulator.model.ReferenceModel;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.Session;
+import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.transport.client.sim.SimClientLink;
@@ -218,6 +219,7 @@ public final class World {
             timeline.say("applied to " + now);
         }
         applied = now;
+        noteStorage();
         boolean isCurrent = applied == prefix.lastIndex();
         answers.onCycleEnd(isCurrent);
         if (isCurrent) {
@@ -403,6 +405,18 @@ public final class World {
     public void rounds(int count) {
         for (int i = 0; i < count; i++) {
             round();
+        }
+    }
+
+    private void noteStorage() {
+        if (node.store().writes().bytes(DiskWrites.Cause.VALUES) > 0) {
+            coverage.note(Sometimes.VALUE_IN_EXTENT);
+        }
+        if (node.store().writes().bytes(DiskWrites.Cause.RELOCATION) > 0) {
+            coverage.note(Sometimes.PAGE_OR_VALUE_RELOCATED);
+        }
+        if (node.machine().compactedBytes() > 0) {
+            coverage.note(Sometimes.COMPACTED_VERSION_LEFT_IN_LEAF);
         }
     }
 }
