@@ -150,6 +150,7 @@ class ReleasedDataTest {
                         assertHoldsIndex(client, name);
                     }
                 }
+                awaitConversion(server);
                 HashKvResult history = client.maintenance().hashKv(0).join();
                 assertEquals(hash, history.hash());
                 assertEquals(2, history.compactRevision());
@@ -163,6 +164,22 @@ class ReleasedDataTest {
             }
         }
         assertEquals(0, stele("check", data.toString()));
+    }
+
+    /** The member converts nothing on a nearly full disk. */
+    private void awaitConversion(Server server) throws IOException, InterruptedException {
+        boolean hasRoom = Files.getFileStore(directory).getUsableSpace() > 1L << 30;
+        while (true) {
+            try (InputStream page =
+                    URI.create(endpoint(server) + "/metrics").toURL().openStream()) {
+                String metrics = new String(page.readAllBytes(), StandardCharsets.UTF_8);
+                if (metrics.contains("\nstele_cluster_feature_level " + FeatureLevel.CURRENT + "\n")
+                        && (!hasRoom || metrics.contains("\nstele_store_converting 0\n"))) {
+                    return;
+                }
+            }
+            Thread.sleep(20);
+        }
     }
 
     private static String endpoint(Server server) {
