@@ -128,7 +128,6 @@ public final class StateMachine {
         this.limits = limits;
         stamp = new Stamp(store.stamp());
         stamp.requireLevelAtMost(limits.featureLevelMax());
-        useFormatOf(stamp.featureLevel(), store);
         digest.load(stamp.digestLow(), stamp.digestHigh());
         leases = new LeaseTable(store, stamp, digest);
         members = new MemberTable(store);
@@ -138,6 +137,7 @@ public final class StateMachine {
         systemOperations = new SystemOperations(alarms, downgrade);
         sessions = new SessionTable(store, digest);
         space = new KeySpace(store, index, stamp, digest, leases);
+        useNewestFormat();
         indexes = new Indexes(store, space, stamp, digest, limits);
         authTable = new AuthTable(store, digest);
         tokens = new TokenTable(authTable);
@@ -160,7 +160,7 @@ public final class StateMachine {
         return new Stamp(state.stamp()).featureLevel();
     }
 
-    /** Has a store write the newest page format that a state of this feature level may use. */
+    /** Has a store that is being filled write the newest page format that its feature level allows. */
     public static void useFormatOf(int featureLevel, PageStore store) {
         if (featureLevel >= FeatureLevel.VALUE_EXTENTS) {
             VersionSummary.useExtents(store);
@@ -569,7 +569,13 @@ public final class StateMachine {
         FeatureLevelRequestDecoder request = new FeatureLevelRequestDecoder()
                 .wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
         stamp.featureLevel(Math.max(featureLevel(), request.level()));
-        useFormatOf(featureLevel(), store);
+        useNewestFormat();
+    }
+
+    private void useNewestFormat() {
+        if (featureLevel() >= FeatureLevel.VALUE_EXTENTS) {
+            space.useExtents();
+        }
     }
 
     private void refuse(ApiError error, ReplyEncoder reply) {

@@ -127,9 +127,14 @@ public final class HistoryHash implements AutoCloseable {
 
     /** Of what clients can see: not of the links between versions. */
     static long hash(long main, int sub, RevisionView version) {
+        return StateDigest.hash(
+                seed(main, sub, version), version.buffer(), version.valueOffset(), version.valueLength());
+    }
+
+    /** The part of {@link #hash} that does not depend on the value. */
+    static long seed(long main, int sub, RevisionView version) {
         long hash = StateDigest.hash(main, version.buffer(), version.keyOffset(), version.keyLength());
-        hash = StateDigest.hash(hash + sub, version.createRevision(), version.version(), version.lease());
-        return StateDigest.hash(hash, version.buffer(), version.valueOffset(), version.valueLength());
+        return StateDigest.hash(hash + sub, version.createRevision(), version.version(), version.lease());
     }
 
     /** What it has come to, in 32 bits. */

@@ -50,6 +50,7 @@ public final class KeySpace {
     private final LeaseTable leases;
 
     private final VersionChain chain;
+    private final VersionSummary summary = new VersionSummary();
     private final Slice slice = new Slice();
     private final KeyRecord[] deleted =
             Stream.generate(KeyRecord::new).limit(NEIGHBOURS_MAX).toArray(KeyRecord[]::new);
@@ -100,6 +101,11 @@ public final class KeySpace {
     /** Bytes of the versions that were added since this state was opened. */
     public long appendedBytes() {
         return appendedBytes;
+    }
+
+    /** Like {@link VersionSummary#useExtents}, with a summary that shares its pass over a value with {@link #put}. */
+    public void useExtents() {
+        revisions.useExtents(summary);
     }
 
     public KeyIndex index() {
@@ -247,10 +253,11 @@ public final class KeySpace {
         next.modSubRevision = changes;
         next.version = existing == null ? 1 : existing.version + 1;
         next.lease = lease;
-        next.valueHash = StateDigest.valueHash(value, valueOffset, valueLength);
         int length = encodeContent(key, keyOffset, keyLength, older(key, keyOffset, keyLength, existing), valueLength);
         revisionScratch.putBytes(length, value, valueOffset, valueLength);
+        summary.reset();
         append(length + valueLength);
+        next.valueHash = summary.valueHash(change);
         keys.putSought(keyRecordScratch, 0, KeyDescriptor.encode(keyRecordScratch, 0, next), true);
         index.update(key, keyOffset, keyLength, next);
         digest.replaceKey(key, keyOffset, keyLength, existing, next);

@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.server.machine.record.RevisionDescriptor;
 import io.stele.server.machine.record.RevisionView;
+import io.stele.server.machine.record.StateDigest;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.Cursor;
@@ -31,7 +32,10 @@ public final class VersionSummary implements ValueSummary {
 
     private final RevisionView version = new RevisionView();
 
-    private VersionSummary() {}
+    private final long[] hashes = new long[2];
+    private boolean hasHashed;
+
+    VersionSummary() {}
 
     /** From now on the store keeps long versions in extents. The state must be at feature level 3. */
     public static void useExtents(PageStore store) {
@@ -50,9 +54,22 @@ public final class VersionSummary implements ValueSummary {
         }
         long main = RevisionDescriptor.main(key.buffer(), key.offset());
         int sub = RevisionDescriptor.sub(key.buffer(), key.offset());
-        into.putLong(0, HistoryHash.hash(main, sub, version), LITTLE_ENDIAN);
+        long seed = HistoryHash.seed(main, sub, version);
+        StateDigest.hashBoth(seed, value, version.valueOffset(), version.valueLength(), hashes);
+        hasHashed = true;
+        into.putLong(0, hashes[1], LITTLE_ENDIAN);
         into.putBytes(HEADER, value, offset, copiedLength);
         return HEADER + copiedLength;
+    }
+
+    /** Precedes a put whose {@link #valueHash} will be asked for. */
+    void reset() {
+        hasHashed = false;
+    }
+
+    /** The {@link StateDigest#valueHash} of the version that was just put. Its summary has usually computed it. */
+    long valueHash(RevisionView put) {
+        return hasHashed ? hashes[0] : StateDigest.valueHash(put.buffer(), put.valueOffset(), put.valueLength());
     }
 
     /** The header and key of the version at the cursor. The view's value may be missing. */

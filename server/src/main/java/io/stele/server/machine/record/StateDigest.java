@@ -146,12 +146,37 @@ public final class StateDigest {
     }
 
     public static long hash(long seed, DirectBuffer buffer, int offset, int length) {
-        long hash = fold(seed ^ length, FACTOR_C);
+        return hashFrom(fold(seed ^ length, FACTOR_C), buffer, offset, offset + length);
+    }
+
+    /**
+     * Computes {@link #valueHash} and {@link #hash} in one pass, into elements 0 and 1. Each step of a hash waits for
+     * the one before, so the second one takes almost no time.
+     */
+    public static void hashBoth(long seed, DirectBuffer value, int offset, int length, long[] into) {
+        long first = fold(SEED_VALUE ^ length, FACTOR_C);
+        long second = fold(seed ^ length, FACTOR_C);
         int at = offset;
         int end = offset + length;
         for (; end - at >= 2 * Long.BYTES; at += 2 * Long.BYTES) {
-            long first = fold(hash ^ buffer.getLong(at, LITTLE_ENDIAN), FACTOR_A);
-            hash = first ^ fold(buffer.getLong(at + Long.BYTES, LITTLE_ENDIAN) + hash, FACTOR_B);
+            long low = value.getLong(at, LITTLE_ENDIAN);
+            long high = value.getLong(at + Long.BYTES, LITTLE_ENDIAN);
+            first = step(first, low, high);
+            second = step(second, low, high);
+        }
+        into[0] = hashFrom(first, value, at, end);
+        into[1] = hashFrom(second, value, at, end);
+    }
+
+    private static long step(long hash, long low, long high) {
+        return fold(hash ^ low, FACTOR_A) ^ fold(high + hash, FACTOR_B);
+    }
+
+    private static long hashFrom(long state, DirectBuffer buffer, int offset, int end) {
+        long hash = state;
+        int at = offset;
+        for (; end - at >= 2 * Long.BYTES; at += 2 * Long.BYTES) {
+            hash = step(hash, buffer.getLong(at, LITTLE_ENDIAN), buffer.getLong(at + Long.BYTES, LITTLE_ENDIAN));
         }
         if (end - at >= Long.BYTES) {
             hash = fold(hash ^ buffer.getLong(at, LITTLE_ENDIAN), FACTOR_C);
