@@ -8,9 +8,11 @@ import static io.stele.server.machine.record.SessionDescriptor.PUT;
 import static io.stele.server.machine.record.SessionDescriptor.TILE_LENGTH;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stele.server.machine.auth.TokenTable;
 import io.stele.server.machine.kv.KeySpace;
 import io.stele.server.machine.kv.ReplyEncoder;
 import io.stele.server.machine.record.SessionDescriptor;
+import io.stele.server.machine.record.Stamp;
 import io.stele.server.machine.record.StateDigest;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.server.machine.request.RequestType;
@@ -23,6 +25,9 @@ import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PutReplyDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -63,6 +68,7 @@ final class SessionTable {
     private final BTree tree;
     private final Cursor cursor;
     private final StateDigest digest;
+    private final Stamp stamp;
     private final Slice slice = new Slice();
     private final UnsafeBuffer key = KeySpace.scratch(KEY_LENGTH);
     private final UnsafeBuffer tile = KeySpace.scratch(TILE_LENGTH);
@@ -82,6 +88,7 @@ final class SessionTable {
         tree = store.tree(TreeIds.SESSIONS);
         cursor = tree.cursor();
         this.digest = digest;
+        stamp = new Stamp(store.stamp());
     }
 
     long count() {
@@ -262,8 +269,9 @@ final class SessionTable {
         }
     }
 
-    /** Forgets the sessions that were used longest ago. */
+    /** Forgets the sessions that were used longest ago, of those that have no owner or the one with the most. */
     private void evict() {
+        String largest = stamp.featureLevel() < TokenTable.FAIR_EVICTION_LEVEL ? null : largestOwner();
         victimCount = 0;
         long id = 0;
         long used = 0;
@@ -271,7 +279,7 @@ final class SessionTable {
             Slice found = cursor.key();
             int kind = SessionDescriptor.kind(found.buffer(), found.offset());
             if (kind == HEAD) {
-                offerVictim(id, used);
+                offerVictim(id, used, largest);
                 id = SessionDescriptor.sessionId(found.buffer(), found.offset());
                 used = 0;
             }
@@ -280,15 +288,33 @@ final class SessionTable {
                 used = Math.max(used, SessionDescriptor.index(value.buffer(), value.offset()));
             }
         }
-        offerVictim(id, used);
+        offerVictim(id, used, largest);
         for (int i = 0; i < victimCount; i++) {
             close(victims[i]);
         }
     }
 
-    /** Keeps those that were used longest ago, in that order. */
-    private void offerVictim(long id, long used) {
+    /** The first by name in a tie; empty if no session has an owner. */
+    private String largestOwner() {
+        TreeMap<String, Integer> counts = new TreeMap<>();
+        for (boolean on = cursor.first(); on; on = cursor.next()) {
+            if (SessionDescriptor.kind(cursor.key().buffer(), cursor.key().offset()) == SessionDescriptor.OWNER) {
+                Slice name = cursor.value();
+                counts.merge(name.buffer().getStringWithoutLengthUtf8(name.offset(), name.length()), 1, Integer::sum);
+            }
+        }
+        return counts.isEmpty()
+                ? ""
+                : Collections.max(counts.entrySet(), Map.Entry.comparingByValue())
+                        .getKey();
+    }
+
+    /** Keeps those that were used longest ago, in that order. {@code largestOwner}: null to take any session. */
+    private void offerVictim(long id, long used, String largestOwner) {
         if (id == 0 || (victimCount == EVICTED_AT_ONCE && used >= victimsUsed[victimCount - 1])) {
+            return;
+        }
+        if (largestOwner != null && !owner(id).isEmpty() && !owner(id).equals(largestOwner)) {
             return;
         }
         int at = victimCount < EVICTED_AT_ONCE ? victimCount++ : victimCount - 1;

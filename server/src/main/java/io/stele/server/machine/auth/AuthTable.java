@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.stele.server.machine.kv.KeySpace;
 import io.stele.server.machine.record.AuthDescriptor;
 import io.stele.server.machine.record.AuthRecord;
+import io.stele.server.machine.record.Stamp;
 import io.stele.server.machine.record.StateDigest;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
@@ -35,6 +36,7 @@ public final class AuthTable {
     private final BTree tree;
     private final Cursor cursor;
     private final StateDigest digest;
+    private final Stamp stamp;
     private final Slice slice = new Slice();
     private final UnsafeBuffer key = KeySpace.scratch(PageStoreContext.KEY_LENGTH_MAX);
     private final MutableDirectBuffer value = new ExpandableArrayBuffer(512);
@@ -47,6 +49,7 @@ public final class AuthTable {
         tree = store.tree(TreeIds.AUTH);
         cursor = tree.cursor();
         this.digest = digest;
+        stamp = new Stamp(store.stamp());
         if (find(AuthDescriptor.STATE, NO_NAME)) {
             revision = slice.buffer().getLong(slice.offset(), LITTLE_ENDIAN);
             if (slice.length() >= AuthDescriptor.ENABLED_STATE_LENGTH) {
@@ -176,6 +179,10 @@ public final class AuthTable {
         byte[] name = new byte[found.length() - AuthDescriptor.NAME_OFFSET];
         found.buffer().getBytes(found.offset() + AuthDescriptor.NAME_OFFSET, name);
         return name;
+    }
+
+    int featureLevel() {
+        return stamp.featureLevel();
     }
 
     long tokenCount() {

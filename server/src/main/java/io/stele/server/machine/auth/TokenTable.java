@@ -21,7 +21,10 @@ import org.agrona.MutableDirectBuffer;
  * too: members propose renewals of tokens in use, and the leader proposes the expiry of the others.
  */
 public final class TokenTable {
-    /** A login beyond this evicts the token that was renewed longest ago. */
+    /** From this feature level on, a full table of tokens or sessions evicts only those of the user with the most. */
+    public static final int FAIR_EVICTION_LEVEL = 3;
+
+    /** A login beyond this evicts a token. */
     static final int TOKENS_MAX = 100_000;
 
     private final AuthTable table;
@@ -29,6 +32,8 @@ public final class TokenTable {
     private final MutableDirectBuffer value = new ExpandableArrayBuffer();
     private Pulse pulse = Pulse.NONE;
     private long changeCount;
+    /** Null until the table is full. */
+    private TokenOwners owners;
 
     public TokenTable(AuthTable table) {
         this.table = table;
@@ -106,7 +111,10 @@ public final class TokenTable {
             return ApiError.AUTH_FAILED; // the password changed while it was being checked
         }
         if (count() >= TOKENS_MAX) {
-            expire(oldestRenewedIndex());
+            removeRenewedAt(
+                    table.featureLevel() < FAIR_EVICTION_LEVEL
+                            ? oldestRenewedIndex()
+                            : owners().oldestOfLargest(userName));
         }
         put(logIndex, new AuthRecord.Token(logIndex, hash, userName));
         return null;
@@ -124,20 +132,48 @@ public final class TokenTable {
 
     private void expire(long renewedIndexMax) {
         while (count() > 0 && oldestRenewedIndex() <= renewedIndexMax) {
-            Slice oldest = table.get(AuthDescriptor.TOKEN_BY_AGE, name(oldestRenewedIndex()));
-            remove(oldest.buffer().getLong(oldest.offset(), LITTLE_ENDIAN));
+            removeRenewedAt(oldestRenewedIndex());
             pulse.beat();
+        }
+        if (count() < TOKENS_MAX / 2) {
+            owners = null;
         }
     }
 
+    private void removeRenewedAt(long renewedIndex) {
+        Slice issued = table.get(AuthDescriptor.TOKEN_BY_AGE, name(renewedIndex));
+        remove(issued.buffer().getLong(issued.offset(), LITTLE_ENDIAN));
+    }
+
+    private TokenOwners owners() {
+        if (owners == null) {
+            TokenOwners all = new TokenOwners();
+            for (byte[] name = table.nameAfter(AuthDescriptor.TOKEN, null);
+                    name != null;
+                    name = table.nameAfter(AuthDescriptor.TOKEN, name)) {
+                all.add(find(logIndex(name)));
+                pulse.beat();
+            }
+            owners = all;
+        }
+        return owners;
+    }
+
     private void put(long issuedIndex, AuthRecord.Token token) {
+        if (owners != null) {
+            owners.add(token);
+        }
         table.put(AuthDescriptor.TOKEN, name(issuedIndex), value, token.encode(value));
         value.putLong(0, issuedIndex, LITTLE_ENDIAN);
         table.put(AuthDescriptor.TOKEN_BY_AGE, name(token.renewedIndex()), value, Long.BYTES);
     }
 
     private void remove(long issuedIndex) {
-        table.remove(AuthDescriptor.TOKEN_BY_AGE, name(find(issuedIndex).renewedIndex()));
+        AuthRecord.Token token = find(issuedIndex);
+        if (owners != null) {
+            owners.remove(token);
+        }
+        table.remove(AuthDescriptor.TOKEN_BY_AGE, name(token.renewedIndex()));
         table.remove(AuthDescriptor.TOKEN, name(issuedIndex));
         changeCount++;
     }
