@@ -1,0 +1,48 @@
+package io.stele.gateway.fuzz;
+
+import io.stele.gateway.PortFuzzTarget;
+import io.stele.gateway.http.JsonFuzzTarget;
+import io.stele.transport.peer.DatagramFuzzTarget;
+import io.stele.transport.peer.KeyExchangeFuzzTarget;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+
+/** Jazzer's entry points, for {@code gateway/src/test/fuzz/run}. */
+public final class Fuzzer {
+    static final List<String> NAMES =
+            List.of("native", "grpc", "http", "websocket", "json", "key-exchange", "datagram");
+
+    private static FuzzTarget target;
+
+    private Fuzzer() {}
+
+    static FuzzTarget open(String name, Path directory) {
+        return switch (name) {
+            case "json" -> new JsonFuzzTarget();
+            case "key-exchange" -> new KeyExchangeFuzzTarget();
+            case "datagram" -> new DatagramFuzzTarget();
+            default -> new PortFuzzTarget(PortFuzzTarget.Protocol.valueOf(name.toUpperCase(Locale.ROOT)), directory);
+        };
+    }
+
+    /** Takes the target's name and a directory, in which it fills {@code corpus} with the seeds. */
+    public static void fuzzerInitialize(String[] arguments) throws IOException {
+        Path directory = Path.of(arguments[1]);
+        target = open(arguments[0], directory);
+        List<byte[]> seeds = target.seeds();
+        for (int i = 0; i < seeds.size(); i++) {
+            Files.write(directory.resolve("corpus").resolve("seed-" + i), seeds.get(i));
+        }
+    }
+
+    public static void fuzzerTestOneInput(byte[] input) throws IOException {
+        target.accept(input);
+    }
+
+    public static void fuzzerTearDown() throws IOException {
+        target.close();
+    }
+}
