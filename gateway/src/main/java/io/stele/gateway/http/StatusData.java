@@ -55,6 +55,7 @@ final class StatusData {
     private static JsonObject parse(String diagnostics, boolean showsKeys) {
         JsonObject parsed = JsonParser.parseString(diagnostics).getAsJsonObject();
         if (!showsKeys) {
+            parsed.remove("top");
             for (JsonElement request : parsed.getAsJsonArray("slowRequests")) {
                 request.getAsJsonObject().keySet().retainAll(PUBLIC_FIELDS);
             }

@@ -24,7 +24,7 @@ final class GroupedHelp {
             new Topic("Client TLS", "cert-file|key-file|trusted-ca-file|auto-tls|client-.*"),
             new Topic("Peer TLS", "peer-.*"),
             new Topic("TLS for clients and peers", "tls-.*|cipher-suites|self-signed-.*"),
-            new Topic("Authentication", "auth-.*|bcrypt-cost|audit-.*"),
+            new Topic("Authentication", "auth-.*|bcrypt-cost|audit-.*|user-limits-file"),
             new Topic(
                     "Storage and compaction", "quota-.*|auto-compaction-.*|checkpoint-.*|wal-.*|key-index-.*|scrub-.*"),
             new Topic("Limits and tuning", "max-.*|grpc-.*|watch-.*|io-threads|threading-mode|warm-up-.*"),

@@ -11,20 +11,26 @@ import java.util.concurrent.TimeUnit;
  * @param tokenTtlNs how long an unused simple token stays valid
  * @param auditLog null for none
  * @param auditLogBytesMax length at which the audit log is rotated
+ * @param userLimits the file with the limits per user; null for none
  */
-public record AuthConfig(Jwt jwt, long tokenTtlNs, Path auditLog, long auditLogBytesMax) {
-    public static final AuthConfig DEFAULT = new AuthConfig(null, TimeUnit.MINUTES.toNanos(5), null, 100L << 20);
+public record AuthConfig(Jwt jwt, long tokenTtlNs, Path auditLog, long auditLogBytesMax, Path userLimits) {
+    public static final AuthConfig DEFAULT = new AuthConfig(null, TimeUnit.MINUTES.toNanos(5), null, 100L << 20, null);
+
+    /** Without limits per user. */
+    public AuthConfig(Jwt jwt, long tokenTtlNs, Path auditLog, long auditLogBytesMax) {
+        this(jwt, tokenTtlNs, auditLog, auditLogBytesMax, null);
+    }
 
     public AuthConfig withJwt(Jwt value) {
-        return new AuthConfig(value, tokenTtlNs, auditLog, auditLogBytesMax);
+        return new AuthConfig(value, tokenTtlNs, auditLog, auditLogBytesMax, userLimits);
     }
 
     public AuthConfig withTokenTtlNs(long value) {
-        return new AuthConfig(jwt, value, auditLog, auditLogBytesMax);
+        return new AuthConfig(jwt, value, auditLog, auditLogBytesMax, userLimits);
     }
 
     public AuthConfig withAuditLog(Path value) {
-        return new AuthConfig(jwt, tokenTtlNs, value, auditLogBytesMax);
+        return new AuthConfig(jwt, tokenTtlNs, value, auditLogBytesMax, userLimits);
     }
 
     /**

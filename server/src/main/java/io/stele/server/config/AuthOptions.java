@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** The flags for authentication tokens and the audit log. */
+/** The flags for authentication tokens, the audit log and limits per user. */
 final class AuthOptions {
     private static final List<String> JWT_OPTIONS = List.of("sign-method", "pub-key", "priv-key", "ttl");
 
@@ -42,6 +42,13 @@ final class AuthOptions {
                     "Size at which the audit log is rotated; five old files are kept" + " (default: ${DEFAULT-VALUE}).")
     private long auditLogBytesMax;
 
+    @Option(
+            names = "--user-limits-file",
+            paramLabel = "FILE",
+            description = "YAML file with limits per user on requests, bytes read and watches."
+                    + " It is reloaded when it changes.")
+    private String userLimits;
+
     AuthConfig toConfig() {
         if (tokenTtlSeconds < 0) {
             throw new ConfigException("--auth-token-ttl must not be negative, got " + tokenTtlSeconds);
@@ -49,11 +56,14 @@ final class AuthOptions {
         if (auditLogBytesMax <= 0) {
             throw new ConfigException("--audit-log-max-bytes must be positive, got " + auditLogBytesMax);
         }
+        if (path(userLimits) != null) {
+            UserLimits.read(path(userLimits)); // a mistake is reported before the data directory is touched
+        }
         // As in etcd, 0 selects the default. The cap of 68 years keeps sums of nanoseconds from overflowing.
         long ttlNs = tokenTtlSeconds == 0
                 ? AuthConfig.DEFAULT.tokenTtlNs()
                 : TimeUnit.SECONDS.toNanos(Math.min(tokenTtlSeconds, Integer.MAX_VALUE));
-        return new AuthConfig(jwt(), ttlNs, path(auditLog), auditLogBytesMax);
+        return new AuthConfig(jwt(), ttlNs, path(auditLog), auditLogBytesMax, path(userLimits));
     }
 
     List<String> warnings() {

@@ -62,6 +62,7 @@ public final class WatchHub {
     private int selectorWatchCount;
     private long heapBytes;
     private Principal creator = Principal.ANONYMOUS;
+    private WatchQuota creatorQuota = new WatchQuota();
     private Selection nextSelection;
 
     /** The auth table's change count at which all watches were last authorized. */
@@ -141,6 +142,12 @@ public final class WatchHub {
         return this;
     }
 
+    /** The watches that are created from now on count against this quota. */
+    public WatchHub within(WatchQuota quota) {
+        creatorQuota = quota;
+        return this;
+    }
+
     /** Makes the next watch that is created a selector watch. */
     public WatchHub selecting(Selection value) {
         nextSelection = value;
@@ -176,7 +183,9 @@ public final class WatchHub {
             replies.canceled(connectionId, correlationId, revision, WatchReplies.NO_WATCH, 0, refusal);
             return;
         }
-        String excess = excess(session, bytesOf(key, end, selection));
+        String excess = creatorQuota.count >= creatorQuota.countMax
+                ? ApiError.TOO_MANY_REQUESTS.text()
+                : excess(session, bytesOf(key, end, selection));
         if (excess != null) {
             replies.refused(connectionId, correlationId, revision, ErrorCode.RESOURCE_EXHAUSTED, excess);
             return;
@@ -190,6 +199,7 @@ public final class WatchHub {
         watcher.startMain = startRevision == 0 ? revision + 1 : Math.max(startRevision, FIRST_CHANGE);
         watcher.sentNs = nowNs;
         watcher.owner = creator;
+        watcher.quota = creatorQuota;
         watcher.selection = selection;
         replies.created(connectionId, correlationId, revision, watchId);
         // No event precedes the first change, so a selector watch loses nothing to a compaction before it.
@@ -228,6 +238,7 @@ public final class WatchHub {
             live.moveTo(machine.revision() + 1, 0);
         }
         watchCount++;
+        watcher.quota.count++;
         selectorWatchCount += watcher.selection == null ? 0 : 1;
         heapBytes += bytesOf(watcher.key, watcher.end, watcher.selection);
         watcher.session.add(watcher);
@@ -537,6 +548,7 @@ public final class WatchHub {
     private void drop(Watcher watcher) {
         watcher.pass.remove(watcher);
         watchCount--;
+        watcher.quota.count--;
         selectorWatchCount -= watcher.selection == null ? 0 : 1;
         heapBytes -= bytesOf(watcher.key, watcher.end, watcher.selection);
         if (watchCount == 0) {

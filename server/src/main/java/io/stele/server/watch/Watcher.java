@@ -21,6 +21,8 @@ final class Watcher {
     /** The watch lasts while this principal may read its range. */
     Principal owner = Principal.ANONYMOUS;
 
+    WatchQuota quota;
+
     /** Every event at or after this place that matches is still to be delivered, unless its pass has gone beyond. */
     long startMain;
 

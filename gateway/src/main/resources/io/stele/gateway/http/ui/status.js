@@ -5,6 +5,7 @@ import {age, bytes, clock, count, duration} from './format.js';
 
 const POLL_MS = 1000;
 const TIMEOUT_MS = 10000;
+const TOP_ROWS = 5;
 const NO_LEADER = '0';
 const ALARM_ADVICE = {
   NOSPACE: 'writes are refused. Free space or compact, then run "stelectl alarm disarm".',
@@ -167,6 +168,25 @@ function renderEvents(data) {
     ])));
 }
 
+function renderTop({top}) {
+  if (!top) {
+    fill('top', muted('Hidden on the metrics listener.'));
+    return;
+  }
+  const order = byId('top-order').value;
+  const perSecond = total => total * 1e9 / top.windowNs;
+  const rows = Object.entries({User: top.users, Address: top.addresses, 'Key prefix': top.prefixes})
+    .flatMap(([kind, all]) => [...all].sort((a, b) => b[order] - a[order]).slice(0, TOP_ROWS).map(row => [
+      kind,
+      element('code', {className: 'key', title: row.name}, row.name),
+      count(perSecond(row.requests)),
+      bytes(perSecond(row.bytes)),
+      `${count(100 * row.nodeNs / top.windowNs)} %`,
+    ]));
+  const headings = ['Kind', 'Name', 'Requests/s', 'Bytes/s', 'Node time'];
+  fill('top', rows.length === 0 ? muted('No recent requests.') : table(headings, rows));
+}
+
 function render(data) {
   Object.assign(byId('dashboard'), {hidden: false, className: ''});
   byId('sign-out').hidden = !authorization;
@@ -175,6 +195,7 @@ function render(data) {
   renderTiles(data);
   renderMembers(data);
   renderSnapshots(data);
+  renderTop(data);
   renderEvents(data);
   charts ??= new Charts(byId('throughput'), byId('latency'), byId('quantile'));
   charts.add(data);

@@ -9,6 +9,7 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.state.MemberLevel;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.StateView;
+import io.stele.server.node.usage.Accounts;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.DefragmentReplyEncoder;
 import io.stele.transport.codec.DiagnosticsReplyEncoder;
@@ -92,14 +93,18 @@ public final class Reports {
         responder.complete(request, buffer, 0, reply.page(metrics.text()).limit());
     }
 
-    public void diagnostics(Envelope request, long nowNs) {
+    public void diagnostics(Envelope request, Accounts accounts, long nowNs) {
         DiagnosticsReplyEncoder reply = new DiagnosticsReplyEncoder().wrapAndApplyHeader(buffer, 0, header);
         reply.correlationId(request.correlationId())
                 .revision(state.machine().revision())
                 .raftTerm(raft.term());
         reply.flags().clear();
         responder.complete(
-                request, buffer, 0, reply.json(statusPage.apply(nowNs)).limit());
+                request,
+                buffer,
+                0,
+                reply.json(TopClients.addTo(statusPage.apply(nowNs), accounts, nowNs))
+                        .limit());
     }
 
     /** One line each: etcd's errors and alarms, then Stele's own. */

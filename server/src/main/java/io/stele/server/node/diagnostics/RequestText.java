@@ -84,7 +84,7 @@ final class RequestText {
         return quote(bytes, length);
     }
 
-    private static String quote(byte[] bytes, int fullLength) {
+    static String quote(byte[] bytes, int fullLength) {
         StringBuilder text = new StringBuilder("\"");
         int count = Math.min(bytes.length, KEY_LENGTH_MAX);
         for (int i = 0; i < count; i++) {

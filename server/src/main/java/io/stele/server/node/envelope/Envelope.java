@@ -2,6 +2,7 @@ package io.stele.server.node.envelope;
 
 import io.stele.server.machine.auth.Principal;
 import io.stele.server.machine.request.RequestType;
+import io.stele.server.node.usage.Account;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.TimingsFlag;
@@ -54,6 +55,10 @@ public final class Envelope {
     private long stageBeganNs;
     private long deadlineNs;
     private long authorizedIndex;
+    private Account account;
+    private Account addressAccount;
+    private long reservedCost;
+    private boolean isScheduled;
 
     /** Begins a request that arrived at {@code nowNs}. */
     public Envelope open(Origin from, long connection, DirectBuffer request, int at, int requestLength, long nowNs) {
@@ -64,6 +69,10 @@ public final class Envelope {
         principal = from == Origin.INTERNAL ? Principal.INTERNAL : Principal.ANONYMOUS;
         authorizedIndex = NOT_AUTHORIZED;
         connectionId = connection;
+        account = null;
+        addressAccount = null;
+        reservedCost = 0;
+        isScheduled = false;
         correlationId = ReplySplitter.correlationId(request, at);
         buffer = request;
         offset = at;
@@ -116,6 +125,35 @@ public final class Envelope {
 
     public boolean isAuthorizedAt(long appliedIndex) {
         return authorizedIndex == appliedIndex;
+    }
+
+    /** Sets who pays for the request, and the account of its address; they are the same without a user. */
+    public void chargeTo(Account payer, Account ofAddress) {
+        account = payer;
+        addressAccount = ofAddress;
+    }
+
+    /** Null until {@link #chargeTo}. */
+    public Account account() {
+        return account;
+    }
+
+    public Account addressAccount() {
+        return addressAccount;
+    }
+
+    /** True the first time: a request that is resubmitted has had its turn already. */
+    public boolean markScheduled() {
+        boolean isFirst = !isScheduled;
+        isScheduled = true;
+        return isFirst;
+    }
+
+    /** Sets what the request holds of its account's share; returns what it held before. */
+    public long reserve(long cost) {
+        long before = reservedCost;
+        reservedCost = cost;
+        return before;
     }
 
     public Envelope listener(ReplyListener value) {

@@ -39,6 +39,8 @@ public final class Responder {
     private final ReplySplitter splitter = new ReplySplitter();
     private ErrorCode streamOutcome = ErrorCode.OK;
     private long lastReplyNs;
+    private long replyBeganNs;
+    private ReplyMeter meter = (request, executionNs, length, isLast, nowNs) -> {};
 
     public Responder(
             ClientLink link,
@@ -55,6 +57,10 @@ public final class Responder {
         this.observer = observer;
         replies = new Replies(link);
         lastReplyNs = clock.nanoTime();
+    }
+
+    public void meter(ReplyMeter value) {
+        meter = value;
     }
 
     public Envelope open(Origin origin, long connectionId, DirectBuffer buffer, int offset, int length, long nowNs) {
@@ -78,6 +84,7 @@ public final class Responder {
 
     /** Resets and returns the shared encoder. */
     public ReplyEncoder beginReply() {
+        replyBeganNs = clock.nanoTime();
         reply.reset();
         reply.raftTerm(raft.term());
         return reply;
@@ -102,6 +109,7 @@ public final class Responder {
         sendReply(request.connectionId());
         ErrorCode outcome = outcome(reply.buffer(), 0, reply.length());
         request.notifyListener(outcome, reply.buffer(), 0);
+        meter.onReply(request, nowNs - replyBeganNs, reply.length(), true, nowNs);
         end(request, outcome, nowNs);
     }
 
@@ -110,12 +118,14 @@ public final class Responder {
         replies.send(request.connectionId(), frame, offset, length);
         ErrorCode outcome = outcome(frame, offset, length);
         request.notifyListener(outcome, frame, offset);
-        release(request, outcome);
+        endWithoutExecution(request, outcome, length);
     }
 
     /** Sends the shared encoder's content as a part of a longer reply. */
     public void sendPart(Envelope request) {
-        request.enter(Stage.SEND, readClock());
+        long nowNs = readClock();
+        request.enter(Stage.SEND, nowNs);
+        meter.onReply(request, nowNs - replyBeganNs, reply.length(), false, nowNs);
         sendReply(request.connectionId());
     }
 
@@ -131,8 +141,13 @@ public final class Responder {
     /** Completes a request without a reply: a stream has taken it over, or its client is gone. */
     public void release(Envelope request, ErrorCode outcome) {
         request.notifyListener(outcome, null, 0);
+        endWithoutExecution(request, outcome, 0);
+    }
+
+    private void endWithoutExecution(Envelope request, ErrorCode outcome, int replyLength) {
         long nowNs = readClock();
         request.enter(Stage.SEND, nowNs);
+        meter.onReply(request, 0, replyLength, true, nowNs);
         end(request, outcome, nowNs);
     }
 

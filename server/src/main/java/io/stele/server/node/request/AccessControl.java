@@ -4,7 +4,9 @@ import io.stele.consensus.RaftStatus;
 import io.stele.server.auth.AuditLog;
 import io.stele.server.auth.AuthWorkers;
 import io.stele.server.auth.Authenticator;
+import io.stele.server.auth.LimitsFile;
 import io.stele.server.config.AuthConfig;
+import io.stele.server.config.UserLimits;
 import io.stele.server.machine.auth.Principal;
 import io.stele.server.machine.request.Permission;
 import io.stele.server.machine.request.Route;
@@ -47,6 +49,7 @@ final class AccessControl implements AutoCloseable {
     private final AuthCalls calls;
     private final Authenticator authenticator;
     private final ParkedRequests parked;
+    private final LimitsFile limits;
     private final Router router = new Router();
 
     /** Null without an audit log. */
@@ -71,6 +74,7 @@ final class AccessControl implements AutoCloseable {
         calls = new AuthCalls(raft, state, responder, time, submit);
         authenticator = new Authenticator(auth, bcryptCost, calls, workers, SystemEpochClock.INSTANCE, time.nanoTime());
         parked = new ParkedRequests(authenticator, calls, responder, submit);
+        limits = new LimitsFile(auth.userLimits(), workers, time.nanoTime());
         audit = auth.auditLog() == null
                 ? null
                 : new RequestAudit(new AuditLog(auth, config.name(), SystemEpochClock.INSTANCE), state);
@@ -143,7 +147,12 @@ final class AccessControl implements AutoCloseable {
         return authenticator.doWork(nowNs) + calls.doWork() + parked.doWork();
     }
 
+    UserLimits limits() {
+        return limits.limits();
+    }
+
     void onTick(long nowNs) {
+        limits.onTick(nowNs);
         if (!state.isFenced()) {
             authenticator.onTick(nowNs);
         }

@@ -54,6 +54,11 @@ final class ConnectionReads {
         return turn;
     }
 
+    /** The request of the scan that {@link #nextScan} returns next. */
+    Envelope nextRequest() {
+        return scans.peek().request;
+    }
+
     void close(Scan scan) {
         scans.removeLastOccurrence(scan);
         scan.read.close();

@@ -30,7 +30,8 @@ final class Handlers {
             LinearizableReads reads,
             HeldRequests held,
             HeldRequests heldChanges,
-            AccessControl access) {}
+            AccessControl access,
+            FairShare fairShare) {}
 
     Handlers(
             Shared shared,
@@ -44,7 +45,7 @@ final class Handlers {
         this.reports = reports;
         this.responder = responder;
         this.counters = counters;
-        scans = new RangeScans(state, responder, clock);
+        scans = new RangeScans(state, responder, clock, shared.fairShare::mustRest);
         snapshots = new SnapshotStreams(config.identity(), state, responder);
         hashes = new HistoryHashes(state, responder);
     }
@@ -73,7 +74,7 @@ final class Handlers {
             }
             case STATUS -> reports.status(request);
             case AUTHENTICATE -> shared.access.login(request, nowNs);
-            case DIAGNOSTICS -> reports.diagnostics(request, nowNs);
+            case DIAGNOSTICS -> reports.diagnostics(request, shared.fairShare.accounts(), nowNs);
             case METRICS -> reports.metrics(request);
             case DEFRAGMENT -> reports.defragmented(request);
             case WATCH_CREATE -> stream(request, () -> shared.watches.create(request, nowNs));
@@ -147,6 +148,9 @@ final class Handlers {
         }
         if (waiting == null) {
             waiting = shared.heldChanges.remove(connectionId, correlationId);
+        }
+        if (waiting == null) {
+            waiting = shared.fairShare.remove(connectionId, correlationId);
         }
         if (waiting != null) {
             responder.fail(waiting, ApiError.CANCELLED);

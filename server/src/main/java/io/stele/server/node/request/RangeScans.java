@@ -47,7 +47,13 @@ final class RangeScans {
 
     private static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(60);
 
+    /** Slows the long reads of some clients. */
+    interface Pace {
+        boolean mustRest(Envelope read, long nowNs);
+    }
+
     private final StateView state;
+    private final Pace pace;
     private final Responder responder;
     private final NanoClock clock;
     private final Long2ObjectHashMap<ConnectionReads> byConnection = new Long2ObjectHashMap<>();
@@ -55,12 +61,15 @@ final class RangeScans {
     /** In the order of their turns: whoever asks again comes behind those that have waited. */
     private final ArrayDeque<ConnectionReads> all = new ArrayDeque<>();
 
+    private final ArrayDeque<ConnectionReads> resting = new ArrayDeque<>();
+
     private long cycleNs;
     private long beganInCycleNs;
     private int openCount;
     private int waitingBytes;
 
-    RangeScans(StateView state, Responder responder, NanoClock clock) {
+    RangeScans(StateView state, Responder responder, NanoClock clock, Pace pace) {
+        this.pace = pace;
         this.state = state;
         this.responder = responder;
         this.clock = clock;
@@ -92,7 +101,7 @@ final class RangeScans {
     }
 
     private boolean hasRoom(long connectionId) {
-        long share = ALL_QUEUED_BYTES / Math.max(1, all.size());
+        long share = ALL_QUEUED_BYTES / Math.max(1, byConnection.size());
         return responder.hasRoom(connectionId, Math.max(SLICE_BYTES, Math.min(share, QUEUED_BYTES_MAX)));
     }
 
@@ -130,6 +139,9 @@ final class RangeScans {
         }
         waitingBytes += request.footprint();
         request.enter(stage, nowNs);
+        if (stage == Stage.SEND) {
+            FairShare.settle(request);
+        }
         of(request.connectionId()).defer(request);
     }
 
@@ -145,11 +157,25 @@ final class RangeScans {
 
     /** Goes on with the reads of each connection that has room: begins those that wait, then sends slices in turn. */
     int doWork(long nowNs) {
+        try {
+            return takeTurns(nowNs);
+        } finally {
+            while (!resting.isEmpty()) { // they keep their turns
+                all.addFirst(resting.pollLast());
+            }
+        }
+    }
+
+    private int takeTurns(long nowNs) {
         int workCount = 0;
         int sliceCount = 0;
         long beganNs = clock.nanoTime();
         for (int i = all.size(); i > 0 && sliceCount < SLICES_PER_CYCLE && !isOver(beganNs); i--) {
             ConnectionReads reads = all.poll();
+            if (!reads.hasWaiting() && pace.mustRest(reads.nextRequest(), nowNs)) {
+                resting.add(reads);
+                continue;
+            }
             all.add(reads);
             if (hasRoom(reads.connectionId)) {
                 workCount++;

@@ -23,6 +23,7 @@ import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
 import io.stele.transport.codec.ErrorCode;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * Owns the client link and every request until its reply. All entry paths end in {@link #submit(Envelope)}:
  *
  * <pre>
- *   envelope → validate → authenticate and authorize → route
+ *   envelope → validate → authenticate and authorize → limits and fair share → route
  *       read:   execute, locally or after a read index
  *       write:  forward to the leader, or check the quota → propose → WAL → commit → authorize → apply → reply
  * </pre>
@@ -59,6 +60,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     private final HeldRequests heldChanges;
 
     private final FeatureGate gate;
+    private final FairShare fairShare;
+    private final BooleanSupplier hasRoom = this::hasRoom;
     private final Proposals proposals;
     private final ForwardedRequests forwarded;
     private final Consumer<Envelope> sendBack;
@@ -97,6 +100,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         admission = new Admission(raft, state);
         limitLog = new LimitLog(config.server(), LoggerFactory.getLogger(LimitLog.class)::warn, time.nanoTime());
         access = new AccessControl(config, clients::onAuthenticated, log, state, responder, time, this::submit);
+        fairShare = new FairShare(connections, responder, access::limits, this::resume, time.nanoTime());
+        responder.meter(fairShare);
         reads = new LinearizableReads(config.bootId());
         held = new HeldRequests(raft, peers, pending, responder, this::submit);
         heldChanges = new HeldRequests(raft, peers, pending, responder, this::submit);
@@ -111,7 +116,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         leases = new LeaseRequests(state, leaseKeeper, reads, responder, counters, this::submit);
         watches = new WatchRequests(config, raft, state, responder);
         handlers = new Handlers(
-                new Handlers.Shared(watches, leases, members, reads, held, heldChanges, access),
+                new Handlers.Shared(watches, leases, members, reads, held, heldChanges, access, fairShare),
                 diagnostics.reports(responder, watches.hub(), pending::count),
                 responder,
                 counters,
@@ -137,14 +142,34 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 responder.fail(request, refusal);
             } else if (access.admit(request, time.nanoTime())) {
                 request.dropUnusedToken();
-                if (gate.allows(request)) {
-                    route(request, time.nanoTime());
-                } else {
-                    gate.holdOrFail(request, time.nanoTime());
+                if (fairShare.admit(request, time.nanoTime())) {
+                    routeIfSupported(request);
                 }
             }
         } catch (StorageException e) {
             throw failOnDamage(request, e);
+        }
+    }
+
+    /** Takes over a request that has waited for its turn. It keeps its principal, and so its place. */
+    private void resume(Envelope request) {
+        try {
+            ApiError refusal = admission.unavailability(request);
+            if (refusal != null) {
+                responder.fail(request, refusal);
+            } else if (request.origin() == Origin.FORWARDED || access.confirm(request)) {
+                routeIfSupported(request);
+            }
+        } catch (StorageException e) {
+            throw failOnDamage(request, e);
+        }
+    }
+
+    private void routeIfSupported(Envelope request) {
+        if (gate.allows(request)) {
+            route(request, time.nanoTime());
+        } else {
+            gate.holdOrFail(request, time.nanoTime());
         }
     }
 
@@ -229,15 +254,20 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     /** Polls clients. Under back pressure it does not: the ingress ring fills and clients wait. */
     public int poll(long nowNs) {
-        if (!pending.hasRoomFor(REQUESTS_PER_CYCLE)
-                || raft.uncommittedBytes() > RaftSetup.UNCOMMITTED_BYTES_MAX
-                || held.isFull()
-                || heldChanges.isFull()) {
+        fairShare.onCycle(nowNs);
+        if (!hasRoom()) {
             return 0;
         }
         polledNs = nowNs;
         clients.requireAuthentication(state.machine().auth().isEnabled());
         return clients.poll(ingress, REQUESTS_PER_CYCLE);
+    }
+
+    private boolean hasRoom() {
+        return pending.hasRoomFor(REQUESTS_PER_CYCLE)
+                && raft.uncommittedBytes() <= RaftSetup.UNCOMMITTED_BYTES_MAX
+                && !held.isFull()
+                && !heldChanges.isFull();
     }
 
     /** Resubmits waiting requests, and requests one read index for this cycle's linearizable reads. */
@@ -247,6 +277,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             workCount += held.removeForwarded(sendBack) + heldChanges.removeForwarded(sendBack);
         }
         workCount += held.doWork(nowNs) + heldChanges.doWork(nowNs) + access.doWork(nowNs) + leases.doWork(nowNs);
+        workCount += fairShare.doWork(hasRoom, nowNs);
         if (reads.wantsClosing()) {
             raft.requestRead(reads.closeBatch(nowNs));
             workCount++;
@@ -336,9 +367,11 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         return handlers.openScanCount();
     }
 
-    /** Time until batched watch events are due; 0 if there are none. */
+    /** Time until batched watch events or the next slice of a resting read are due; 0 if there are none. */
     public long watchDelayNs() {
-        return watches.restingNs();
+        long watchNs = watches.restingNs();
+        long readNs = fairShare.delayNs(time.nanoTime());
+        return watchNs == 0 || readNs == 0 ? watchNs + readNs : Math.min(watchNs, readNs);
     }
 
     @Override

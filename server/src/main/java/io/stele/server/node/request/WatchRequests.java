@@ -9,6 +9,7 @@ import io.stele.server.node.state.StateView;
 import io.stele.server.watch.WatchHub;
 import io.stele.server.watch.WatchLimits;
 import io.stele.server.watch.WatchOutput;
+import io.stele.server.watch.WatchQuota;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.SelectWatchRequestDecoder;
@@ -62,6 +63,7 @@ final class WatchRequests implements WatchOutput {
         byte[] rangeEnd = new byte[create.rangeEndLength()];
         create.getRangeEnd(rangeEnd, 0, rangeEnd.length);
         hub.onBehalfOf(request.principal())
+                .within(quotaOf(request))
                 .create(
                         request.connectionId(),
                         create.correlationId(),
@@ -71,6 +73,11 @@ final class WatchRequests implements WatchOutput {
                         key,
                         rangeEnd,
                         nowNs);
+    }
+
+    /** The member's own requests have no account. */
+    private static WatchQuota quotaOf(Envelope request) {
+        return request.account() == null ? new WatchQuota() : request.account().watches();
     }
 
     void createSelecting(Envelope request, long nowNs) {
@@ -85,6 +92,7 @@ final class WatchRequests implements WatchOutput {
         byte[] rangeEnd = new byte[select.rangeEndLength()];
         select.getRangeEnd(rangeEnd, 0, rangeEnd.length);
         hub.onBehalfOf(request.principal())
+                .within(quotaOf(request))
                 .selecting(selection)
                 .create(
                         request.connectionId(),

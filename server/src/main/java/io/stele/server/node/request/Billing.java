@@ -1,0 +1,89 @@
+package io.stele.server.node.request;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.stele.server.machine.auth.Principal;
+import io.stele.server.machine.request.Permission;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.envelope.Origin;
+import io.stele.server.node.envelope.PeerConnections;
+import io.stele.server.node.usage.Account;
+import io.stele.server.node.usage.Accounts;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.TxnRequestDecoder;
+import org.agrona.DirectBuffer;
+
+/** Finds the accounts of a request, and adds what it has used to them and to its key prefix. Allocates nothing. */
+final class Billing {
+    private final Accounts accounts;
+    private final PeerConnections connections;
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
+
+    Billing(Accounts accounts, PeerConnections connections) {
+        this.accounts = accounts;
+        this.connections = connections;
+    }
+
+    /** The member's own requests and health checks are neither counted nor limited. */
+    static boolean isBilled(Envelope request) {
+        return request.origin() == Origin.FORWARDED
+                ? request.principal().kind() != Principal.Kind.INTERNAL
+                : request.origin() == Origin.CLIENT && !request.caller().isProbe();
+    }
+
+    /** The user's account, or the address's for a request without a user. */
+    Account payer(Envelope request) {
+        if (request.account() == null) {
+            Account address = request.origin() == Origin.FORWARDED
+                    ? accounts.ofMember(connections.forwardedBy(request.connectionId()))
+                    : accounts.ofAddress(request.caller().address());
+            request.chargeTo(
+                    request.principal().isUser()
+                            ? accounts.ofUser(request.principal().user())
+                            : address,
+                    address);
+        }
+        return request.account();
+    }
+
+    void add(Envelope request, long executionNs, int replyLength, boolean isLast) {
+        int count = isLast ? 1 : 0;
+        long bytes = replyLength + (isLast ? request.length() : 0L);
+        Account payer = payer(request);
+        accounts.add(payer, count, bytes, executionNs);
+        if (request.addressAccount() != payer) {
+            accounts.add(request.addressAccount(), count, bytes, executionNs);
+        }
+        if (request.wasAuthorized() || request.origin() == Origin.FORWARDED) {
+            addToPrefix(request, count, bytes, executionNs);
+        }
+    }
+
+    /** Goes by the first key of a transaction. Only the head of the request may be left. */
+    private void addToPrefix(Envelope request, int count, long bytes, long executionNs) {
+        if (request.type() == null
+                || (request.type().permission() != Permission.KEYS
+                        && request.type().permission() != Permission.WATCH)) {
+            return;
+        }
+        DirectBuffer buffer = request.buffer();
+        int limit = request.offset() + request.availableLength();
+        int at = request.offset();
+        do {
+            if (at + MessageHeaderDecoder.ENCODED_LENGTH > limit) {
+                return;
+            }
+            at += MessageHeaderDecoder.ENCODED_LENGTH + header.wrap(buffer, at).blockLength();
+        } while (header.templateId() == TxnRequestDecoder.TEMPLATE_ID);
+        int keyAt = at + Integer.BYTES;
+        if (keyAt <= limit) {
+            accounts.addToPrefix(
+                    buffer,
+                    keyAt,
+                    Math.min(buffer.getInt(at, LITTLE_ENDIAN), limit - keyAt),
+                    count,
+                    bytes,
+                    executionNs);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.stele.server.node.usage;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.agrona.DirectBuffer;
+import org.agrona.collections.Hashing;
+
+/**
+ * Usage by key prefix, in fixed memory and without allocation. A prefix has a few possible places, and takes that of
+ * the lightest one there, so heavy prefixes stay however many others come.
+ */
+final class PrefixTable {
+    static final int LENGTH_MAX = 48;
+
+    private static final int SEGMENTS_MAX = 2;
+    private static final int WAYS = 4;
+    private static final int SLOTS = 1024;
+
+    private final byte[] key = new byte[LENGTH_MAX];
+    private final byte[][] prefixes = new byte[SLOTS][LENGTH_MAX];
+    private final int[] lengths = new int[SLOTS];
+    private final int[] hashes = new int[SLOTS];
+    private final Usage[] usages = new Usage[SLOTS];
+
+    PrefixTable() {
+        Arrays.setAll(usages, slot -> new Usage());
+        Arrays.fill(lengths, -1);
+    }
+
+    /** The prefix is the key's first two segments, such as /registry/pods/, or the key itself if it has none. */
+    Usage of(DirectBuffer buffer, int offset, int keyLength, long period) {
+        int available = Math.min(keyLength, LENGTH_MAX);
+        buffer.getBytes(offset, key, 0, available);
+        int length = 0;
+        int hash = 0;
+        int running = 0;
+        for (int i = 0, segments = 0; i < available && segments < SEGMENTS_MAX; i++) {
+            running = 31 * running + key[i];
+            if (key[i] == '/' && i > 0) {
+                segments++;
+                length = i + 1;
+                hash = running;
+            }
+        }
+        return length == 0 ? find(running, available, period) : find(hash, length, period);
+    }
+
+    private Usage find(int hash, int length, long period) {
+        int first = Hashing.hash(hash, SLOTS - 1) & -WAYS;
+        for (int slot = first; slot < first + WAYS; slot++) {
+            if (hashes[slot] == hash
+                    && lengths[slot] == length
+                    && Arrays.equals(prefixes[slot], 0, length, key, 0, length)) {
+                return usages[slot];
+            }
+        }
+        int lightest = first;
+        long lightestWeight = Long.MAX_VALUE;
+        for (int slot = first; slot < first + WAYS; slot++) {
+            long weight = usages[slot].weight(period);
+            if (weight < lightestWeight) {
+                lightest = slot;
+                lightestWeight = weight;
+            }
+        }
+        System.arraycopy(key, 0, prefixes[lightest], 0, length);
+        hashes[lightest] = hash;
+        lengths[lightest] = length;
+        usages[lightest].clear();
+        return usages[lightest];
+    }
+
+    /** A name has one character for each byte. */
+    Stream<Usage.Row> rows(long period) {
+        return IntStream.range(0, SLOTS)
+                .filter(slot -> lengths[slot] >= 0)
+                .mapToObj(slot -> usages[slot].row(
+                        new String(prefixes[slot], 0, lengths[slot], StandardCharsets.ISO_8859_1), period));
+    }
+}
