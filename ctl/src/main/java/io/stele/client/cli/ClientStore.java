@@ -6,6 +6,7 @@ import io.stele.client.Bytes;
 import io.stele.client.Compare;
 import io.stele.client.DeleteOptions;
 import io.stele.client.DeleteResult;
+import io.stele.client.DiagnosticsClient;
 import io.stele.client.DowngradeResult;
 import io.stele.client.GetOptions;
 import io.stele.client.GetResult;
@@ -318,6 +319,11 @@ final class ClientStore implements Store {
     @Override
     public Users users() {
         return new ClientUsers(client().auth(), ClientStore::await);
+    }
+
+    @Override
+    public String diagnostics() {
+        return await(new DiagnosticsClient(client()).json());
     }
 
     @Override

@@ -61,7 +61,21 @@ final class CommandTable {
                         role(),
                         shell(),
                         snapshot(),
+                        new Command("top", "Shows the heaviest users, addresses and key prefixes of each endpoint")
+                                .flags(
+                                        Flag.string("sort-by", "time", "order of the rows: time, bytes or requests"),
+                                        Flag.number("limit", "rows of each kind, at most 20")
+                                                .withDefault("10"))
+                                .does(TopCommand::run),
                         txn(),
+                        new Command("usage [prefix]", "Shows which keys take the space")
+                                .flags(
+                                        Flag.number("depth", "segments after the prefix by which keys are grouped")
+                                                .withDefault("1"),
+                                        Flag.string("separator", "/", "what ends a segment"),
+                                        Flag.number("limit", "rows to show; 0 for all")
+                                                .withDefault("50"))
+                                .does(UsageCommand::run),
                         user(),
                         new Command("version", "Prints the version of stelectl").does(CommandTable::version),
                         watch());

@@ -57,6 +57,9 @@ interface Store extends AutoCloseable {
 
     Indexes indexes();
 
+    /** The data of the status page as JSON; needs root. */
+    String diagnostics();
+
     /** All of a snapshot, piece by piece; what the taker throws ends it. */
     void snapshot(SnapshotTaker taker);
 

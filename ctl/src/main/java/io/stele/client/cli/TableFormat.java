@@ -254,7 +254,7 @@ final class TableFormat implements OutputFormat {
     }
 
     /** Titles centred, cells to the right. */
-    private void draw(List<String> titles, List<List<String>> rows) {
+    void draw(List<String> titles, List<List<String>> rows) {
         int[] widths = new int[titles.size()];
         StringBuilder rule = new StringBuilder("+");
         for (int column = 0; column < widths.length; column++) {

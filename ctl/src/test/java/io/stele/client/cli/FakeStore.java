@@ -230,6 +230,15 @@ final class FakeStore implements Store {
     }
 
     @Override
+    public String diagnostics() {
+        return """
+{"members": [{"name": "users"}], "top": {"windowNs": 10000000000, "users": [
+{"name": "\\"lister\\"", "requests": 20, "bytes": 5000000000, "nodeNs": 2500000000},
+{"name": "\\"writer\\"", "requests": 90000, "bytes": 20000, "nodeNs": 100000000}],
+"addresses": [{"name": "10.0.0.7", "requests": 5, "bytes": 10, "nodeNs": 0}], "prefixes": []}}""";
+    }
+
+    @Override
     public Indexes indexes() {
         return indexes;
     }

@@ -1,0 +1,53 @@
+package io.stele.client.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The output of {@code top} and {@code usage}. */
+final class UsageCommandsTest {
+    private final FakeStore store = new FakeStore();
+
+    private String run(int exitCode, String command) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Console console = new Console(new ByteArrayInputStream(new byte[0]), out, out);
+        CliContext context =
+                new CliContext(Map.of(), console, (endpoints, security, dial, timeout, isNumbered) -> store, ns -> {});
+        assertEquals(exitCode, Cli.run(Words.split(command), context), () -> Octets.of(out.toByteArray()));
+        return Octets.of(out.toByteArray()).replaceAll(" +", " ");
+    }
+
+    @Test
+    void shouldShowRatesInTheChosenOrder() {
+        String byTime = run(0, "top --limit 1");
+        assertTrue(byTime.contains("| \"lister\" | 2.0 | 500 MB | 25.0% |"), byTime);
+        assertTrue(byTime.contains("| 10.0.0.7 | 0.5 |"), byTime);
+        assertFalse(byTime.contains("writer"), byTime);
+        String byRequests = run(0, "top --limit 1 --sort-by requests -w json");
+        assertTrue(byRequests.contains("\"users\":[{\"name\":\"writer\",\"requests\":90000,"), byRequests);
+        assertTrue(run(CliException.BAD_ARGUMENTS, "top --sort-by size").contains("time, bytes or requests"));
+    }
+
+    @Test
+    void shouldGroupKeysBySegments() {
+        for (String put : List.of("/a/x/1 1234567890", "/a/x/2 1", "/a/y 1", "/b/z/1 1", "c 1")) {
+            run(0, "put " + put);
+        }
+        assertEquals(
+                "{'keys':5,'bytes':37,'groups':[{'prefix':'/a/','keys':3,'bytes':28},"
+                        + "{'prefix':'/b/','keys':1,'bytes':7},{'prefix':'c','keys':1,'bytes':2}]}\n",
+                run(0, "usage -w json").replace('"', '\''));
+        String deeper = run(0, "usage / --depth 2 --limit 2");
+        assertTrue(deeper.contains("| \"/a/x/\" | 2 | 23 B | 65.7% |\n| \"/b/z/\" | 1 |"), deeper);
+        assertTrue(deeper.endsWith("4 keys, 35 B without history; 1 smaller rows are not shown\n"), deeper);
+        assertTrue(run(0, "usage /a --depth 0").contains("| \"/a\" | 3 |"));
+        assertTrue(run(0, "usage missing").contains("0 keys"));
+        run(CliException.BAD_ARGUMENTS, "usage --depth=-1");
+    }
+}
