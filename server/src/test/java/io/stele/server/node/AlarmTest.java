@@ -55,6 +55,20 @@ final class AlarmTest {
     }
 
     @Test
+    void shouldRefuseWhatExceedsOnlyTheFollowersQuota() {
+        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+            SimCluster.Member leader = cluster.leader();
+            SimCluster.Member follower = cluster.follower();
+            cluster.quotaBytes = 1;
+            follower.stop();
+            follower.start();
+            cluster.until("ready", () -> follower.node.status().ready());
+            assertEquals(NO_SPACE, follower.putNow("k", "v"));
+            cluster.until("raised", () -> isRaised(leader, 1));
+        }
+    }
+
+    @Test
     void shouldKeepAlarmsOverARestart() {
         try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
             SimCluster.Member member = cluster.leader();

@@ -70,6 +70,11 @@ final class Proposals {
         return quota;
     }
 
+    /** As in etcd, a follower holds its own clients to its own quota, whatever the leader's is. */
+    boolean exceedsOwnQuota(Envelope request) {
+        return request.origin() == Origin.CLIENT && quota.refuses(request.buffer(), request.offset(), request.length());
+    }
+
     /** Proposes a request whose reply is awaited, or holds or fails it. */
     void propose(Envelope request, long nowNs) {
         if (request.principal().isUser() && isLevelUncertain()) {

@@ -204,6 +204,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             case PROPOSE -> {
                 if (raft.isLeader()) {
                     proposals.propose(request, nowNs);
+                } else if (proposals.exceedsOwnQuota(request)) {
+                    responder.fail(request, ApiError.NO_SPACE);
                 } else {
                     forward(request, nowNs);
                 }
