@@ -21,7 +21,12 @@ final class PurityTest {
             .importPackages("io.stele.consensus");
 
     private static final Set<String> ALLOWED_JDK = Set.of(
-            "java.util.Arrays", "java.util.ArrayList", "java.util.List", "java.util.Objects", "java.nio.ByteOrder");
+            "java.util.function.LongPredicate",
+            "java.util.Arrays",
+            "java.util.ArrayList",
+            "java.util.List",
+            "java.util.Objects",
+            "java.nio.ByteOrder");
 
     private static final DescribedPredicate<JavaClass> ALLOWED = describe(
             "the language, arrays and lists, agrona's buffers and collections",
