@@ -115,10 +115,7 @@ final class LinuxPageCache implements PageCacheControl {
             descriptorField = Class.forName("sun.nio.ch.FileChannelImpl").getDeclaredField("fd");
             descriptorField.setAccessible(true);
             descriptorNumber = Class.forName("sun.nio.ch.IOUtil").getMethod("fdVal", FileDescriptor.class);
-            // By name, so that an application that embeds the server may exclude JNA.
-            Class.forName("com.sun.jna.Native")
-                    .getMethod("register", Class.class, String.class)
-                    .invoke(null, Libc.class, "c");
+            bindToLibc(Libc.class);
             return true;
         } catch (ReflectiveOperationException | LinkageError | RuntimeException e) {
             LOG.info(
@@ -127,6 +124,13 @@ final class LinuxPageCache implements PageCacheControl {
                     String.valueOf(e.getCause() == null ? e : e.getCause()));
             return false;
         }
+    }
+
+    /** Binds a class's native methods. JNA is called by name, so that an application may exclude it. */
+    static void bindToLibc(Class<?> functions) throws ReflectiveOperationException {
+        Class.forName("com.sun.jna.Native")
+                .getMethod("register", Class.class, String.class)
+                .invoke(null, functions, "c");
     }
 
     private int descriptor(FileChannel channel) {

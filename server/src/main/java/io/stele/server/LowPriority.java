@@ -1,7 +1,5 @@
 package io.stele.server;
 
-import com.sun.jna.Native;
-import com.sun.jna.Platform;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,9 +18,15 @@ final class LowPriority {
 
     private LowPriority() {}
 
-    /** Lowers the priority of the calling thread for good, and of the threads that it starts afterwards. */
+    /** Lowers the priority of the calling thread permanently, and of the threads that it starts afterwards. */
     static void apply() {
         if (!LinuxPageCache.INSTANCE.load(true)) { // it tells whether JNA works here
+            return;
+        }
+        try {
+            LinuxPageCache.bindToLibc(Libc.class);
+        } catch (ReflectiveOperationException e) {
+            LOG.debug("cannot bind the calls that set a thread's priority", e);
             return;
         }
         // A thread that is already nicer is refused, which is as good.
@@ -37,10 +41,6 @@ final class LowPriority {
 
     @SuppressWarnings("checkstyle:MethodName")
     private static final class Libc {
-        static {
-            Native.register(Libc.class, Platform.C_LIBRARY_NAME);
-        }
-
         private Libc() {}
 
         static native int setpriority(int which, int who, int nice);
