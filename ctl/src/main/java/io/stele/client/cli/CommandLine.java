@@ -87,12 +87,17 @@ final class CommandLine {
         int least = MISTAKES_MAX + 1;
         for (Command child : command.children()) {
             int distance = child.name().startsWith(word) ? 0 : distance(word, child.name());
-            if (distance < least) {
+            if (distance < least && (distance == 0 || sharesTwoLetters(word, child.name()))) {
                 least = distance;
                 nearest = child;
             }
         }
         return nearest;
+    }
+
+    /** Any two words of three letters are only a few edits apart. */
+    private static boolean sharesTwoLetters(String word, String name) {
+        return word.chars().distinct().filter(letter -> name.indexOf(letter) >= 0).count() >= 2;
     }
 
     static String hint(Command command) {
