@@ -1,14 +1,12 @@
 package io.stele.gateway.grpc;
 
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.stele.gateway.call.DecodedSize;
 import io.stele.gateway.call.Traffic;
-import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.port.CallerGate;
 import java.io.IOException;
 import java.io.InputStream;
@@ -89,7 +87,7 @@ final class MessageDecoder {
             if (elementCount > DecodedSize.ELEMENTS_MAX) {
                 throw DecodedSize.refusal(route.descriptor()).asException();
             }
-            CodedInputStream input = input(plain, route);
+            CodedInputStream input = CodedInputStream.newInstance(plain);
             Object message = route.parser().parseFrom(input);
             input.checkLastTagWas(0);
             traffic.onReceived(input.getTotalBytesRead());
@@ -97,16 +95,6 @@ final class MessageDecoder {
         } catch (IOException e) {
             throw UNREADABLE.withCause(e).asException();
         }
-    }
-
-    /** A long put points into the received bytes instead of copying them: its handler copies it before it returns. */
-    private static CodedInputStream input(ByteBuffer plain, Routes.Route<?, ?> route) {
-        if (route.requestType() != PutRequest.class || plain.remaining() <= UNCOUNTED_LENGTH_MAX) {
-            return CodedInputStream.newInstance(plain);
-        }
-        CodedInputStream input = UnsafeByteOperations.unsafeWrap(plain).newCodedInput();
-        input.enableAliasing(true);
-        return input;
     }
 
     private byte[] decompress(ByteBuf body) throws StatusException {

@@ -53,7 +53,6 @@ public final class KvService {
         }
     }
 
-    /** The request may point into the connection's buffer, so it must not be kept beyond this call. */
     private void put(PutRequest request, Answer<WireMessage> answer) {
         NodeCalls node = calls.get();
         node.ask(node.writer().put(request), answer, ReplyReader::put);
