@@ -189,6 +189,7 @@ public final class ProcessStele implements AutoCloseable {
         own.put("--listen-metrics-urls", url(2 * count + member));
         own.put("--wal-segment-bytes", String.valueOf(4 * 1024 * 1024));
         if (count > 1) {
+            own.put("--warm-up-timeout", "0");
             own.put("--listen-peer-urls", url(count + member));
             own.put("--initial-advertise-peer-urls", url(count + member));
             own.put(
