@@ -12,6 +12,7 @@ import io.stele.server.node.agent.FailStop;
 import io.stele.server.warmup.WarmUpLoad;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -83,13 +84,13 @@ class MemberWarmUpTest {
                 Server warm = other.join()) {
             int port = cold.clientUrls().get(0).port();
             assertThrows(ConnectException.class, () -> new Socket(InetAddress.getLoopbackAddress(), port).close());
-            new Socket(
-                            InetAddress.getLoopbackAddress(),
-                            cold.metricsUrls().get(0).port())
-                    .close();
+            assertEquals(200, probe(cold, "/livez"));
+            assertEquals(503, probe(cold, "/readyz"));
+            assertEquals(503, probe(cold, "/health"));
 
             assertTrue(post(warm, "put", "{\"key\":\"aw==\"}").contains("\"revision\":\"2\""));
             assertTrue(cold.awaitWarmUp(() -> false));
+            assertEquals(200, probe(cold, "/readyz"));
 
             String all = post(cold, "range", "{\"key\":\"AA==\",\"range_end\":\"AA==\"}");
             assertTrue(all.contains("\"count\":\"1\"") && all.contains("\"revision\":\"2\""), all);
@@ -167,5 +168,15 @@ class MemberWarmUpTest {
 
     private static ServerOptions options(String... flags) {
         return CommandLine.populateCommand(new ServerOptions(), flags);
+    }
+
+    private static int probe(Server server, String path) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection)
+                URI.create(server.metricsUrls().get(0) + path).toURL().openConnection();
+        try {
+            return connection.getResponseCode();
+        } finally {
+            connection.disconnect();
+        }
     }
 }

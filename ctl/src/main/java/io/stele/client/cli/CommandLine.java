@@ -97,7 +97,11 @@ final class CommandLine {
 
     /** Any two words of three letters are only a few edits apart. */
     private static boolean sharesTwoLetters(String word, String name) {
-        return word.chars().distinct().filter(letter -> name.indexOf(letter) >= 0).count() >= 2;
+        return word.chars()
+                        .distinct()
+                        .filter(letter -> name.indexOf(letter) >= 0)
+                        .count()
+                >= 2;
     }
 
     static String hint(Command command) {

@@ -51,8 +51,8 @@ final class HealthChecks {
                 healthAnswer(call, alarm);
             } else if (status.getLeader() == 0 && !serializable) {
                 healthAnswer(call, "RAFT NO LEADER");
-            } else if (commitFailure(status) != null && !serializable) {
-                healthAnswer(call, commitFailure(status));
+            } else if (writeFailure(status) != null && !serializable) {
+                healthAnswer(call, writeFailure(status));
             } else {
                 read(
                         serializable,
@@ -61,8 +61,11 @@ final class HealthChecks {
         });
     }
 
-    /** Why the cluster cannot commit, or null. Reads may work all the same: they need only heartbeats. */
-    private static String commitFailure(StatusResponse status) {
+    /** Why a client could not write here, or null. Reads may work all the same: they need only heartbeats. */
+    private String writeFailure(StatusResponse status) {
+        if (!node.areClientPortsOpen()) { // else a rolling restart would go on to the next member
+            return "stele: warming up";
+        }
         return status.getErrorsList().stream()
                 .filter(error -> error.startsWith("stele: cannot commit"))
                 .findFirst()
@@ -152,10 +155,10 @@ final class HealthChecks {
                 case "serializable_read" -> read(true, failure -> done.accept(textOrNull(failure)));
                 case "linearizable_read" ->
                     status(status -> {
-                        if (commitFailure(status) == null) {
+                        if (writeFailure(status) == null) {
                             read(false, failure -> done.accept(textOrNull(failure)));
                         } else {
-                            done.accept(commitFailure(status));
+                            done.accept(writeFailure(status));
                         }
                     });
                 case "data_corruption" ->

@@ -50,6 +50,10 @@ public final class NodeCalls {
         return new NodeConnection(context.link(), eventLoop, waiting, pushes);
     }
 
+    public boolean areClientPortsOpen() {
+        return context.link().areClientPortsOpen();
+    }
+
     public AssemblyBudget budget() {
         return budget;
     }

@@ -27,7 +27,8 @@ final class GroupedHelp {
             new Topic("Authentication", "auth-.*|bcrypt-cost|audit-.*|user-limits-file"),
             new Topic(
                     "Storage and compaction", "quota-.*|auto-compaction-.*|checkpoint-.*|wal-.*|key-index-.*|scrub-.*"),
-            new Topic("Limits and tuning", "max-.*|grpc-.*|watch-.*|io-threads|threading-mode|warm-up-.*|feature-gates"),
+            new Topic(
+                    "Limits and tuning", "max-.*|grpc-.*|watch-.*|io-threads|threading-mode|warm-up-.*|feature-gates"),
             new Topic("Logs and metrics", "(enable-)?log-.*|warning-.*|metrics|listen-metrics-urls"),
             new Topic("Upgrade and recovery", "feature-level-max|force-new-cluster"),
             new Topic("Other", ".*"));

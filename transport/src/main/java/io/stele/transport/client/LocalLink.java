@@ -25,4 +25,9 @@ public interface LocalLink {
 
     /** Whether authentication is enabled, as far as the node has told. Any thread. */
     boolean requiresAuthentication();
+
+    /** False while the member warms up. Its metrics ports are open all the same. Any thread. */
+    default boolean areClientPortsOpen() {
+        return true;
+    }
 }

@@ -63,6 +63,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private final List<Channel> listeners = new CopyOnWriteArrayList<>();
 
     private final int[] ports;
+    private volatile boolean areClientPortsOpen = true;
     private final ConnectionLimit clientLimit;
     private final ConnectionLimit peerLimit;
     private final ConnectionLimit metricsLimit;
@@ -127,6 +128,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     /** Refuses new connections on the client ports. Existing ones, and the peer and metrics ports, are not affected. */
     public void closeClientPorts() {
+        areClientPortsOpen = false;
         for (int i = 0; i < ports.length; i++) {
             if (isClientPort(context.listenPoints.get(i))) {
                 listeners.get(i).close().awaitUninterruptibly();
@@ -142,6 +144,12 @@ public final class NettyClientLink implements ClientLink, LocalLink {
                 listeners.set(i, listen(point.withPort(ports[i])));
             }
         }
+        areClientPortsOpen = true;
+    }
+
+    @Override
+    public boolean areClientPortsOpen() {
+        return areClientPortsOpen;
     }
 
     private static boolean isClientPort(ListenPoint point) {
