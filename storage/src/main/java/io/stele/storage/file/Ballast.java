@@ -1,9 +1,8 @@
 package io.stele.storage.file;
 
 /**
- * A file that only takes up space, to be thrown overboard when the disk is full: what it held lets the node compact,
- * checkpoint and shut down in good order. The node that has dropped it accepts no writes until it can be taken up
- * again.
+ * A file that reserves disk space and is deleted when the disk is full, so that the node can still compact, checkpoint
+ * and shut down cleanly. The node then rejects writes until the ballast has been recreated.
  */
 public final class Ballast {
     public static final String NAME = "ballast";
@@ -29,9 +28,7 @@ public final class Ballast {
         return true;
     }
 
-    /**
-     * Takes the space, if as much again would stay free for others; slow, off the hot path. True if it is held now.
-     */
+    /** Creates the file if as much space again would stay free. Slow. Returns whether the file now exists. */
     public boolean takeUp() {
         if (isHeld()) {
             return true;

@@ -7,9 +7,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A disk with {@link Ballast} on board. A file that cannot be created or extended for want of space is tried again
- * once the ballast has been dropped: so whatever needs space then - a log segment, a region of pages - gets it, on
- * whichever thread, and {@link #isDropped} says from that moment on that nothing more should be taken.
+ * A file store with {@link Ballast}. When creating or extending a file fails on a full disk, the store drops the
+ * ballast and retries, on any thread. {@link #isDropped} then tells the node to stop accepting writes.
  */
 public final class BallastedFileStore implements FileStore {
     private final FileStore files;
@@ -22,19 +21,22 @@ public final class BallastedFileStore implements FileStore {
         this.ballast = new Ballast(files, ballastLength);
     }
 
-    /** Whether the ballast went overboard and has not been taken up again; any thread. */
+    /** Whether the ballast was dropped and has not been recreated; any thread. */
     public boolean isDropped() {
         return dropped;
     }
 
-    /** Takes the ballast up where there is space for it and for others; slow, off the hot path. */
+    /** Recreates the ballast if there is enough free space. Slow: keep it off the hot path. */
     public synchronized void takeUp() {
         if (ballast.takeUp()) {
             dropped = false;
         }
     }
 
-    /** Makes room after a call has failed that began when so many drops had happened; or fails as the call did. */
+    /**
+     * Drops the ballast so that a failed call can be retried. Rethrows the failure unless the disk was full and a drop
+     * has happened since the call began.
+     */
     private synchronized void makeRoom(int dropsBefore, StorageException failure) {
         if (failure.kind() != Kind.NO_SPACE) {
             throw failure;

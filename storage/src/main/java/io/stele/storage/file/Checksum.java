@@ -5,13 +5,12 @@ import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
 
 /**
- * CRC32C (Castagnoli) of buffer ranges, without garbage: the JVM's intrinsic, some 16 ns for 256 bytes and 90 ns for
- * 4 KiB.
+ * CRC32C (Castagnoli) of buffer ranges, without allocation. The JVM's intrinsic takes about 16 ns for 256 bytes and 90
+ * ns for 4 KiB.
  *
- * <p>The JDK computes it over an array or a {@link ByteBuffer} with a position. The position is the trouble: a buffer
- * may be shared between threads, so each instance keeps its own window over the last byte buffer that it was shown.
- * Work that stays within one mapping therefore allocates nothing; changing over costs one small object. Instances
- * belong to one thread.
+ * <p>The JDK needs an array or a {@link ByteBuffer} with a position. A buffer may be shared between threads, so each
+ * instance keeps a duplicate of the last buffer it saw. Switching to another buffer allocates one small object. Not
+ * thread-safe.
  */
 public final class Checksum {
     private static final int SCRATCH_LENGTH = 4096;
@@ -41,7 +40,7 @@ public final class Checksum {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // the same memory is meant, not the same bytes
+    @SuppressWarnings("ReferenceEquality") // compares identity, not content
     private ByteBuffer window(ByteBuffer bytes) {
         if (windowed != bytes) {
             windowed = bytes;
@@ -50,7 +49,7 @@ public final class Checksum {
         return window.clear();
     }
 
-    /** For buffers that wrap a bare address: nothing in the JDK takes one. */
+    /** For buffers that wrap a raw address, which the JDK's CRC32C cannot read. */
     private void updateByCopy(DirectBuffer buffer, int offset, int length) {
         if (scratch == null) {
             scratch = new byte[SCRATCH_LENGTH];

@@ -30,12 +30,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A data directory on a real disk, held by one process at a time.
+ * A data directory on a real disk, locked by one process at a time.
  *
- * <p>What it promises beyond the port: the directory is made with mode 0700 and files with 0600; a second process that
- * opens the directory is refused ({@link Kind#FOREIGN}); {@link #create} happens whole or not at all, because the
- * file is filled under a temporary name, forced, and renamed. Left-over temporary files are removed when the
- * directory is opened.
+ * <p>Beyond the interface's contract: the directory is created with mode 0700 and files with 0600; a second process
+ * that opens the directory is refused ({@link Kind#FOREIGN}); {@link #create} is atomic, because the file is filled
+ * under a temporary name, synced, and renamed. Left-over temporary files are removed when the directory is opened.
  *
  * <p>Files are filled with zeros in writes of 16 KiB: a file filled in larger ones sits in the page cache in large
  * folios, and the kernel then writes a whole folio back for each small store through a mapping. Threads that call into
@@ -51,8 +50,8 @@ public final class DiskFileStore implements FileStore {
     private static final System.Logger LOG = System.getLogger(DiskFileStore.class.getName());
 
     /**
-     * Directories that this process holds. Who opens one again must not touch its lock: when a process closes a file,
-     * the system takes back all locks that it has on it.
+     * Directories that this process has locked. A second open must not touch the lock file, because closing any
+     * descriptor of a file releases all of the process's locks on it.
      */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
@@ -71,7 +70,7 @@ public final class DiskFileStore implements FileStore {
         this.lockChannel = lockChannel;
     }
 
-    /** Opens a data directory, making it (and its parents) if there is none. */
+    /** Opens a data directory, creating it and its parents if necessary. */
     public static DiskFileStore open(Path directory) {
         try {
             if (!Files.isDirectory(directory)) {
@@ -94,18 +93,18 @@ public final class DiskFileStore implements FileStore {
         return openExisting(directory);
     }
 
-    /** Files that are opened from now on steer the page cache with this. */
+    /** Sets the page cache control for files that are opened from now on. */
     public DiskFileStore pageCache(PageCacheControl control) {
         cache = control;
         return this;
     }
 
-    /** Whether a name in a directory is that of a file which the store keeps there for itself. */
+    /** Whether a directory entry is the store's lock file or one of its temporary files. */
     public static boolean isOwn(String name) {
         return name.equals(LOCK_NAME) || name.endsWith(TEMPORARY_SUFFIX);
     }
 
-    /** Whether a name in a directory is what file systems put into their own root. */
+    /** Whether a directory entry was created by the file system at its mount point. */
     public static boolean isFileSystems(String name) {
         return name.equals("lost+found");
     }
@@ -170,7 +169,9 @@ public final class DiskFileStore implements FileStore {
         }
     }
 
-    /** For people; in place, for there may be no space for a file that has none yet. */
+    /**
+     * Writes the process ID for operators. Overwrites in place, because truncating could lose the block on a full disk.
+     */
     private static void sayWhoHolds(FileChannel channel) {
         String pid = ProcessHandle.current().pid() + " ".repeat(LOCK_TEXT_MAX);
         byte[] text = (pid.substring(0, LOCK_TEXT_MAX - 1) + "\n").getBytes(StandardCharsets.US_ASCII);
@@ -245,7 +246,7 @@ public final class DiskFileStore implements FileStore {
         return look(path(name)) != null;
     }
 
-    /** Null only if it is really not there: who cannot tell must not make another one in its place. */
+    /** Returns null only if the file does not exist. Other errors throw, so that the caller does not recreate it. */
     private static BasicFileAttributes look(Path path) {
         try {
             return Files.readAttributes(path, BasicFileAttributes.class);
@@ -306,7 +307,7 @@ public final class DiskFileStore implements FileStore {
         }
     }
 
-    /** Gives the directory back to other processes. Files that are still open stay usable. */
+    /** Releases the directory lock. Files that are still open stay usable. */
     @Override
     public void close() {
         if (!lockChannel.isOpen()) {
@@ -354,7 +355,7 @@ public final class DiskFileStore implements FileStore {
         }
     }
 
-    /** Sorts an I/O error into what the node can do about it. */
+    /** Classifies an I/O error as a full disk or as another failure. */
     static StorageException failure(String what, IOException cause) {
         if (cause instanceof NoSuchFileException) {
             return new StorageException(Kind.IO, what + ": no such file", cause);

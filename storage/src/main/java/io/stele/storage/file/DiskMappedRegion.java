@@ -6,7 +6,7 @@ import org.agrona.IoUtil;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A real mapping, unmapped at {@link #close()} and not when the collector finds it. */
+/** A memory mapping that {@link #close()} unmaps without waiting for garbage collection. */
 final class DiskMappedRegion implements MappedRegion {
     private final String name;
     private final MappedByteBuffer mapped;
@@ -52,7 +52,7 @@ final class DiskMappedRegion implements MappedRegion {
     public void close() {
         if (!closed) {
             closed = true;
-            // A late use now meets a bounds check instead of a fault that kills the process.
+            // A use after close now fails a bounds check instead of crashing the process.
             buffer.wrap(0, 0);
             IoUtil.unmap(mapped);
         }

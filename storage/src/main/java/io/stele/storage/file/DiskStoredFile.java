@@ -34,9 +34,9 @@ final class DiskStoredFile implements StoredFile {
     private final FileChannel channel;
 
     /**
-     * A descriptor of its own for {@link #extend}. That a write by the kernel itself has failed is told to each
-     * descriptor once, by the next force. It would be taken for a full disk here, and the force that makes the stores
-     * durable would know nothing of it.
+     * A separate descriptor for {@link #extend}. The kernel reports a write-back error once per descriptor, at the next
+     * fsync. With a shared descriptor, growth would mistake that error for a full disk and hide it from the fsync that
+     * makes the data durable.
      */
     private final FileChannel growth;
 
@@ -45,7 +45,7 @@ final class DiskStoredFile implements StoredFile {
     private volatile boolean isReadAheadOff;
 
     private final Object looking = new Object();
-    /** What {@link #isReadable} reads into, for one thread at a time; few files are ever asked. */
+    /** The buffer for {@link #isReadable}, used by one thread at a time. Allocated lazily, as few files need it. */
     private ByteBuffer looked;
 
     /** Changed under this object's monitor: one thread may extend the file while another writes to it. */
@@ -119,8 +119,8 @@ final class DiskStoredFile implements StoredFile {
     }
 
     /**
-     * Piece by piece, so that whoever forces another file meanwhile waits for one; and nothing but the piece, because
-     * the rest of the file may be full of stores that nobody wants on the disk yet.
+     * Syncs one range, so that a concurrent fsync of another file waits for that range at most. The rest of the file
+     * may have dirty pages that should not be written yet.
      */
     private void forceRange(long position, int count) throws IOException {
         MappedByteBuffer mapped = growth.map(FileChannel.MapMode.READ_WRITE, position, count);
@@ -135,7 +135,7 @@ final class DiskStoredFile implements StoredFile {
         length = Math.max(length, newLength);
     }
 
-    /** Gives back what a failed {@link #extend} had taken: on a full disk others need it. */
+    /** Frees the space that a failed {@link #extend} allocated, which other files need on a full disk. */
     private void cutBack(long oldLength, StorageException failure) {
         try {
             channel.truncate(oldLength);
@@ -204,7 +204,7 @@ final class DiskStoredFile implements StoredFile {
         disableReadAhead(true);
     }
 
-    /** Returns whether it is off. A file that is growing must not wait for the system calls to load. */
+    /** Returns whether read-ahead is off. A file that is growing must not wait for the system calls to load. */
     private boolean disableReadAhead(boolean mayWait) {
         if (!isReadAheadOff && length >= RANDOM_LENGTH_MIN && cache.load(mayWait)) {
             cache.disableReadAhead(channel);

@@ -1,6 +1,6 @@
 package io.stele.storage.file;
 
-/** Which names a {@link FileStore} accepts: one plain rule for every side of the port. */
+/** The file names that every implementation of {@link FileStore} accepts. */
 public final class FileNames {
     private static final int LENGTH_MAX = 100;
 

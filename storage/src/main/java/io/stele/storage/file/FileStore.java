@@ -3,14 +3,14 @@ package io.stele.storage.file;
 import java.util.List;
 
 /**
- * One data directory, flat: the disk port. Names are plain file names without separators.
+ * The interface to the disk: one flat data directory. Names are plain file names without separators.
  *
  * <p>Every operation that changes the directory (create, rename, delete) is durable when it returns: the directory
- * itself has been forced. Failures are {@link StorageException}s; after a failed force the caller must stop the node.
+ * itself has been synced. Failures are {@link StorageException}s; after a failed sync the caller must stop the node.
  */
 public interface FileStore extends AutoCloseable {
 
-    /** Creates a file of {@code length} zero bytes, really written and forced; fails if it exists. */
+    /** Creates a file of {@code length} zero bytes, written and synced; fails if it exists. */
     StoredFile create(String name, long length);
 
     /** Opens an existing file. */

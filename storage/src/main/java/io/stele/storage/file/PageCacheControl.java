@@ -9,7 +9,7 @@ import java.nio.channels.FileChannel;
 public interface PageCacheControl {
     PageCacheControl NONE = new PageCacheControl() {};
 
-    /** Gets ready, which is slow the first time, and returns whether the hints have an effect now. */
+    /** Loads the system calls, which is slow the first time. Returns whether the hints now have an effect. */
     default boolean load(boolean mayWait) {
         return false;
     }

@@ -1,16 +1,16 @@
 package io.stele.storage.file;
 
-/** A disk operation failed. The node that sees one on its durability path stops; it never retries a failed force. */
+/** A disk operation failed. On the durability path this stops the node: a failed fsync is never retried. */
 public final class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** What failed, for the decision what to do about it. */
+    /** The kind of failure, which decides how the node reacts. */
     public enum Kind {
         /** The disk is full; nothing was lost. */
         NO_SPACE,
-        /** Reading, writing or forcing failed: what is on the disk is unknown. */
+        /** A read, write or sync failed: the contents of the disk are unknown. */
         IO,
-        /** Bytes that were durable once do not match their checksum or their place. */
+        /** Previously durable bytes fail their checksum or are at the wrong position. */
         CORRUPT,
         /** The directory belongs to another process, another cluster or another version. */
         FOREIGN

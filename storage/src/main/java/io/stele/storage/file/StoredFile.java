@@ -18,7 +18,7 @@ public interface StoredFile extends AutoCloseable {
     /** Length in bytes. */
     long length();
 
-    /** Grows the file with real zeros, forced before this returns. Slow: off the hot path. */
+    /** Grows the file with written zeros, synced before this returns. Slow: off the hot path. */
     void extend(long newLength);
 
     /**
@@ -46,9 +46,8 @@ public interface StoredFile extends AutoCloseable {
     default void evict(MappedRegion region) {}
 
     /**
-     * Cuts the file. What mappings show of the part that is cut must not be touched, before the file is extended again:
-     * they show zeros then. Not forced, because that would force all else in the file: a crash may bring back what was
-     * cut.
+     * Truncates the file. The truncated part of a mapping must not be accessed until the file is extended again; it
+     * then reads as zeros. Does not sync, since that would flush the whole file, so a crash may undo the truncation.
      */
     void truncate(long newLength);
 
@@ -56,8 +55,8 @@ public interface StoredFile extends AutoCloseable {
     MappedRegion map(long position, int length);
 
     /**
-     * Maps a range that the file may not fill yet, because its disk is full. What lies behind the file's end must not
-     * be touched before it is extended, as after {@link #truncate}.
+     * Maps a range that the file may not fill yet, because its disk is full. The part beyond the end of the file must
+     * not be accessed until the file is extended, as after {@link #truncate}.
      */
     MappedRegion mapAhead(long position, int length);
 
@@ -68,12 +67,12 @@ public interface StoredFile extends AutoCloseable {
     int read(long position, MutableDirectBuffer buffer, int offset, int length);
 
     /**
-     * Whether the disk gives these bytes. To be asked before a mapping shows what may have to come from it: who touches
-     * a sector there that cannot be read is ended by the system, or told late and somewhere else.
+     * Whether the disk can read this range. Call it before accessing mapped bytes that may not be cached: a fault on an
+     * unreadable sector kills the process, or is reported late and elsewhere.
      */
     boolean isReadable(long position, int length);
 
-    /** As {@link #read}, but nothing where the disk does not give it: for what has copies. */
+    /** Like {@link #read}, but returns 0 if the range is unreadable. For data that has redundant copies. */
     default int readIfReadable(long position, MutableDirectBuffer buffer, int offset, int length) {
         return isReadable(position, length) ? read(position, buffer, offset, length) : 0;
     }
@@ -84,7 +83,7 @@ public interface StoredFile extends AutoCloseable {
      */
     void write(long position, DirectBuffer buffer, int offset, int length);
 
-    /** Likewise, all that remains in {@code source}: for the hot path, without a copy if it is a direct buffer. */
+    /** Writes the remaining bytes of {@code source} by position, without a copy if it is a direct buffer. */
     void write(long position, ByteBuffer source);
 
     @Override

@@ -1,22 +1,22 @@
 package io.stele.storage.file.sim;
 
-/** What a {@link FaultPlan} can do to one call of the disk port. */
+/** The faults that a {@link FaultPlan} can inject into one disk call. */
 public enum DiskFault {
-    /** Nothing: the call is carried out. */
+    /** No fault. */
     NONE,
     /** The machine stops before the call has had any effect. */
     CRASH_BEFORE,
-    /** The machine stops in the call: it has happened in part, or wholly, or not. */
+    /** The machine crashes during the call, which takes effect partly, fully or not at all. */
     CRASH_INSIDE,
-    /** The machine stops after the call, before the caller has learnt of it. */
+    /** The machine crashes after the call has taken effect, before it returns. */
     CRASH_AFTER,
     /**
      * The call fails with an input/output error. A sync that fails has written some sectors and forgets the rest: the
      * next one reports success without them, as Linux does.
      */
     EIO,
-    /** The call fails for want of space, and has no effect. */
+    /** The call fails because the disk is full, and has no effect. */
     NO_SPACE,
-    /** A sync that reports success and keeps nothing. Other calls are carried out. */
+    /** A sync reports success but makes nothing durable. Other calls are unaffected. */
     LOST_SYNC
 }

@@ -1,6 +1,6 @@
 package io.stele.storage.file.sim;
 
-/** The calls of the disk port, as a {@link FaultPlan} sees them. */
+/** The disk calls that a {@link FaultPlan} distinguishes. */
 public enum DiskOperation {
     CREATE,
     OPEN,

@@ -1,13 +1,13 @@
 package io.stele.storage.file.sim;
 
-/** Decides the fate of each call to a {@link SimDisk}. Must be deterministic if runs are to be replayed. */
+/** Chooses the fault for each call to a {@link SimDisk}. Must be deterministic if runs are to be replayed. */
 @FunctionalInterface
 public interface FaultPlan {
     /** No faults. */
     FaultPlan NONE = (call, operation, name) -> DiskFault.NONE;
 
     /**
-     * Asked before the call is carried out.
+     * Called before the call is carried out.
      *
      * @param call number of the call since the disk was made or its count was reset, from 1
      * @param name the file concerned; empty for calls that concern none

@@ -3,32 +3,31 @@ package io.stele.storage.file.sim;
 import java.util.Arrays;
 
 /**
- * Bytes that often become more or fewer, by little and at their end, and that are mostly the same as others: cutting
- * costs nothing, growing only what is new, and a copy is made when the first of two that share their bytes changes.
- * What comes at the end is zeros.
+ * A resizable, copy-on-write byte array. Shrinking is free and growing appends zeros. Instances share their storage
+ * until one of them is modified.
  */
 final class SimBytes {
     private byte[] array;
     private int length;
     private boolean isShared;
 
-    /** Takes the array for its own. */
+    /** Takes ownership of the array. */
     SimBytes(byte[] array) {
         this.array = array;
         length = array.length;
     }
 
-    /** The same as another one. */
+    /** Creates a copy that shares the other's storage. */
     SimBytes(SimBytes other) {
         set(other);
     }
 
-    /** To read, up to {@link #length()}, until something changes. */
+    /** The array for reading, up to {@link #length()}; valid until the next change. */
     byte[] array() {
         return array;
     }
 
-    /** To write, up to {@link #length()}, until the length changes or somebody shares it. */
+    /** The array for writing, up to {@link #length()}; valid until it is resized or shared. */
     byte[] writable() {
         if (isShared) {
             array = Arrays.copyOf(array, array.length);
@@ -53,7 +52,7 @@ final class SimBytes {
         length = newLength;
     }
 
-    /** Becomes the same as another one. */
+    /** Becomes a copy that shares the other's storage. */
     void set(SimBytes other) {
         array = other.array;
         length = other.length;
@@ -61,7 +60,7 @@ final class SimBytes {
         other.isShared = true;
     }
 
-    /** An array of its own length, for whoever asks. */
+    /** An unshared array of exactly this length. */
     byte[] copy() {
         return Arrays.copyOf(array, length);
     }

@@ -1,8 +1,8 @@
 package io.stele.storage.file.sim;
 
 /**
- * The simulated machine has lost its power, or the process was killed. An error and not an exception: nothing that runs
- * may handle it. Every further call to the disk throws it again until the disk is mounted anew.
+ * The simulated machine lost power, or the process was killed. This is an {@code Error} so that the code under test
+ * does not handle it. Every further disk call throws it until the disk is mounted again.
  */
 public final class SimCrash extends Error {
     private static final long serialVersionUID = 1L;

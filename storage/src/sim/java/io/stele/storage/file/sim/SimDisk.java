@@ -14,9 +14,9 @@ import org.agrona.DirectBuffer;
  * A deterministic disk in memory, under a {@link SimFileStore}. It outlives the node that uses it.
  *
  * <p>Each file has a cache image, which reads, writes and mappings see, and a durable image. {@link #crash} loses
- * power: every 512-byte sector in which the two differ becomes, independently of all others, its old self, its new
- * self, or a mixture of their 8-byte words. Changes of the directory are forced by the port, so only a crash inside
- * such a call leaves either state. {@link #kill} ends the process only: the page cache survives.
+ * power: every 512-byte sector in which the two differ independently keeps its old content, its new content, or a
+ * mixture of their 8-byte words. Directory changes are durable on return, so only a crash inside such a call leaves
+ * either state. {@link #kill} ends the process only: the page cache survives.
  *
  * <p>Stores through a mapping are invisible until the next call or crash; dirty sectors are found then by comparing the
  * images. All faults come from the {@link FaultPlan} and from the seeds: the same calls give the same disk.
@@ -35,7 +35,7 @@ public final class SimDisk {
     private boolean down;
     private SplittableRandom random = new SplittableRandom(1);
 
-    /** Opens the directory for a node; refused as long as another has it open. */
+    /** Opens the directory for a node; fails while another node has it open. */
     public synchronized FileStore mount() {
         if (mounted != null) {
             throw new StorageException(Kind.FOREIGN, "the simulated directory is in use");
@@ -47,7 +47,7 @@ public final class SimDisk {
         return mounted;
     }
 
-    /** Sets the fate of the calls to come. */
+    /** Sets the fault plan for future calls. */
     public synchronized SimDisk plan(FaultPlan newPlan) {
         plan = newPlan;
         return this;
@@ -64,13 +64,13 @@ public final class SimDisk {
         return quota != Long.MAX_VALUE;
     }
 
-    /** Draws anew what faults leave to chance: how far a call had come when power failed in it. */
+    /** Reseeds the random part of faults, such as how far a call got before a power failure. */
     public synchronized SimDisk seed(long seed) {
         random = new SplittableRandom(seed);
         return this;
     }
 
-    /** Port calls since the last {@link #resetCallCount()}. */
+    /** Disk calls since the last {@link #resetCallCount()}. */
     public synchronized long callCount() {
         return callCount;
     }
@@ -93,8 +93,7 @@ public final class SimDisk {
     }
 
     /**
-     * Cuts the power. Files and mappings of the node that had the disk are dead; the next {@link #mount} finds the
-     * rest.
+     * Simulates a power failure. Open files and mappings become unusable; the next {@link #mount} sees what survived.
      */
     public synchronized void crash(long seed) {
         random = new SplittableRandom(seed);
@@ -104,7 +103,7 @@ public final class SimDisk {
         unmount();
     }
 
-    /** Kills the process: nothing is lost that had been stored. */
+    /** Kills the process. The page cache survives, so no write is lost. */
     public synchronized void kill() {
         for (SimImage image : files.values()) {
             image.kill();
@@ -118,17 +117,17 @@ public final class SimDisk {
         plan = FaultPlan.NONE;
     }
 
-    /** Bit rot: inverts one bit, for good, wherever the file's bytes are kept. */
+    /** Injects bit rot: permanently inverts one bit, on the disk and in the cache. */
     public synchronized void flipBit(String name, long position, int bit) {
         image(name).flipBit((int) position, bit);
     }
 
-    /** Plants a misdirected write: the sector at one place now also stands at another. */
+    /** Injects a misdirected write: copies one sector over another. */
     public synchronized void copySector(String name, long fromPosition, long toPosition) {
         image(name).copySector((int) fromPosition, (int) toPosition);
     }
 
-    /** A sector wears out: from now on it cannot be read, until it is written as a whole. */
+    /** Makes a sector unreadable until it is overwritten in full. */
     public synchronized void wearOut(String name, long position) {
         image(name).wearOut((int) position);
     }
@@ -161,7 +160,7 @@ public final class SimDisk {
         files.put(name, new SimImage(bytes.clone()));
     }
 
-    /** Loses a file. */
+    /** Deletes a file to simulate its loss. */
     public synchronized void lose(String name) {
         files.remove(name);
     }
@@ -202,7 +201,7 @@ public final class SimDisk {
         return new SimCrash("crash at call " + callCount + ", " + operation + " " + name);
     }
 
-    /** For what a fault leaves to chance: depends on the last crash and the number of calls only. */
+    /** The PRNG for a fault; depends only on the last crash and the number of calls. */
     SplittableRandom faultRandom() {
         return new SplittableRandom(random.split().nextLong() ^ totalCallCount);
     }

@@ -6,7 +6,7 @@ import io.stele.storage.file.StorageException.Kind;
 import io.stele.storage.file.StoredFile;
 import java.util.List;
 
-/** The simulated side of the disk port: one node's life on a {@link SimDisk}. Made by {@link SimDisk#mount()}. */
+/** The file store of one run of a node on a {@link SimDisk}. Created by {@link SimDisk#mount()}. */
 public final class SimFileStore implements FileStore {
     private final SimDisk disk;
 
@@ -62,7 +62,7 @@ public final class SimFileStore implements FileStore {
         return disk;
     }
 
-    /** The node that mounted this has crashed, or has given the disk back. */
+    /** Whether the node that mounted this store has crashed or closed it. */
     boolean isDead() {
         return !disk.holds(this);
     }
@@ -84,7 +84,7 @@ public final class SimFileStore implements FileStore {
         }
     }
 
-    /** A change of the directory: interrupted by a crash it has happened or not. */
+    /** An atomic directory change: after a crash it has either happened or not. */
     <T> Effect<T> allOrNothing(Effect<T> effect) {
         return new Effect<>() {
             @Override
@@ -101,7 +101,7 @@ public final class SimFileStore implements FileStore {
         };
     }
 
-    /** One call of the port, under the fault plan. */
+    /** Runs one disk call under the fault plan. */
     <T> T call(DiskOperation operation, String name, Effect<T> effect) {
         synchronized (disk) {
             if (isDead()) {
@@ -136,7 +136,7 @@ public final class SimFileStore implements FileStore {
         try {
             effect.part();
         } catch (StorageException e) {
-            // The call would have failed, so nothing has happened: a crash before it, so to say.
+            // The call would have failed without effect, which equals a crash before it.
             assert e.kind() != Kind.CORRUPT : e;
         }
     }

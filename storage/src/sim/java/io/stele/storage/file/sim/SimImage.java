@@ -12,11 +12,11 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The bytes of one simulated file, up to three times:
+ * The bytes of one simulated file, in three versions:
  *
  * <pre>
  *   cache    what readers see; ranges that are mapped live in their mapping, and are collected from there when
- *            they are read or the mapping ends: in between, what stands here of them means nothing
+ *            they are read or the mapping ends: until then, the bytes here are stale
  *   clean    what the kernel believes to be on the disk; a sector is dirty where the cache differs from it
  *   durable  what is on the disk; differs from clean only after a sync that failed or lied
  * </pre>
@@ -24,7 +24,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class SimImage {
     private static final int SECTOR_LENGTH = SimDisk.SECTOR_LENGTH;
 
-    /** What a mapping shows of a file's part that was cut, where a real one ends the process. */
+    /** Fills the truncated part of a mapping, where a real access would kill the process. */
     private static final byte CUT = 0x5A;
 
     private final SimBytes cache;
@@ -34,7 +34,7 @@ final class SimImage {
     /** Sectors that cannot be read. */
     private final BitSet wornOut = new BitSet();
 
-    /** A file that holds these bytes durably; takes the array for its own. */
+    /** A file that holds these bytes durably; takes ownership of the array. */
     SimImage(byte[] bytes) {
         this(new SimBytes(bytes));
     }
@@ -98,7 +98,7 @@ final class SimImage {
         return this;
     }
 
-    /** Durable with the next sync: a crash before it may bring back what was cut. */
+    /** Durable with the next sync: a crash before it may undo the truncation. */
     SimImage truncate(int newLength) {
         cache.resize(newLength);
         clean.resize(newLength);
@@ -122,7 +122,7 @@ final class SimImage {
         return bad < 0 || (long) bad * SECTOR_LENGTH >= position + count;
     }
 
-    /** What stands there is shown to those who do not ask first: a real disk would show them nothing any more. */
+    /** Makes a sector unreadable. Code that accesses it without probing sees garbage, where a real disk would fault. */
     void wearOut(int position) {
         wornOut.set(position / SECTOR_LENGTH);
         collect();
@@ -174,14 +174,14 @@ final class SimImage {
         return this;
     }
 
-    /** The disk puts another sector in the place of one that is written as a whole. */
+    /** The disk remaps a bad sector when it is overwritten in full. */
     private void writeWornOut(int from, int to) {
         int first = (from + SECTOR_LENGTH - 1) / SECTOR_LENGTH;
         int end = to >= cache.length() ? (to + SECTOR_LENGTH - 1) / SECTOR_LENGTH : to / SECTOR_LENGTH;
         if (first < end) {
             wornOut.clear(first, end);
         }
-        if (!isReadable(from, to - from)) { // a part of a sector is written with the rest of it, which has to be read
+        if (!isReadable(from, to - from)) { // a partial write has to read the sector first
             throw new StorageException(StorageException.Kind.IO, "Input/output error");
         }
     }
@@ -332,7 +332,7 @@ final class SimImage {
         collect(0, cache.length());
     }
 
-    /** Takes what was stored through mappings of {@code [begin, end)} into the cache. */
+    /** Copies what was stored through mappings of {@code [begin, end)} into the cache. */
     private void collect(int begin, int end) {
         for (Mapping mapping : mappings) {
             collect(mapping, begin, end);

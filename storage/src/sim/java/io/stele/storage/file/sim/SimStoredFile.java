@@ -143,7 +143,7 @@ final class SimStoredFile implements StoredFile {
         return store.call(DiskOperation.READ, name, () -> image.read(position, buffer, offset, length));
     }
 
-    /** No call of the disk that a plan could count: it is asked where a real mapping would bring the bytes in. */
+    /** Not counted by the fault plan, because it stands for the page fault of a real mapping. */
     @Override
     public boolean isReadable(long position, int length) {
         checkOpen();

@@ -1,0 +1,2 @@
+/** A deterministic in-memory disk with fault injection, for tests and the simulator. */
+package io.stele.storage.file.sim;
