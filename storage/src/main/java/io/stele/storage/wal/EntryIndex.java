@@ -1,11 +1,11 @@
 package io.stele.storage.wal;
 
 /**
- * Where each live entry lies: positions by consecutive index, in chunks that are reused, so that growing copies nothing
- * and a log that is trimmed as fast as it grows allocates nothing.
+ * Maps the index of each live entry to its WAL position. Positions are kept in reusable chunks, so growth copies
+ * nothing and a log that is trimmed as fast as it grows allocates nothing.
  *
- * <p>It also keeps the log's two ends. Its {@code on…} methods are the meaning of the records, used alike by appending
- * and by recovery.
+ * <p>Also tracks the first and last index. The {@code on…} methods define the effect of each record type, for both
+ * appending and recovery.
  */
 final class EntryIndex {
     private static final int CHUNK_BITS = 12;

@@ -4,8 +4,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One entry as it lies in the log: a reusable window, filled by {@link Wal#read}. Nothing is copied, so the bytes are
- * good until the entry is truncated or released.
+ * A reusable view of one WAL entry, filled by {@link Wal#read}. The bytes are not copied, and stay valid until the
+ * entry is truncated or released.
  */
 public final class EntryView {
     private long index;
@@ -28,7 +28,7 @@ public final class EntryView {
         return type;
     }
 
-    /** The payload is {@link #length()} bytes at {@link #offset()} of this. */
+    /** The buffer that holds the payload: {@link #length()} bytes at {@link #offset()}. */
     public DirectBuffer buffer() {
         return buffer;
     }

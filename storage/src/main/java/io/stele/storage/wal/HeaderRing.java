@@ -10,28 +10,26 @@ import org.agrona.CloseHelper;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A second copy of the headers of the newest entries, written only after the entries themselves have been forced. A
- * record that is damaged in the log and stands here is rot; one that is damaged and does not is the torn tail of a
- * write that nobody was told of.
+ * A second copy of the headers of the newest entries, written only after the entries themselves have been synced. A
+ * damaged record whose header is in the ring is corruption; any other is the torn tail of a write that was never
+ * acknowledged.
  *
  * <pre>
  *  file wal.headers
- *
  *   0                             64          128
  *  +-----------------------------+-----------+-----------+-- - - --+
  *  | magic, version, count, salt | slot 0    | slot 1    |         |     slot of an entry: index modulo count
  *  +-----------------------------+-----------+-----------+-- - - --+
- *
  *  slot: the 56 bytes of the record header, 8 zeros
  * </pre>
  *
- * The ring is forced lazily: after each segment, when the log is idle, and when it is closed. Forcing it with every
- * sync would double the time of a commit. What follows: after a power failure (not after a crash of the process) the
- * headers of the last forced entries may be missing here. For all but the very last group of entries the log has
- * other evidence: each record says what was durable when it was appended. Only rot that strikes that last group,
- * together with a power failure or with rot in this ring, cannot be told from a torn tail by one node alone.
+ * <p>The ring is synced lazily, because syncing it with every commit would double the commit latency: after each
+ * segment, when the log is idle, and on close. A power failure (unlike a process crash) may therefore lose the newest
+ * headers. The log has other evidence for all but the last group of entries, since each record stores the durable
+ * position at the time it was appended. A node confuses corruption with a torn tail only if it hits that last group and
+ * coincides with a power failure or with corruption of this ring.
  *
- * <p>Written by the sync thread. A ring that is lost or damaged is replaced by an empty one: it is evidence, not data.
+ * <p>Written by the sync thread. A missing or damaged ring is replaced by an empty one, as it holds no data.
  */
 final class HeaderRing implements AutoCloseable {
     static final String NAME = "wal.headers";
@@ -60,7 +58,7 @@ final class HeaderRing implements AutoCloseable {
         salt = buffer.getLong(SALT_OFFSET, ORDER);
     }
 
-    /** The ring of a log; null if there is none that is usable. */
+    /** Opens the ring; returns null if it is missing or unusable. */
     static HeaderRing openExisting(FileStore store, Checksum checksum) {
         if (!store.exists(NAME)) {
             return null;
@@ -94,7 +92,7 @@ final class HeaderRing implements AutoCloseable {
         return length(buffer.getInt(COUNT_OFFSET, ORDER)) == buffer.capacity();
     }
 
-    /** An empty ring in place of whatever there was. */
+    /** Creates an empty ring, replacing any existing one. */
     static HeaderRing create(FileStore store, int count, long salt, Checksum checksum) {
         if (store.exists(NAME)) {
             store.delete(NAME);
@@ -129,7 +127,7 @@ final class HeaderRing implements AutoCloseable {
         return count;
     }
 
-    /** Copies the header of a record that has been forced. */
+    /** Copies the header of a record that has been synced. */
     void note(WalSegment segment, int offset) {
         if (WalDescriptor.kind(segment.buffer(), offset) == WalDescriptor.KIND_ENTRY) {
             long index = WalDescriptor.index(segment.buffer(), offset);
@@ -137,7 +135,7 @@ final class HeaderRing implements AutoCloseable {
         }
     }
 
-    /** Position after the last record that stands here; 0 if none does. */
+    /** The WAL position after the last record in the ring; 0 if the ring is empty. */
     long evidence(Checksum checksum) {
         long end = 0;
         for (int i = 0; i < count; i++) {
@@ -150,7 +148,7 @@ final class HeaderRing implements AutoCloseable {
         return end;
     }
 
-    /** Takes a header that stands here. */
+    /** Receives each valid header in the ring. */
     @FunctionalInterface
     interface Visitor {
         void onHeader(long position, long index, long term);
@@ -168,7 +166,7 @@ final class HeaderRing implements AutoCloseable {
         }
     }
 
-    /** True if a copy of the record at this place stands here and says something else. */
+    /** Whether the ring holds a different header for the record at this position. */
     boolean contradicts(WalSegment segment, int offset, Checksum checksum) {
         int slot = slot(WalDescriptor.index(segment.buffer(), offset));
         if (WalDescriptor.position(buffer, slot) != segment.position(offset) || !valid(slot, checksum)) {

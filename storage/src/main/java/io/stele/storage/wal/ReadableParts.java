@@ -4,14 +4,14 @@ import io.stele.storage.file.StoredFile;
 import java.util.BitSet;
 
 /**
- * What of a segment its disk gives. A part that it does not give is damaged like one that fails its checksum, and must
- * not be touched through the mapping. Each part is asked for once, when it is first wanted.
+ * Tracks which parts of a segment the disk can read. An unreadable part counts as damaged and must not be accessed
+ * through the mapping. Each part is probed once, on first use.
  */
 final class ReadableParts {
-    /** By what is asked for. */
+    /** The unit of probing. */
     private static final int PART_LENGTH = 64 * 1024;
 
-    /** What the system reads at least: the rest of a part is there though one of these is not. */
+    /** The kernel's smallest read. One unreadable page leaves the rest of its part usable. */
     private static final int PAGE_LENGTH = 4 * 1024;
 
     private final StoredFile file;
@@ -35,7 +35,7 @@ final class ReadableParts {
         return lost < 0 || lost * PAGE_LENGTH >= end;
     }
 
-    /** All from there on was written again; the page that it begins in was not lost. */
+    /** Records that the segment was rewritten from this offset on, which makes its pages readable. */
     void restored(int offset) {
         int first = offset / PAGE_LENGTH;
         lostPages.clear(first, Math.max(first, lostPages.length()));

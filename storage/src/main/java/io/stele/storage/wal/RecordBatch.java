@@ -6,11 +6,10 @@ import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Records on their way to a segment: built here one after the other, written in one go.
+ * Collects records for a segment, so that they are written with one system call.
  *
- * <p>Not built in the segment's mapping, because a force write-protects the pages that it writes. The first store to
- * each afterwards is a fault, and to protect them the force interrupts the processor that runs the node thread. A write
- * by position does neither.
+ * <p>Records are not built in the segment's mapping, because a sync write-protects the pages that it flushes. That
+ * interrupts the node thread's processor and makes the next store to each page fault. A positioned write avoids both.
  */
 final class RecordBatch {
     private ByteBuffer bytes;
@@ -42,7 +41,7 @@ final class RecordBatch {
         }
     }
 
-    /** Adds the record that is to stand at {@code offset} of a segment; returns its digest. */
+    /** Adds the record that belongs at {@code offset} of a segment; returns its digest. */
     long add(WalSegment segment, int offset, WalSegment.Draft record, Checksum checksum) {
         int at = length;
         length += segment.build(records, at, offset, record, checksum);

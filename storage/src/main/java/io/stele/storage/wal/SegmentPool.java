@@ -9,9 +9,9 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * Keeps the next segment ready, so that the node thread never waits for zeros to reach the disk, and takes back what
- * has been released: a used file becomes the next segment (its blocks exist already), what is too much is deleted. Once
- * the log grows so slowly that several releases find nothing, one used file is enough. A nearly full disk keeps none.
+ * Preallocates the next segment, so that the node thread never waits for zeros to reach the disk, and recycles released
+ * segments. A released file is reused because its blocks are already allocated; surplus files are deleted. After
+ * several releases in a row that free nothing, the pool keeps one spare file, and on a nearly full disk none.
  *
  * <p>{@link #doWork()} runs on any one background thread. The node thread takes ready segments without waiting; only
  * {@link #acquire} falls back to making one itself. Released segments are handled oldest first: at any instant the
@@ -24,7 +24,7 @@ final class SegmentPool implements AutoCloseable {
     private final WalContext context;
     private final long salt;
     private final Checksum checksum = new Checksum();
-    /** On the disk when the log was opened: perhaps not all of their pages can be read, and so written to. */
+    /** Segments found on disk at open. They may have unreadable pages, which must be rewritten before use. */
     private final Queue<WalSegment> found = new ConcurrentLinkedQueue<>();
 
     private final Queue<WalSegment> ready = new ConcurrentLinkedQueue<>();
@@ -47,10 +47,7 @@ final class SegmentPool implements AutoCloseable {
         return segment != null && segment.capacity() - WalDescriptor.SEGMENT_OVERHEAD >= frameLength;
     }
 
-    /**
-     * The next segment. Made on the spot if none is ready, large enough for the frame then; a ready one may be
-     * smaller.
-     */
+    /** Returns the next segment, which may be too small for the frame. If none is ready, creates one that fits it. */
     WalSegment acquire(int frameLength) {
         WalSegment segment = ready.poll();
         return segment != null ? segment : acquireSlowly(frameLength);
@@ -74,17 +71,17 @@ final class SegmentPool implements AutoCloseable {
         ready.add(found.remove());
     }
 
-    /** Nothing in the segment is needed any more. */
+    /** Takes back a segment whose records are no longer needed. */
     void retire(WalSegment segment) {
         retired.add(segment);
     }
 
-    /** So many segments were released at once. A log that releases none for some time needs few spare ones. */
+    /** Records how many segments a release freed. A log that frees none for a while needs fewer spares. */
     void noteReleased(int count) {
         idleReleases = count > 0 ? 0 : Math.min(idleReleases + 1, IDLE_RELEASES);
     }
 
-    /** Prepares the next segment or disposes of one that was released. A full disk is no failure here: it may pass. */
+    /** Prepares the next segment or deletes a surplus one. A full disk is not an error here, as it may be temporary. */
     synchronized int doWork() {
         if (!found.isEmpty()) {
             takeFound();
@@ -111,7 +108,7 @@ final class SegmentPool implements AutoCloseable {
     }
 
     private int prepareNext() {
-        // Ahead of need: what the disk keeps ready for those who can't wait is not for this.
+        // Preallocation must not consume the ballast, which is reserved for writes that cannot wait.
         if (retired.isEmpty() && store.freeBytes() < context.segmentLength()) {
             return 0;
         }
@@ -149,7 +146,7 @@ final class SegmentPool implements AutoCloseable {
     /** Turns the oldest released segment into the spare file; deletes it, and returns null, if its length is wrong. */
     private StoredFile recycle(WalSegment segment, int length) {
         segment.close();
-        // It stays the head of the queue until the disk has done its part: skipped, it would leave a gap behind it.
+        // Dequeue only after the rename or delete succeeds: skipping a segment would leave a gap in the generations.
         if (segment.capacity() == length) {
             store.rename(segment.name(), WalDescriptor.SPARE_NAME);
             retired.remove();

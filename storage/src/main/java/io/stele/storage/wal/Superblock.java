@@ -9,32 +9,32 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What a member must never forget: who it is, and in which term it voted for whom. One small file, four copies of a
- * {@link SuperblockContent}, each in a block of its own:
+ * A member's persistent identity, term and vote. One small file holds four copies of a {@link SuperblockContent}, each
+ * in a block of its own:
  *
  * <pre>
  *  file superblock:  copy 0 | copy 1 | copy 2 | copy 3          4096 bytes each
  * </pre>
  *
- * A save writes copies 0 and 1, forces, writes 2 and 3, forces: whenever the power fails, two copies are whole, and
- * once it has returned no loss of up to three copies brings the old vote back. Opening takes the valid copy with the
- * highest sequence and writes the others anew from it. Without a valid copy it refuses: a member that may have
- * forgotten its vote must not vote again.
+ * <p>A save writes and syncs copies 0 and 1, then copies 2 and 3. Two copies therefore survive any power failure, and
+ * after a save, losing up to three copies cannot bring back the old vote. Opening takes the valid copy with the highest
+ * sequence and repairs the others from it. It fails if no copy is valid, because a member that may have forgotten its
+ * vote must not vote again.
  *
- * <p>Used by the node's thread, and rarely: a save costs two forces. What comes again and again and can wait is noted
- * only, and another thread saves it:
+ * <p>Used by the node thread. A save costs two fsyncs, so frequent updates that can wait are staged as notes and saved
+ * by another thread:
  *
  * <pre>
- *   note…         node    to be remembered, not to be relied on yet
+ *   note…         node    stages an update, which is not visible yet
  *   saveNotes     other   makes it durable
- *   takeNotes     node    from now on it is remembered
- *   save…         node    any save makes durable, and takes, what was noted before
+ *   takeNotes     node    makes it visible
+ *   save…         node    also makes all staged updates durable and visible
  * </pre>
  */
 public final class Superblock implements AutoCloseable {
     public static final String NAME = "superblock";
 
-    /** The first life in which a member may vote; those in which it has not been introduced yet are below. */
+    /** The lowest incarnation number that may vote. A member stays below it until its first incarnation handshake. */
     public static final long FIRST_VOTING_LIFE = 1_000_000;
 
     private static final String NEW_NAME = "superblock.new";
@@ -45,15 +45,15 @@ public final class Superblock implements AutoCloseable {
     private final Checksum checksum = new Checksum();
     private final UnsafeBuffer block = new UnsafeBuffer(new byte[SuperblockContent.LENGTH]);
 
-    /** Held by whoever writes; it guards all above and below. */
+    /** Held during a write; guards the file, the encoding buffers and the failure flag. */
     private final ReentrantLock turn = new ReentrantLock();
 
     private boolean failed;
 
-    /** As the node's thread knows it, which alone sets this and the next. */
+    /** The content visible to the node thread. Only that thread sets this field and the next. */
     private SuperblockContent content = new SuperblockContent();
 
-    /** With what was noted since; the same if nothing was. */
+    /** The content including staged updates; the same object if there are none. */
     private volatile SuperblockContent noted = content;
 
     private volatile SuperblockContent durable = content;
@@ -66,17 +66,17 @@ public final class Superblock implements AutoCloseable {
         return store.exists(NAME);
     }
 
-    /** Gives a new data directory its identity: term 0, no vote. Happens whole or not at all. */
+    /** Atomically gives a new data directory its identity, with term 0 and no vote. */
     public static Superblock create(FileStore store, long clusterId, long memberId) {
         return create(store, clusterId, memberId, 0);
     }
 
-    /** The same for one whose log begins in a later term. */
+    /** Creates a superblock for a log that begins in a later term. */
     public static Superblock create(FileStore store, long clusterId, long memberId, long term) {
         return create(store, clusterId, memberId, term, 1);
     }
 
-    /** The same for a directory that already holds a state of that feature level. */
+    /** Creates a superblock for a directory that already holds state of the given feature level. */
     public static Superblock create(FileStore store, long clusterId, long memberId, long term, int featureLevel) {
         if (exists(store)) {
             throw new StorageException(Kind.FOREIGN, "the data directory has an identity already: " + NAME);
@@ -100,7 +100,7 @@ public final class Superblock implements AutoCloseable {
         }
     }
 
-    /** Opens the superblock and heals its copies; refuses ({@link Kind#CORRUPT}) if none is valid. */
+    /** Opens the superblock and repairs its copies; fails ({@link Kind#CORRUPT}) if none is valid. */
     public static Superblock open(FileStore store) {
         Superblock superblock = new Superblock(store.open(NAME));
         try {
@@ -174,17 +174,17 @@ public final class Superblock implements AutoCloseable {
         }
     }
 
-    /** Whether the state beside the log must not be served and has to be replaced. */
+    /** Whether the member is fenced: its state must not be served and has to be replaced by a snapshot. */
     public boolean isStateLost() {
         return (content.flags & SuperblockContent.FLAG_STATE_LOST) != 0;
     }
 
-    /** How often the member was started; 0 if that was never counted. */
+    /** The member's incarnation number; 0 if none was saved. */
     public long life() {
         return content.life;
     }
 
-    /** The last entry that the member may have acknowledged although its log ends before; 0 for none. */
+    /** The vote floor: the last entry that the member may have acknowledged before losing log; 0 for none. */
     public long pledgeIndex() {
         return content.pledgeIndex;
     }
@@ -193,17 +193,17 @@ public final class Superblock implements AutoCloseable {
         return content.pledgeTerm;
     }
 
-    /** The newest life of another member that is remembered; 0 if it is not known. */
+    /** The highest known incarnation number of a peer; 0 if unknown. */
     public long peerLife(long peerId) {
         return content.peerLife(peerId);
     }
 
-    /** What that life was called. */
+    /** The boot ID of that incarnation of the peer. */
     public long peerBoot(long peerId) {
         return content.peerBoot(peerId);
     }
 
-    /** Remembers term and vote; they are durable when this returns. After a failure nothing more can be saved. */
+    /** Saves term and vote durably. After a failure, every further save fails. */
     public void save(long newTerm, long newVote) {
         if (newTerm < content.term) {
             throw new IllegalArgumentException("term cannot go back from " + content.term + " to " + newTerm);
@@ -214,7 +214,7 @@ public final class Superblock implements AutoCloseable {
         save(next);
     }
 
-    /** Remembers whether the state has to be replaced; durable when this returns. */
+    /** Saves durably whether the member is fenced. */
     public void saveStateLost(boolean lost) {
         SuperblockContent next = noted.next();
         long others = next.flags & ~SuperblockContent.FLAG_STATE_LOST;
@@ -222,13 +222,13 @@ public final class Superblock implements AutoCloseable {
         save(next);
     }
 
-    /** Counts a start of the member; durable when this returns. */
+    /** Saves the member's incarnation number durably. */
     public void saveLife(long newLife) {
         noteLife(newLife);
         save(noted);
     }
 
-    /** Remembers what the member may have acknowledged beyond its log's end; durable when this returns. */
+    /** Saves the vote floor durably; see {@link #pledgeIndex}. */
     public void savePledge(long index, long pledgedTerm) {
         SuperblockContent next = noted.next();
         next.pledgeIndex = index;
@@ -236,13 +236,13 @@ public final class Superblock implements AutoCloseable {
         save(next);
     }
 
-    /** Remembers a life of another member; durable when this returns. Where there are too many one is forgotten. */
+    /** Saves a peer's incarnation durably. If the table is full, another peer is evicted. */
     public void savePeer(long peerId, long peerLife, long peerBoot) {
         notePeer(peerId, peerLife, peerBoot);
         save(noted);
     }
 
-    /** Counts a life of this member, soon. */
+    /** Stages the member's incarnation number for the next save. */
     public void noteLife(long newLife) {
         assert newLife > content.life;
         SuperblockContent next = noted.next();
@@ -250,7 +250,7 @@ public final class Superblock implements AutoCloseable {
         noted = next;
     }
 
-    /** Remembers a life of another member, soon. */
+    /** Stages a peer's incarnation for the next save. */
     public void notePeer(long peerId, long peerLife, long peerBoot) {
         SuperblockContent next = noted.next();
         next.peer(peerId, peerLife, peerBoot);
@@ -262,7 +262,7 @@ public final class Superblock implements AutoCloseable {
         return noted.sequence > durable.sequence;
     }
 
-    /** Any thread: makes durable what was noted; false if there was nothing. */
+    /** Any thread: makes staged updates durable; false if there were none. */
     public boolean saveNotes() {
         if (!hasNotes()) {
             return false;
@@ -270,7 +270,7 @@ public final class Superblock implements AutoCloseable {
         turn.lock();
         try {
             if (!hasNotes()) {
-                return false; // a save has taken it along
+                return false; // a concurrent save included them
             }
             write(noted);
             return true;
@@ -279,7 +279,7 @@ public final class Superblock implements AutoCloseable {
         }
     }
 
-    /** Remembers what was noted and is durable by now; false if there is nothing. */
+    /** Makes the staged updates that are now durable visible; false if there are none. */
     public boolean takeNotes() {
         SuperblockContent saved = durable;
         boolean isNews = saved.sequence > content.sequence;
@@ -298,7 +298,7 @@ public final class Superblock implements AutoCloseable {
         content = next;
     }
 
-    /** Reads the newest valid copy; returns how many copies are like it. */
+    /** Reads the newest valid copy; returns how many copies have its sequence. */
     private int load() {
         int agreeing = 0;
         for (int copy = 0; copy < COPY_COUNT; copy++) {

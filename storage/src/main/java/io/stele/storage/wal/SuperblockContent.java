@@ -6,7 +6,7 @@ import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * All that a {@link Superblock} remembers, as of one save; it is not changed after that.
+ * The content of a {@link Superblock} as of one save; immutable once saved.
  *
  * <pre>
  *  copy
@@ -20,14 +20,13 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  | peer  | peer's | its  | its  | 30    | CRC32C | of bytes 0..1019
  *  | count | id     | life | boot | more  |        |
  *  +-------+--------+------+------+-- - --+--------+
- *
- *  flags   1: the state that goes with the log is not to be trusted, another one has to be got
- *  life    counts the lives of this member: how often it was started, and a leap when it was first introduced
- *  peers   the newest life of each other member that this one has met, and what it was called
- *  pledge  the last entry that the member may have acknowledged, where its log ends before; 0 if the log has them all
+ *  flags   1: the member is fenced and its state must be replaced
+ *  life    incarnation number; jumps to the voting range after the first incarnation handshake
+ *  peers   the highest incarnation number seen from each peer, and its boot ID
+ *  pledge  vote floor: the last entry that the member may have acknowledged before losing log; 0 for none
  * </pre>
  *
- * In version 1 there are 16 peers at most, and the checksum is at 508. Version 3 adds the feature level, a 32-bit
+ * <p>In version 1 there are 16 peers at most, and the checksum is at 508. Version 3 adds the feature level, a 32-bit
  * number at 1016. It is written only above level 1: the first release refuses version 3, and must be able to open a
  * level 1 directory. Later versions must keep the magic, version, copy number and checksum where they are.
  */
@@ -71,7 +70,7 @@ final class SuperblockContent {
     private int peerCount;
     private long[] peers = new long[PEER_FIELDS * PEERS_MAX];
 
-    /** The same, to be changed and saved next. */
+    /** A copy with the next sequence number, to be modified and saved. */
     SuperblockContent next() {
         SuperblockContent next = new SuperblockContent();
         next.sequence = sequence + 1;
@@ -89,7 +88,7 @@ final class SuperblockContent {
         return next;
     }
 
-    /** The newest known life of another member; 0 if there is none. */
+    /** The highest known incarnation number of a peer; 0 if unknown. */
     long peerLife(long peerId) {
         int at = peer(peerId);
         return at < 0 ? 0 : peers[at + 1];
@@ -100,7 +99,7 @@ final class SuperblockContent {
         return at < 0 ? 0 : peers[at + 2];
     }
 
-    /** Where there are too many one is forgotten. */
+    /** Records a peer's incarnation. If the table is full, another peer is evicted. */
     void peer(long peerId, long peerLife, long peerBoot) {
         int at = peer(peerId);
         if (at < 0) {
@@ -144,7 +143,7 @@ final class SuperblockContent {
         block.putInt(CRC_OFFSET, checksum.compute(block, 0, CRC_OFFSET), ORDER);
     }
 
-    /** Null if the block does not hold this copy, whole. */
+    /** Returns null unless the block holds this copy intact. */
     static SuperblockContent decode(int copy, UnsafeBuffer block, Checksum checksum) {
         int version = block.getInt(VERSION_OFFSET, ORDER);
         int crcOffset = version == 1 ? CRC_OFFSET_OF_VERSION_1 : CRC_OFFSET;

@@ -17,18 +17,18 @@ import org.agrona.DirectBuffer;
  *
  * <pre>
  *   node thread    append, flush, canAppend, read, term, firstIndex, lastIndex, appendedPosition, truncateFrom,
- *                  releaseTo, reset. Goes no further than the page cache; never waits for the disk as long as
- *                  {@link #canAppend} says yes.
- *   sync thread    sync: forces all that was appended before the call. One call forces for all who wait.
+ *                  releaseTo, reset. Writes only to the page cache; never waits for the disk as long as
+ *                  {@link #canAppend} returns true.
+ *   sync thread    sync: makes all records flushed before the call durable (group commit).
  *   pool thread    doWork: prepares the next segment, recycles released ones. May be the sync thread, but then a
  *                  commit may wait for a segment of zeros to reach the disk.
  * </pre>
  *
- * The threads share one number each way: the node thread publishes the appended position, the sync thread the durable
- * one. Records below the appended position never change, which is why the sync thread may read them.
+ * <p>The threads share one number each way: the node thread publishes the appended position, the sync thread the
+ * durable one. Records below the appended position never change, which is why the sync thread may read them.
  *
- * <p>The first force that fails ends the log: every later {@link #sync()} and {@link #append} fails too, because what
- * is on the disk is unknown and a second force would not tell. The node stops, and recovery finds out.
+ * <p>The first failed fsync is fatal: every later {@link #sync()} and {@link #append} fails too, because the contents
+ * of the disk are unknown and a retry could falsely succeed. The node stops, and recovery determines what was written.
  */
 public final class Wal implements AutoCloseable {
     /** {@link #term}: not in the log. */
@@ -53,7 +53,7 @@ public final class Wal implements AutoCloseable {
     private long oldestGeneration;
     private WalSegment active;
 
-    /** What has been appended and not been written yet: it ends at the tail. */
+    /** Records that are appended but not written yet; they end at the tail. */
     private final RecordBatch batch;
 
     private int tail;
@@ -62,16 +62,16 @@ public final class Wal implements AutoCloseable {
     /** Written by the node thread after the bytes, read by the sync thread before it touches them. */
     private final AtomicLong appendedPosition = new AtomicLong();
 
-    /** Written by the sync thread after a force has succeeded. */
+    /** Written by the sync thread after a sync has succeeded. */
     private final AtomicLong durablePosition = new AtomicLong();
 
-    /** End of the last record that has taken entries back. */
+    /** End position of the last TRUNCATE record. */
     private long truncatedPosition;
 
-    /** The sync thread's place: the segment that holds the durable position. Older ones may be released. */
+    /** The segment that holds the durable position, set by the sync thread. Older ones may be released. */
     private volatile WalSegment syncSegment;
 
-    /** A segment has been finished: time to force the second copy of the headers, beside the commits. */
+    /** Set when a segment is finished: the pool thread then syncs the header ring, off the commit path. */
     private volatile boolean headersDue;
 
     private long durableIndex;
@@ -89,13 +89,13 @@ public final class Wal implements AutoCloseable {
         batch = new RecordBatch(Math.min(context.segmentLength(), BATCH_LENGTH));
     }
 
-    /** Opens the log of a data directory, or begins one. All that it then holds is durable. */
+    /** Opens or creates the log of a data directory. Every entry is durable when this returns. */
     public static Wal open(FileStore store, WalContext context) {
         context.conclude();
         return WalRecovery.open(store, context);
     }
 
-    /** Begins a log: the first segment's BASE record says that nothing came before. */
+    /** Creates an empty log, whose first segment starts with a BASE record. */
     static Wal begin(WalContext context, SegmentPool pool, HeaderRing ring, long salt) {
         Wal wal = new Wal(context, pool, ring, new EntryIndex());
         wal.digest = salt;
@@ -106,7 +106,7 @@ public final class Wal implements AutoCloseable {
         return wal;
     }
 
-    /** Continues a log where recovery has found its end, and forces what is not known to have been forced. */
+    /** Resumes a log at the end that recovery found, and syncs the records that are not known to be durable. */
     static Wal resume(WalContext context, SegmentPool pool, HeaderRing ring, WalScanner scanner) {
         Wal wal = new Wal(context, pool, ring, scanner.entries());
         wal.oldestGeneration = scanner.segments().get(0).generation();
@@ -140,16 +140,17 @@ public final class Wal implements AutoCloseable {
         return active.capacity() - tail >= frameLength || pool.isReady(frameLength);
     }
 
-    /** Node thread: whether {@link #doWork()} should be called soon, lest {@link #append} make a segment itself. */
+    /**
+     * Node thread: whether {@link #doWork()} should be called soon, so that {@link #append} need not create a segment.
+     */
     public boolean wantsWork() {
         return !pool.isReady(0);
     }
 
     /**
-     * Appends the entry after {@link #lastIndex()}. It may be read at once; it is durable when it was flushed and a
-     * {@link #sync()} that was called later has returned. If the segment is full and no other is ready this makes one,
-     * which takes long;
-     * if it cannot for want of space it throws {@link Kind#NO_SPACE}, and nothing was appended.
+     * Appends the entry after {@link #lastIndex()}. It may be read at once; it is durable after a flush and a
+     * subsequent {@link #sync()}. If the segment is full and no other is ready, this creates one, which is slow. On a
+     * full disk it throws {@link Kind#NO_SPACE} and appends nothing.
      */
     public void append(long index, long term, byte type, DirectBuffer buffer, int offset, int length) {
         if (index != entries.lastIndex() + 1) {
@@ -187,7 +188,7 @@ public final class Wal implements AutoCloseable {
         appendedPosition.setRelease(active.position(tail));
     }
 
-    /** The log's life is over, but it may still be looked at: it holds what was written. */
+    /** Drops unwritten entries after a failed write, so that the failed log can still be read. */
     private void forgetUnwritten() {
         batch.clear();
         long last = entries.lastIndex();
@@ -226,9 +227,9 @@ public final class Wal implements AutoCloseable {
     }
 
     /**
-     * Points the view at an entry; false if the log does not hold it (any more). What was not written just now may have
-     * left the page cache meanwhile, and come back from a disk that rots: it is checked each time, so that nobody else
-     * is given a damaged entry. The member stops then, and recovery at its next start sees to it.
+     * Points the view at an entry; false if the log does not hold it. An older entry may have been evicted from the
+     * page cache and read back corrupted, so its checksum is verified on every read and a damaged entry is never
+     * replicated. Damage stops the member; recovery handles it at the next start.
      */
     public boolean read(long index, EntryView view) {
         if (!entries.contains(index)) {
@@ -249,12 +250,12 @@ public final class Wal implements AutoCloseable {
         return true;
     }
 
-    /** Whether {@link #read} has refused an entry. */
+    /** Whether {@link #read} has found a damaged entry. */
     public boolean isDamaged() {
         return damaged;
     }
 
-    /** Takes back all entries from {@code index} on. Flushed already; durable with the next {@link #sync()}. */
+    /** Removes all entries from {@code index} on. Flushed already; durable with the next {@link #sync()}. */
     public void truncateFrom(long index) {
         if (index < entries.firstIndex()) {
             throw new IllegalArgumentException("cannot truncate from " + index + ": first is " + entries.firstIndex());
@@ -268,8 +269,8 @@ public final class Wal implements AutoCloseable {
     }
 
     /**
-     * Empties the log, which then continues after (index, term): a snapshot has taken the entries' place. Flushed
-     * already; durable with the next {@link #sync()}.
+     * Empties the log, which then continues after (index, term): a snapshot has replaced the entries. Flushed already;
+     * durable with the next {@link #sync()}.
      */
     public void reset(long index, long term) {
         writeControl(WalDescriptor.KIND_RESET, index, term);
@@ -278,21 +279,21 @@ public final class Wal implements AutoCloseable {
     }
 
     /**
-     * The entries up to {@code index} will not be asked for again. Whole segments go, so that {@link #firstIndex()}
-     * follows with a delay, and may be smaller again after the log was reopened.
+     * Releases the entries up to {@code index}. Only whole segments are freed, so {@link #firstIndex()} lags behind and
+     * may decrease when the log is reopened.
      */
     public void releaseTo(long index) {
         releaseTo(index, 0);
     }
 
-    /** Likewise, but keeps so many bytes of them, as far as whole segments fit. */
+    /** Like {@link #releaseTo(long)}, but retains {@code keptBytes} of the log, rounded down to whole segments. */
     public void releaseTo(long index, long keptBytes) {
         if (durablePosition.get() < truncatedPosition) {
-            return; // without the record of it the log would begin behind what is released here
+            return; // if a crash lost the TRUNCATE record, the log would begin after the released index
         }
         long keep = Math.min(index, entries.lastIndex()) + 1;
         if (keep < entries.firstIndex()) {
-            pool.noteReleased(0); // somebody wants entries that have gone already: no more of them go
+            pool.noteReleased(0); // the caller wants to retain entries that are already released
             return;
         }
         long generation =
@@ -331,8 +332,8 @@ public final class Wal implements AutoCloseable {
     }
 
     /**
-     * Sync thread: makes all durable that was flushed before the call, and returns the index of the last entry of it.
-     * If the log was truncated meanwhile that entry may be gone: its term, {@link #durableTerm()}, tells.
+     * Sync thread: makes the records flushed before the call durable and returns the index of the last entry. A
+     * concurrent truncation may have removed that entry; compare {@link #durableTerm()} to detect this.
      */
     public long sync() {
         throwIfFailed();
@@ -356,8 +357,8 @@ public final class Wal implements AutoCloseable {
     }
 
     /**
-     * Sync or pool thread: forces the second copy of the headers too, which makes rot in the newest entries known as
-     * such even after a power failure. For when the log is idle; {@link #doWork} does it once per segment.
+     * Sync or pool thread: syncs the header ring, so that corruption of the newest entries is detected even after a
+     * power failure. Call it when the log is idle; {@link #doWork} calls it once per segment.
      */
     public void syncHeaders() {
         throwIfFailed();
@@ -380,7 +381,7 @@ public final class Wal implements AutoCloseable {
         return workCount;
     }
 
-    /** Flushes, forces and gives the files back. To be called when no other thread uses the log any more. */
+    /** Flushes, syncs and closes the files. No other thread may still be using the log. */
     @Override
     public void close() {
         try {
@@ -484,7 +485,7 @@ public final class Wal implements AutoCloseable {
         WalSegment full = active;
         int end = tail;
         WalSegment next = pool.acquire(frameLength);
-        // The sync thread meets the link only through a position beyond it, which put() publishes after this.
+        // The sync thread follows the link only after seeing a position beyond it, which put() publishes after this.
         full.continueIn(next, end);
         activate(next);
         record.type = type;
@@ -512,7 +513,7 @@ public final class Wal implements AutoCloseable {
         segments[slot(segment.generation())] = segment;
     }
 
-    /** The segment that holds a position, which may be read there then. */
+    /** The segment that holds a position. Flushes first, so that the position can be read. */
     private WalSegment segment(long position) {
         flush();
         return segments[slot(WalDescriptor.generation(position))];

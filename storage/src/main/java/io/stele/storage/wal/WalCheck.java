@@ -15,9 +15,9 @@ public final class WalCheck {
     private WalCheck() {}
 
     /**
-     * What was found.
+     * The result of a check.
      *
-     * @param problems one line each; empty if the log is sound
+     * @param problems one line each; empty if the log is intact
      * @param segmentCount segment files that hold records
      * @param recordCount valid records, up to the first problem
      * @param firstIndex index of the first entry; {@code lastIndex + 1} if there is none

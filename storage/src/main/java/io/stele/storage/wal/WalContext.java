@@ -54,7 +54,7 @@ public final class WalContext {
         return spareSegmentMax;
     }
 
-    /** So much of the log's end is taken to be in memory as it was written, and read without a check. */
+    /** Bytes at the end of the log that are assumed to be still cached, and are read without verification. */
     public WalContext freshBytes(int bytes) {
         freshBytes = bytes;
         return this;

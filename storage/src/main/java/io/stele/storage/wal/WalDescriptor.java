@@ -8,17 +8,15 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The bytes of the log: segment files, their records, and places in them. All fields are little endian.
+ * The WAL's file format: segments, records and positions. All fields are little endian.
  *
  * <pre>
  *  segment file wal-GGGGGGGGGGGGGGGG.log          G: generation in hex, consecutive
- *
  *   0                   64                                       capacity
  *  +-------------------+---------+---------+-- - - --+------------------+
  *  | segment header    | BASE    | ENTRY   |         | zeros, or records|
- *  |                   | record  | record  |         | of older lives   |
+ *  |                   | record  | record  |         | of earlier uses  |
  *  +-------------------+---------+---------+-- - - --+------------------+
- *
  *  segment header
  *   0        8        12       16           24           32       40         60       64
  *  +--------+--------+--------+------------+------------+--------+----------+--------+
@@ -32,14 +30,12 @@ import org.agrona.MutableDirectBuffer;
  *  |CRC32C |length  |          |       |      | digest   | position|CRC32C |    |    |      |         | to 8|
  *  +-------+--------+----------+-------+------+----------+---------+-------+----+----+------+---------+-----+
  *   of 4..55 XOR salt
- *
  *  position       generation &lt;&lt; 30 | offset in the segment. It says where the record belongs: a sector written to
- *                 the wrong place, or left over from a file's earlier life, is no record.
+ *                 the wrong place, or left over from a file's earlier use, is not a valid record.
  *  previous digest  digest of the record before, in order of appending, across segments: a chain.
- *  durable position everything below it had been forced when this record was appended: evidence that tells rot from a
+ *  durable position everything below it had been synced when this record was appended, to tell corruption from a
  *                 torn tail. Evidence never runs ahead of the disk.
  *  salt           one random number per log: a value that a client stores cannot be taken for a record.
- *
  *  kind BASE      first record of each segment: the log ended at (index, term) when the segment was begun
  *       ENTRY     an entry; type is the caller's
  *       TRUNCATE  the log now ends at (index, term); entries after it are void
@@ -47,13 +43,13 @@ import org.agrona.MutableDirectBuffer;
  *       OPEN      the log was opened here, ending at (index, term)
  * </pre>
  *
- * The log is append only. To take entries back is to append a record saying so: no forced byte is overwritten before
- * its segment is recycled, and therefore no crash can hurt one.
+ * <p>The log is append only. Truncation appends a record, so no synced byte is overwritten before its segment is
+ * recycled, and a crash cannot damage one.
  */
 final class WalDescriptor {
     static final String SEGMENT_PREFIX = "wal-";
     static final String SEGMENT_SUFFIX = ".log";
-    /** A segment that is being made ready; worth nothing until it has its final name. */
+    /** A segment under preparation. It is ignored until it has its final name. */
     static final String SPARE_NAME = "wal.spare";
 
     static final int VERSION = 1;
@@ -182,7 +178,7 @@ final class WalDescriptor {
         buffer.putShort(offset + RESERVED_OFFSET, (short) 0, ORDER);
     }
 
-    /** Completes a record's header with what ties it to its place and its log. */
+    /** Completes a record's header with its position, chain digest, durable position and payload checksum. */
     static void sealRecordHeader(
             MutableDirectBuffer buffer, int offset, long position, long previousDigest, long durable, int payloadCrc) {
         buffer.putLong(offset + POSITION_OFFSET, position, ORDER);

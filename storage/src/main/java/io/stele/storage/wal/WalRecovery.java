@@ -12,15 +12,16 @@ import org.agrona.CloseHelper;
  * Opens a log. In order:
  *
  * <ol>
- *   <li>Map the segments; read along the chain; judge the end ({@link WalScanner}). Rot: refuse, change no record.
- *   <li>Write again, in place, what is not known to have been forced. After a force that failed the page cache may show
- *       bytes that the disk never got and that the kernel takes for clean; a new write makes them dirty.
- *   <li>Fill what cannot be read behind the end, where the next records are to stand.
- *   <li>Append an OPEN record where the torn tail begins, and force. It makes the chain differ from whatever an earlier
- *       life has left behind it: what was dropped once cannot come back, and nothing has to be zeroed.
+ *   <li>Map the segments, follow the digest chain and classify its end ({@link WalScanner}). On corruption, fail
+ *       without changing any record.
+ *   <li>Rewrite in place the records that are not known to be durable. After a failed fsync the page cache may hold
+ *       bytes that never reached the disk but are marked clean; rewriting makes them dirty.
+ *   <li>Overwrite unreadable pages after the end, where the next records will go.
+ *   <li>Append an OPEN record where the torn tail begins, and sync. This changes the chain, so leftover records from an
+ *       earlier run cannot become valid again and need not be zeroed.
  * </ol>
  *
- * A crash at any step leaves a log that the next opening reads in the same way.
+ * <p>A crash at any step leaves a log that the next opening reads in the same way.
  */
 final class WalRecovery {
     private WalRecovery() {}
@@ -101,7 +102,7 @@ final class WalRecovery {
         segments.get(segments.size() - 1).restoreFrom(scanner.endOffset());
     }
 
-    /** Opens the segment files in order of generation; with {@code repair}, fills those that were cut short. */
+    /** Opens the segment files in order of generation; with {@code repair}, extends truncated files with zeros. */
     static List<WalSegment> openSegments(FileStore store, boolean repair, List<AutoCloseable> opened) {
         List<WalSegment> segments = new ArrayList<>();
         Checksum checksum = new Checksum();

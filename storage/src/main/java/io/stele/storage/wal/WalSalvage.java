@@ -9,18 +9,17 @@ import java.util.List;
 import org.agrona.CloseHelper;
 
 /**
- * What is left of a log that {@link Wal#open} refuses: its whole beginning, and up to where it went. For a member whose
- * peers have what it has lost.
+ * Salvages the intact prefix of a log that {@link Wal#open} rejects, for a member whose peers hold the lost entries.
  *
  * <ol>
- *   <li>{@link #examine} only reads. What it finds to have been the last entry, going by every header that can still be
- *       read anywhere, has to be remembered durably, before
- *   <li>{@link #cut} throws away everything behind the first damage, so that the log can be opened. A crash in between
- *       leaves a log that is refused again, or one that is cut already.
+ *   <li>{@link #examine} only reads. It determines the last entry from every header that is still readable. The caller
+ *       must persist that entry as its vote floor before the next step.
+ *   <li>{@link #cut} discards everything from the first damage on, so that the log can be opened. A crash leaves a log
+ *       that is either rejected again or already truncated.
  * </ol>
  */
 public final class WalSalvage {
-    /** {@link #lastIndex}: nothing that can be read says where the log went. */
+    /** Returned by {@link #lastIndex} when no readable header shows where the log ended. */
     public static final long UNKNOWN = Long.MAX_VALUE / 2;
 
     private final FileStore store;
@@ -36,7 +35,7 @@ public final class WalSalvage {
         this.store = store;
     }
 
-    /** Looks at the log of a directory that no node has open. */
+    /** Examines the log of a directory that no node has open. */
     public static WalSalvage examine(FileStore store) {
         WalSalvage salvage = new WalSalvage(store);
         List<AutoCloseable> opened = new ArrayList<>();
@@ -75,7 +74,7 @@ public final class WalSalvage {
                 beginning.add(segment);
             }
         }
-        // Of the segment itself the last known entry need not be the last: headers are copied after what they are of.
+        // The ring is written after the records, so an unreadable segment may hold entries beyond the last known one.
         blind = WalDescriptor.generation(knownTo) <= newestUnreadable || lastTerm == 0;
         findWhole(beginning);
     }
@@ -125,17 +124,19 @@ public final class WalSalvage {
         }
     }
 
-    /** No entry was ever appended that a log which ends here has not; {@link #UNKNOWN} if that cannot be said. */
+    /** An upper bound on the index at which the log ended; {@link #UNKNOWN} if there is none. */
     public long lastIndex() {
         return blind ? UNKNOWN : lastIndex;
     }
 
-    /** Its term; the highest that was seen. */
+    /** The highest term in any readable header. */
     public long lastTerm() {
         return lastTerm;
     }
 
-    /** Leaves the log's whole beginning, if there is one. Newest files go first, so that what is left has no gap. */
+    /**
+     * Truncates the log to its intact prefix, if any. Deletes the newest files first, so that a crash leaves no gap.
+     */
     public void cut() {
         List<String> names = new ArrayList<>();
         for (String name : store.list()) {

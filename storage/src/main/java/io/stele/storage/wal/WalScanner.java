@@ -5,20 +5,21 @@ import io.stele.storage.file.UnsupportedVersionException;
 import java.util.List;
 
 /**
- * Reads a log from its first record along the digest chain to the last valid one, and then judges the end.
+ * Reads a log from its first record along the digest chain to the last valid one, and then classifies the end.
  *
- * <p>The chain ends where no valid record follows. That is either the torn tail of a write whose force had not
- * returned, of which nobody was told, or rot in records that were durable. Evidence decides: the highest position
- * that is known to have been forced, from three witnesses that are written only after a force has returned,
+ * <p>The chain ends where no valid record follows. That is either the torn tail of a write that was never acknowledged,
+ * or corruption of durable records. The scanner decides by the evidence: the highest position known to have been
+ * synced. It has three sources, each written only after a sync has returned:
  *
  * <ul>
  *   <li>the durable position in each record of the chain,
- *   <li>the durable position in whole record headers found beyond the chain's end,
+ *   <li>the durable position in intact record headers found beyond the chain's end,
  *   <li>the header ring.
  * </ul>
  *
- * An end before the evidence is rot, and a {@link #fault()}. Headers beyond the end that were dropped by an earlier
- * recovery witness nothing new: their evidence lies before the place where the log was cut then. Reads only.
+ * <p>An end before the evidence is corruption, and a {@link #fault()}. Headers beyond the end that were dropped by an
+ * earlier recovery add nothing: their evidence lies before the point where that recovery truncated the log. The scanner
+ * does not write.
  */
 final class WalScanner {
     private static final int UNUSED_LOOK_LENGTH = 64 * 1024;
@@ -35,7 +36,7 @@ final class WalScanner {
     private long recordCount;
     private String fault;
 
-    /** The segments of a log in order, one at least; the ring may be null. */
+    /** Takes the log's segments in order, at least one. The ring may be null. */
     WalScanner(List<WalSegment> segments, HeaderRing ring) {
         this.segments = segments;
         this.ring = ring;
@@ -60,12 +61,12 @@ final class WalScanner {
         return begun;
     }
 
-    /** Those that hold records. */
+    /** The segments that hold records. */
     List<WalSegment> segments() {
         return segments.subList(0, current + 1);
     }
 
-    /** Those after the log's end. */
+    /** The segments after the log's end. */
     List<WalSegment> unused() {
         return segments.subList(begun ? current + 1 : 0, segments.size());
     }
@@ -90,7 +91,7 @@ final class WalScanner {
         return segments.get(current).position(offset);
     }
 
-    /** Up to here everything is known to have been forced; the end of a record, or the start of the first. */
+    /** The position up to which the log is known to be durable: the end of a record, or the start of the first. */
     long evidence() {
         return Math.max(evidence, segments.get(0).position(WalDescriptor.SEGMENT_HEADER_LENGTH));
     }
@@ -166,7 +167,7 @@ final class WalScanner {
         }
     }
 
-    /** Searches a segment for whole record headers, which may lie anywhere once the chain is lost. */
+    /** Searches a segment for intact record headers, which may be at any offset once the chain is broken. */
     private long evidenceBeyond(WalSegment segment, int from, int to) {
         long found = 0;
         int last = Math.min(to, segment.capacity() - WalDescriptor.RECORD_HEADER_LENGTH);

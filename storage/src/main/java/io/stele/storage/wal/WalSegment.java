@@ -40,7 +40,7 @@ final class WalSegment implements AutoCloseable {
         readable = new ReadableParts(file, region.length());
     }
 
-    /** Maps a segment file, after a look at its header. */
+    /** Validates a segment file's header and maps the file. */
     static WalSegment open(FileStore store, long generation, boolean repair, Checksum checksum) {
         String name = WalDescriptor.segmentName(generation);
         StoredFile file = store.open(name);
@@ -54,7 +54,7 @@ final class WalSegment implements AutoCloseable {
             if (fault != null) {
                 throw new StorageException(Kind.CORRUPT, name + " offset 0: " + fault);
             }
-            // A file that was cut short reads like one that ends in zeros: what is missing is judged as records are.
+            // A truncated file is padded with zeros; the scanner then treats the missing records like damaged ones.
             if (repair && file.length() < WalDescriptor.capacity(header)) {
                 file.extend(WalDescriptor.capacity(header));
             }
@@ -66,7 +66,7 @@ final class WalSegment implements AutoCloseable {
         }
     }
 
-    /** Makes a spare file the segment of a generation: header, force, final name. Each step may be the last one. */
+    /** Turns a spare file into a segment: writes the header, syncs, then renames. A crash after any step is safe. */
     static WalSegment prepare(FileStore store, StoredFile spare, long generation, long salt, Checksum checksum) {
         MappedRegion region = null;
         try {
@@ -106,8 +106,7 @@ final class WalSegment implements AutoCloseable {
     }
 
     /**
-     * Builds a record in {@code target} at {@code at}, as it is to stand at {@code offset} of this segment; returns its
-     * length there.
+     * Builds in {@code target} at {@code at} the record for {@code offset} of this segment; returns its frame length.
      */
     int build(MutableDirectBuffer target, int at, int offset, Draft record, Checksum checksum) {
         int length = record.length;
@@ -140,7 +139,7 @@ final class WalSegment implements AutoCloseable {
                         == WalDescriptor.payloadCrc(buffer, offset);
     }
 
-    /** Whether something at {@code offset} says that it is a record of this place. */
+    /** Whether the bytes at {@code offset} have the position field of a record that belongs there. */
     boolean looksWritten(int offset) {
         return offset + WalDescriptor.RECORD_HEADER_LENGTH <= capacity()
                 && readable.contains(offset, WalDescriptor.RECORD_HEADER_LENGTH)
@@ -157,7 +156,7 @@ final class WalSegment implements AutoCloseable {
         return length >= 0 && length <= capacity() - offset - WalDescriptor.RECORD_HEADER_LENGTH;
     }
 
-    /** Ends this segment at {@code offset}: {@code segment} goes on. */
+    /** Ends this segment at {@code offset} and links {@code segment} as its successor. */
     void continueIn(WalSegment segment, int offset) {
         endOffset = offset;
         next = segment;
@@ -176,7 +175,7 @@ final class WalSegment implements AutoCloseable {
         file.sync();
     }
 
-    /** Makes sure that what comes behind {@code offset} can be written: not where a page of it cannot be read. */
+    /** Makes the segment writable from {@code offset} on, by zeroing that range if it has an unreadable page. */
     void restoreFrom(int offset) {
         if (!readable.contains(offset, capacity() - offset)) {
             fillWithZeros(file, offset, capacity());
@@ -184,7 +183,7 @@ final class WalSegment implements AutoCloseable {
         }
     }
 
-    /** Whole pages at a time, but for the first: they need not be read before. */
+    /** Writes whole pages, except for the first, so that the kernel need not read them beforehand. */
     static void fillWithZeros(StoredFile file, long from, long to) {
         UnsafeBuffer zeros = new UnsafeBuffer(new byte[ZEROS_LENGTH]);
         long end;
@@ -207,7 +206,7 @@ final class WalSegment implements AutoCloseable {
         CloseHelper.closeAll(region, file);
     }
 
-    /** What is to be written, gathered so that no call takes eight numbers. One per log, reused. */
+    /** The fields of the record to write, grouped to shorten parameter lists. Each log reuses one instance. */
     static final class Draft {
         byte kind;
         byte type;
