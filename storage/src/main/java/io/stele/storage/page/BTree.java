@@ -92,8 +92,8 @@ public final class BTree {
     }
 
     /**
-     * Goes to where a key is, or would be, so that {@link #putSought} need not search again; true if it is there, with
-     * its value. Nothing else may be done with this tree in between.
+     * Seeks to a key's position, so that {@link #putSought} need not search again. Returns whether the key is present
+     * and, if so, points at its value. The tree must not be used between the two calls.
      */
     public boolean seekForPut(DirectBuffer key, int offset, int length, Slice into) {
         requireLengths(length, 0);

@@ -5,13 +5,13 @@ import java.util.Arrays;
 /**
  * Which blocks of the file are taken; owned by the node thread.
  *
- * <p>Two bits per block. {@code used}: may not be allocated. {@code live}: belongs to the current state, so what the
- * next root must call taken. A block freed by the current state stays used while the durable root, a checkpoint under
- * way or a pinned view may still reach it. A region that is lent to the {@link ValueSpace} is used, but not live.
+ * <p>Two bits per block. {@code used}: may not be allocated. {@code live}: belongs to the current state, so the next
+ * root records it as allocated. A block freed by the current state stays used while the durable root, a checkpoint
+ * under way or a pinned view may still reach it. A region that is lent to the {@link ValueSpace} is used, but not live.
  *
- * <p>Allocation takes the lowest place that fits, so that the file's end empties and can be cut. For each run length
- * up to 64 a hint says below which block no such run can be: it rises with allocation and falls only when a freed
- * extent is long enough, so searching costs little even in a crowded file.
+ * <p>Allocation takes the lowest place that fits, so that the file's end empties and can be truncated. For each run
+ * length up to 64 a hint gives the lowest block at which such a run can start: it rises with allocation and falls only
+ * when a freed extent is long enough, so searching costs little even in a crowded file.
  */
 final class BlockMap {
     private static final int HINT_MAX = 64;
@@ -86,7 +86,7 @@ final class BlockMap {
         return block;
     }
 
-    /** Takes blocks that no allocation chose. */
+    /** Allocates specific blocks. */
     void claim(int block, int count) {
         set(used, block, count);
         set(live, block, count);
@@ -94,7 +94,7 @@ final class BlockMap {
         liveCount += count;
     }
 
-    /** Takes 64 blocks at a time as an opened root says. */
+    /** Marks 64 blocks as the free map of the opened root records them. */
     void claimWord(int word, long bits) {
         assert used[word] == 0;
         used[word] = bits;
@@ -170,7 +170,7 @@ final class BlockMap {
         return isSet(used, block);
     }
 
-    /** First block behind the last group of 64 that has used ones. */
+    /** First block after the last group of 64 that has used ones. */
     int usedEnd() {
         int word = wordCount() - 1;
         while (word >= 0 && used[word] == 0) {

@@ -7,12 +7,12 @@ import static io.stele.storage.page.PageDescriptor.SLOT_CHILD_CRC;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A frozen state on its way to become the durable root. Made by {@link PageStore#begin()} on the node thread,
- * {@link #run() run} on any one thread while the node thread goes on, then handed to {@link PageStore#complete}.
+ * A frozen state that is being written as the durable root. Made by {@link PageStore#begin()} on the node thread,
+ * {@link #run() run} on any one thread while the node thread continues, then handed to {@link PageStore#complete}.
  *
  * <p>The node thread never writes to a frozen page, but it may copy one while its checksums are being filled in. So a
- * copy may hold a 0 where its original holds a checksum. That is harmless: 0 says "ask the child", and a child sealed
- * by an earlier checkpoint has its checksum in the {@link ChecksumTable}. A damaged page is never sealed.
+ * copy may hold a 0 where its original holds a checksum. That is harmless: 0 means unsealed, and a child sealed by an
+ * earlier checkpoint has its checksum in the {@link ChecksumTable}. A damaged page is never sealed.
  */
 public final class Checkpoint {
     final MetaPage meta;
@@ -39,9 +39,9 @@ public final class Checkpoint {
     }
 
     /**
-     * A step of {@link #run}: computes the checksums, makes one range of the file durable, publishes the root, or cuts
-     * a piece off the file's empty end. Returns whether there is more to do; whoever calls it should rest between steps
-     * where others need the disk, or the file. Blocks for a short time.
+     * A step of {@link #run}: computes the checksums, makes one range of the file durable, publishes the root, or
+     * truncates part of the file's free end. Returns whether there is more to do. The caller should pause between steps
+     * if other threads need the disk or the file. Blocks for a short time.
      */
     public boolean step() {
         assert !done;
@@ -50,23 +50,23 @@ public final class Checkpoint {
             return true;
         }
         if (syncRange()) {
-            return true; // 1. all that the root will point to
+            return true; // 1. every page that the root refers to
         }
         if (!published) {
-            file.write(meta); // 2. the root, over the one before the last
+            file.write(meta); // 2. the root, over the older of the two
             file.syncRoots();
             published = true;
             progress = 1;
         }
-        done = !file.cutRetired(); // 3. only now may the file lose its empty end
+        done = !file.cutRetired(); // 3. truncation, which is safe only now
         return !done;
     }
 
     /**
-     * Blocks for as long as the disk takes. A failure means that the node must stop: nothing may be retried.
+     * Blocks for as long as the disk takes. A failure means that the node must stop: it must not be retried.
      *
-     * <p>Only what has changed is forced, and never the whole file: that would write out, and write-protect, the pages
-     * which the node's thread is working on.
+     * <p>Only changed ranges are synced. Syncing the whole file would also write out and write-protect the pages that
+     * the node thread is modifying.
      */
     public void run() {
         boolean more = true;
@@ -101,12 +101,12 @@ public final class Checkpoint {
         sealed = true;
     }
 
-    /** The frozen state's stamp, epoch and so on are durable. */
+    /** Whether the checkpoint has finished, and its state is durable. */
     public boolean isDone() {
         return done;
     }
 
-    /** Checksum of a page after all below it have theirs. Only unsealed children are visited. */
+    /** Computes a page's checksum after those of its descendants. Visits only unsealed children. */
     private int seal(int block, int level) {
         UnsafeBuffer b = pages.buffer(block);
         int p = pages.offset(block);

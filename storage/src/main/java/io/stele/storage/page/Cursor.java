@@ -4,9 +4,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A place in one tree, of the current state or of a pinned view. Allocates nothing after construction. Every mutation
- * of the store invalidates the cursors of its current state: seek again; a view's cursors stay good until it closes.
- * A view's cursor allocates a buffer for each level, and its key and value are valid only until it moves.
+ * A position in one tree, of the current state or of a pinned view. Allocates nothing after construction. Every
+ * mutation of the store invalidates the cursors of its current state: seek again; a view's cursors stay valid until it
+ * closes. A view's cursor allocates a buffer for each level, and its key and value are valid only until it moves.
  */
 public final class Cursor {
     private final Pages pages;
@@ -70,7 +70,7 @@ public final class Cursor {
         return valid;
     }
 
-    /** Whether the cursor stands on an entry. */
+    /** Whether the cursor is positioned on an entry. */
     public boolean valid() {
         return valid;
     }

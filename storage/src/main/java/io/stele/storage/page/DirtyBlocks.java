@@ -8,7 +8,7 @@ import java.util.BitSet;
  * a time, so that a WAL sync, which shares the disk, waits for one range and not for all.
  */
 final class DirtyBlocks {
-    /** A range holds about so many written bytes. */
+    /** Approximate number of written bytes in a range. */
     private static final int RANGE_BYTES = 1 << 20;
 
     private final int rangeBlocks;

@@ -5,7 +5,7 @@ import static io.stele.storage.page.PageDescriptor.META_AREA_BYTES;
 import java.util.Arrays;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** What a root says of the file's space, saved in pieces with each checkpoint; see {@link PageDescriptor}. */
+/** A root's allocation bitmap and list of value maps, saved with each checkpoint; see {@link PageDescriptor}. */
 final class FreeMap {
     /** For each region, where its value map is saved; 0 if it holds no values. */
     final long[] valueMaps;

@@ -3,8 +3,8 @@ package io.stele.storage.page;
 import java.util.Arrays;
 
 /**
- * Blocks or units that the current state has given up but a frozen state may reach: a range born in epoch b and freed
- * in epoch f belongs to every state frozen at an epoch e with b <= e < f.
+ * Blocks or units that the current state has freed but a frozen state may reach: a range allocated in epoch b and freed
+ * in epoch f belongs to every state frozen at an epoch e with {@code b <= e < f}.
  */
 final class FreedRanges {
     private static final int STRIDE = 3;

@@ -26,8 +26,8 @@ final class LeafPacker {
     }
 
     /**
-     * Leaves from the path's on, below the same parent and as long as each other. Most groups are left as they are, so
-     * a leaf is verified as a whole only when it is packed or moved.
+     * Collects sibling leaves of equal length, starting at the path's leaf. Most groups are left as they are, so a leaf
+     * is verified as a whole only when it is packed or moved.
      */
     int gather(TreePath path, int treeId) {
         int leaf = path.leaf();
@@ -58,7 +58,7 @@ final class LeafPacker {
         int depth = path.leaf() - 1;
         int pageCountMax = count - Math.max(1, count / PACKED_SHARE);
         if (pagesNeeded(count, bytes) > pageCountMax) {
-            return false; // as most are: told without a look at their entries
+            return false; // the usual case, decided from the headers
         }
         for (int i = 0; i < count; i++) {
             pages.checkWhole(group[i]);
@@ -110,7 +110,7 @@ final class LeafPacker {
         return (int) ((used + room - 1) / room);
     }
 
-    /** Where new pages would be cut when the group's entries are poured into them one by one; how many there are. */
+    /** Plans the page boundaries for refilling the group's entries in order; returns the number of pages. */
     private int plan(int count, int bytes) {
         int room = bytes - PAGE_HEADER_BYTES;
         int pageCount = 1;
@@ -156,7 +156,7 @@ final class LeafPacker {
         return free >= 0;
     }
 
-    /** Bytes of the key that the plan's page {@code i} starts with which tell it from the key before. */
+    /** Length of the shortest prefix that separates the first key of planned page {@code i} from the key before. */
     private int separatorLength(int i) {
         UnsafeBuffer b = pages.buffer(group[cutPage[i]]);
         int p = pages.offset(group[cutPage[i]]);

@@ -39,8 +39,8 @@ import io.stele.storage.file.UnsupportedVersionException;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A root of the store: everything that is needed to find a frozen state. Root n is written to slots n mod 2 and
- * n mod 2 + 2, so the last one stays whole while this one is written, and one bad block loses neither.
+ * A root of the store: everything that is needed to find a frozen state. Root n is written to slots n mod 2 and n mod 2
+ * + 2, so the last one stays intact while this one is written, and one bad block loses neither.
  */
 final class MetaPage {
     final TreeRoot[] trees = new TreeRoot[TREE_COUNT];

@@ -34,13 +34,13 @@ import static io.stele.storage.page.PageDescriptor.TYPE_LEAF;
 import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** One page at {@code p} in buffer {@code b}: a flyweight without an object. Knows slots and heap, not trees. */
+/** One page at {@code p} in buffer {@code b}: static accessors for its slots and heap. */
 final class Page {
     private Page() {}
 
     /**
-     * Every byte is stored, for the checksum covers every byte: what a failed force has left in the memory of the file
-     * differs from the disk and would never be written.
+     * Initializes every byte, because the checksum covers them all. Bytes left in the page cache by a failed sync may
+     * differ from the disk and would otherwise never be written.
      */
     static void init(UnsafeBuffer b, int p, int treeId, int level, long epoch, int block, int blockCount, int bytes) {
         b.setMemory(p + PAGE_HEADER_BYTES, bytes - PAGE_HEADER_BYTES, (byte) 0);
@@ -103,7 +103,7 @@ final class Page {
         return level == 0 ? LEAF_SLOT_BYTES : BRANCH_SLOT_BYTES;
     }
 
-    /** A branch's slot 0 has no key that counts. */
+    /** The first slot whose key is compared: the key of a branch's slot 0 is ignored. */
     static int firstKeyed(int level) {
         return level == 0 ? 0 : 1;
     }
@@ -161,7 +161,7 @@ final class Page {
         return b.getLong(slot(p, BRANCH_SLOT_BYTES, index) + SLOT_WEIGHT);
     }
 
-    /** Names a child that is not sealed yet. */
+    /** Points a slot at a child that is not sealed yet. */
     static void child(UnsafeBuffer b, int p, int index, int block) {
         int slot = slot(p, BRANCH_SLOT_BYTES, index);
         b.putInt(slot + SLOT_CHILD, block);
@@ -198,8 +198,8 @@ final class Page {
     }
 
     /**
-     * {@link #search} among keys that are taken to share their first {@code prefix} bytes with the key. What it finds
-     * if they do not is no key's place; to look at their prefix would cost a cache line.
+     * {@link #search} among keys that are assumed to share their first {@code prefix} bytes with the key. If they do
+     * not, the result is meaningless; checking the prefix would cost a cache miss.
      *
      * @param ahead prefetches for each entry that may be the key's; may be null
      */
@@ -277,7 +277,7 @@ final class Page {
         b.putInt(slot + SLOT_WORD, (b.getInt(slot + SLOT_WORD) & OFFSET_MASK) | flags);
     }
 
-    /** Removes a slot; its heap bytes die unless they are the newest. */
+    /** Removes a slot. Its heap bytes become dead space unless they are at the start of the heap. */
     static void remove(UnsafeBuffer b, int p, int index) {
         int stride = stride(level(b, p));
         int count = count(b, p);
@@ -328,7 +328,7 @@ final class Page {
         assert gap(b, p, stride) >= 0 : "page overflow";
     }
 
-    /** Rewrites the heap without its dead bytes, by way of {@code scratch}, and sharpens prefix and heads. */
+    /** Rewrites the heap without its dead bytes, using {@code scratch}, and recomputes prefix and heads. */
     static void compact(UnsafeBuffer b, int p, int bytes, UnsafeBuffer scratch) {
         int stride = stride(level(b, p));
         int heap = b.getInt(p + PAGE_HEAP_OFFSET);
@@ -348,14 +348,14 @@ final class Page {
         refit(b, p);
     }
 
-    /** Compacts if the gap is too small for so many bytes; they must be free. */
+    /** Compacts if the gap is too small for {@code need} bytes, which must be free. */
     static void makeGap(UnsafeBuffer b, int p, int need, int bytes, UnsafeBuffer scratch) {
         if (gap(b, p, stride(level(b, p))) < need) {
             compact(b, p, bytes, scratch);
         }
     }
 
-    /** Makes prefix and heads those of the keys that are there. */
+    /** Recomputes the common prefix and the heads from the page's keys. */
     static void refit(UnsafeBuffer b, int p) {
         int level = level(b, p);
         int stride = stride(level);

@@ -47,7 +47,7 @@ public final class PageCheck {
         extents = new ExtentCheck(pages.blockBytes(), pages.regionBytes() / pages.blockBytes(), this::problem);
     }
 
-    /** What a check found. */
+    /** The result of a check. */
     public record Report(List<String> problems, long pages, long runs, long entries) {
         public boolean isClean() {
             return problems.isEmpty();

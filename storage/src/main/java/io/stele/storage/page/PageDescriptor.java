@@ -119,7 +119,7 @@ final class PageDescriptor {
     static final int EXTENT_SUMMARY = 21;
     static final int UNITS_PER_BLOCK = 16;
 
-    /** Beyond this depth something is wrong: even pages of two children hold 2^31 entries in fewer levels. */
+    /** A deeper tree is corrupt: even pages of two children hold 2^31 entries in fewer levels. */
     static final int HEIGHT_MAX = 32;
 
     private PageDescriptor() {}

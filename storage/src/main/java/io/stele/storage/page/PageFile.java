@@ -14,20 +14,20 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The mapped file. Growing and cutting may be done by the checkpoint thread beside the node thread. The slow part of
- * both is done under a lock that the node thread takes only when it has run out of blocks; this object's monitor
- * guards the tables and is never held for long.
+ * The mapped file. The checkpoint thread may grow and truncate it concurrently with the node thread. The slow part of
+ * both is done under a lock that the node thread takes only when it has run out of blocks; this object's monitor guards
+ * the tables and is never held for long.
  *
- * <p>Cutting has two steps, because the new root must be durable before the file becomes shorter: the node thread
- * retires steps, the checkpoint thread cuts them. Steps wanted back in between are simply adopted again.
+ * <p>Truncation has two phases, because the new root must be durable before the file becomes shorter: the node thread
+ * retires steps, the checkpoint thread truncates them. Steps that are needed in between are adopted again.
  *
  * <pre>
  *   regions  |       0       |       1       |       2       |     mapped as a whole; what fits into one lies in one
  *   steps    | | | | | | | | | | | | | | | | | | | | |             the file ends with any of these
  * </pre>
  *
- * A region whose end has been cut stays mapped, and what is cut of it is not touched; when the file grows again it is
- * there. A new region is reserved as a whole before it is mapped, and cut to measure by the next checkpoint.
+ * <p>A partly truncated region stays mapped, and its truncated part is not accessed until the file grows again. A new
+ * region is reserved in full before it is mapped, and the next checkpoint truncates the excess.
  *
  * <p>A value that is longer than a region is read through a window: a second mapping that begins with the value's first
  * region. So it is contiguous in memory like any other, and is never copied to be read.
@@ -46,7 +46,7 @@ final class PageFile implements AutoCloseable {
     private final MetaPage meta;
     private MappedRegion[] regions = new MappedRegion[0];
     private UnsafeBuffer[] buffers = new UnsafeBuffer[0];
-    /** By their first region, the longest last. A shorter one stays, because a reader may still be using it. */
+    /** Windows by first region, the longest last. A shorter one stays, because a reader may still be using it. */
     private final TreeMap<Integer, ArrayDeque<MappedRegion>> windows = new TreeMap<>();
 
     /** Steps that may be adopted, and those of them that are in use. */
@@ -75,7 +75,7 @@ final class PageFile implements AutoCloseable {
         }
     }
 
-    /** Creates an empty store's file; it gets its name only when it is whole. */
+    /** Creates the file of an empty store, under a temporary name until it is complete. */
     static void create(FileStore files, PageStoreContext context) {
         String draft = context.fileName() + DRAFT_SUFFIX;
         if (files.exists(draft)) {
@@ -93,7 +93,7 @@ final class PageFile implements AutoCloseable {
         files.rename(draft, context.fileName());
     }
 
-    /** Opens a file; one that is only looked at is left as it is. */
+    /** Opens a file. Without {@code toWrite} the file is not modified. */
     static PageFile open(FileStore files, String name, boolean toWrite) {
         StoredFile file = files.open(name);
         try {
@@ -118,15 +118,15 @@ final class PageFile implements AutoCloseable {
     }
 
     /**
-     * The root may be in the page cache only: a process that dies between writing and forcing it leaves it there, and a
-     * force that failed leaves it there looking clean. From now on the pages of the root before it are free and the log
-     * up to it is not needed, so it is written and forced again. What it points to was forced before it was first
-     * written. What is behind the end that it knows is needed by nobody then, and may be a hole that a crash has left.
+     * Rewrites and syncs the root, which may exist only in the page cache: after a crash between write and sync, or
+     * after a failed sync that left it marked clean. It must be durable before the previous root's pages are reused and
+     * the WAL is released. The pages it refers to were synced before it was first written. Space beyond the root's
+     * recorded end is truncated, since it is unused and may be a hole left by a crash.
      */
     private static void settle(StoredFile file, MetaPage meta) {
         meta.write(file);
         try (MappedRegion roots = file.map(0, PageDescriptor.META_AREA_BYTES)) {
-            roots.sync(0, PageDescriptor.META_AREA_BYTES); // not the whole file: a killed process may have left much
+            roots.sync(0, PageDescriptor.META_AREA_BYTES); // a full sync could be slow after a crash
         }
         long end = meta.fileBlocks * (long) meta.blockBytes;
         if (file.length() > end) {
@@ -134,7 +134,7 @@ final class PageFile implements AutoCloseable {
         }
     }
 
-    /** By what a file grows and shrinks: groups of 64 blocks. */
+    /** The unit by which the file grows and shrinks, a multiple of 64 blocks. */
     static int stepBytes(int regionBytes, int blockBytes) {
         return Math.max(regionBytes / STEPS_PER_REGION_MAX, Long.SIZE * blockBytes);
     }
@@ -181,7 +181,9 @@ final class PageFile implements AutoCloseable {
         return Arrays.copyOf(buffers, regionsOf(retiredFrom));
     }
 
-    /** A mapping of at least so many bytes from the start of a region on, all of which are in use. Any thread. */
+    /**
+     * A mapping of at least {@code length} bytes from the start of a region on, all of which are in use. Any thread.
+     */
     synchronized DirectBuffer window(int region, int length) {
         ArrayDeque<MappedRegion> mapped = windows.computeIfAbsent(region, first -> new ArrayDeque<>());
         if (mapped.isEmpty() || mapped.getLast().length() < length) {
@@ -197,7 +199,7 @@ final class PageFile implements AutoCloseable {
     }
 
     /**
-     * Makes at least so many steps available; a checkpoint must sync them before its root covers them. May be slow.
+     * Makes at least this many steps available; a checkpoint must sync them before its root covers them. May be slow.
      * Returns the bytes of zeros that it wrote.
      */
     long growTo(int steps) {
@@ -215,7 +217,7 @@ final class PageFile implements AutoCloseable {
                 }
                 try {
                     mapTo(newSteps);
-                } catch (StorageException e) { // the system has a limit of mappings: the next start must not meet it
+                } catch (StorageException e) { // undo the growth, or the next start hits the mapping limit too
                     if (length < newLength) {
                         file.truncate(length);
                     }
@@ -246,9 +248,9 @@ final class PageFile implements AutoCloseable {
     }
 
     /**
-     * Cuts off one of the retired steps; whether more are left. A piece at a time, with rests that are the caller's: as
-     * long as a file is being cut, whoever stores to one of its pages for the first time must wait, and a file system
-     * that tells the disk what it frees takes milliseconds for some megabytes.
+     * Truncates one retired step; returns whether more remain. The caller pauses between calls, because a truncation
+     * blocks the first store to any page of the file, and takes milliseconds for a few megabytes on a file system that
+     * discards freed blocks.
      */
     boolean cutRetired() {
         synchronized (lengthLock) {

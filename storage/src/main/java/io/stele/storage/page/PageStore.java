@@ -16,17 +16,17 @@ import org.agrona.collections.IntIntConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Ordered trees in one mapped file, copy on write. One thread, the node's, mutates; pages of the current epoch in
- * place, older ones by copying, so that no frozen state - the durable root, a checkpoint under way, a pinned view - is
- * ever written to. What follows the last completed checkpoint is lost by a crash: the log above brings it back.
+ * Ordered trees in one mapped file, copy on write. Only the node thread mutates: pages of the current epoch in place,
+ * older ones by copying, so that no frozen state - the durable root, a checkpoint under way, a pinned view - is ever
+ * written to. A crash loses the changes since the last completed checkpoint; WAL replay restores them.
  *
  * <p>Long values of one tree may lie in extents ({@link BTree#useExtents}): written once, never changed, and freed
  * without a copy.
  *
  * <p>Space: a put that needs more than there is grows the file, normally ahead of need by {@link #doBackgroundWork()}
  * on the checkpoint thread. On a full disk a single put or remove fails with
- * {@link io.stele.storage.file.StorageException.Kind#NO_SPACE} before anything has changed; a caller that must do
- * several as one asks {@link #ensureSpace} first.
+ * {@link io.stele.storage.file.StorageException.Kind#NO_SPACE} before anything has changed; a caller that must apply
+ * several atomically calls {@link #ensureSpace} first.
  */
 public final class PageStore implements AutoCloseable {
     private static final int MAP_PIECE_BYTES_MIN = 64 * 1024;
@@ -226,7 +226,7 @@ public final class PageStore implements AutoCloseable {
         return running;
     }
 
-    /** The checkpoint's state is the durable one now; what only the one before needed is free. Node thread. */
+    /** Records the checkpoint as durable and frees the blocks that only the previous root used. Node thread. */
     public void complete(Checkpoint checkpoint) {
         if (checkpoint != running || !checkpoint.isDone()) {
             throw new IllegalStateException("not the checkpoint that was begun and run");
@@ -253,7 +253,7 @@ public final class PageStore implements AutoCloseable {
         complete(checkpoint);
     }
 
-    /** Grows the file ahead of need; any one thread but the node's, often. Returns whether it did. May block. */
+    /** Grows the file ahead of need; call it often, from one background thread. Returns whether it did. May block. */
     public boolean doBackgroundWork() {
         return space.growAhead();
     }
@@ -264,9 +264,9 @@ public final class PageStore implements AutoCloseable {
     }
 
     /**
-     * One step of giving space back, on the node thread: converts values to extents, packs sparse pages, or moves pages
-     * and values from the file's end forward. Looks at about so many pages and returns how many, 0 if there is nothing
-     * to do now. What it gains becomes free with the checkpoints that follow: see {@link #checkpointWanted()}.
+     * One step of reclaiming space, on the node thread: converts values to extents, packs sparse pages, or moves pages
+     * and values from the file's end forward. Visits about {@code pageBudget} pages and returns how many, 0 if there is
+     * nothing to do now. What it gains becomes free with the checkpoints that follow: see {@link #checkpointWanted()}.
      */
     public int reclaim(int pageBudget) {
         isReclaiming = true; // a page that is moved must go to the lowest free block
@@ -278,7 +278,7 @@ public final class PageStore implements AutoCloseable {
         }
     }
 
-    /** So many more bytes will soon be stored: the file keeps that much of its free space. Node thread. */
+    /** Keeps this much free space in the file, for data that is expected soon. Node thread. */
     public void expectGrowth(long bytes) {
         space.expectGrowth(bytes);
     }
@@ -297,9 +297,9 @@ public final class PageStore implements AutoCloseable {
     }
 
     /**
-     * Whether so many puts with so many bytes of keys and values together, or so many removals when there are none,
-     * will find room. While the disk has room for more regions the answer is yes; else only if the blocks in hand
-     * suffice whatever the operations split. False changes nothing: the answer may be yes after the next checkpoint.
+     * Whether there is space for {@code operations} puts with {@code bytes} of keys and values in total, or for that
+     * many removals if {@code bytes} is 0. True while the disk can hold more regions; otherwise only if the free blocks
+     * suffice for worst-case splits. A false result changes no data and may turn true after a checkpoint.
      */
     public boolean ensureSpace(int operations, long bytes) {
         long allBlocks = bytes / blockBytes + operations;
@@ -318,8 +318,8 @@ public final class PageStore implements AutoCloseable {
     }
 
     /**
-     * One step of making room for a long value, so that the caller can do other work in between; node thread. False
-     * when there is room, or the disk has little: the put deals with that.
+     * Grows the file by one step for a long value, so that the node thread can do other work between steps. Returns
+     * false when the value fits or the disk is nearly full, which the put then handles.
      */
     public boolean growFor(int valueLength) {
         boolean isExtent = hasExtents && valueLength <= extentLengthMax();
@@ -356,10 +356,7 @@ public final class PageStore implements AutoCloseable {
         return inFile * blockBytes + space.bytesToGrow();
     }
 
-    /**
-     * Tells that from now on what is put belongs to removals, as a record of them, so that it may take what is kept for
-     * these on a full disk; or that this is over. Node thread.
-     */
+    /** While on, puts only record removals and may use the headroom reserved for removals. Node thread. */
     public void onlyRemovals(boolean on) {
         space.onlyRemovals(on);
     }
@@ -374,7 +371,7 @@ public final class PageStore implements AutoCloseable {
         return freed.released() * blockBytes + values.releasedBytes();
     }
 
-    /** Bytes that were cut off the file since the store was opened. */
+    /** Bytes that were truncated from the file since the store was opened. */
     public long spaceCut() {
         return cutBytes;
     }
@@ -524,7 +521,7 @@ public final class PageStore implements AutoCloseable {
         return map.find(count) >= 0;
     }
 
-    /** Makes sure that so many allocations of at most {@code count} blocks cannot fail, or fails. */
+    /** Guarantees that {@code runs} allocations of at most {@code count} blocks will succeed, or throws. */
     void reserve(int runs, int count) {
         if (!canReserve(runs, count)) {
             grow();
@@ -532,7 +529,7 @@ public final class PageStore implements AutoCloseable {
         }
     }
 
-    /** Whether so many allocations of at most {@code count} blocks would succeed without growing the file. */
+    /** Whether {@code runs} allocations of at most {@code count} blocks would succeed without growing the file. */
     boolean canReserve(int runs, int count) {
         if (count <= Long.SIZE && (long) map.freeWordCount() * (Long.SIZE / count) >= runs) {
             return true;
@@ -610,7 +607,7 @@ public final class PageStore implements AutoCloseable {
         values.releaseFreed(frozen, count);
     }
 
-    /** Takes steps that another thread has added, or adds one here and now. */
+    /** Adopts the steps that another thread has added, or grows the file by one step itself. */
     private void grow() {
         int steps = map.capacity() / stepBlocks;
         if (file.stepCount() <= steps) {
@@ -642,7 +639,7 @@ public final class PageStore implements AutoCloseable {
         map.capacity(blocks);
     }
 
-    /** Gives up the free end of the file, or asks for more of it. */
+    /** Retires the free end of the file, or requests growth. */
     private void fitFile() {
         int steps = space.stepsToKeep();
         if (steps < map.capacity() / stepBlocks) {
@@ -661,7 +658,7 @@ public final class PageStore implements AutoCloseable {
             int length;
             for (int from = 0;
                     from < mapBytes(meta);
-                    from += length) { // a piece that finds no place lets the file grow
+                    from += length) { // allocating a piece may grow the file
                 length = Math.min(pieceBytes, mapBytes(meta) - from);
                 meta.mapLengths[meta.mapPieceCount] = length;
                 meta.mapBlocks[meta.mapPieceCount] = allocate(blocksFor(length));
@@ -675,7 +672,7 @@ public final class PageStore implements AutoCloseable {
         }
     }
 
-    /** Length of the free map, by all that another thread has added to the file meanwhile, and a region more. */
+    /** Length of the free map, allowing for concurrent growth by another thread plus one region. */
     private int mapBytes(MetaPage meta) {
         int blocks = Math.max(map.capacity(), file.stepCount() * stepBlocks) + regionBlocks;
         return meta.regionCount * Long.BYTES + blocks / Byte.SIZE;
@@ -701,8 +698,8 @@ public final class PageStore implements AutoCloseable {
     }
 
     /**
-     * Words of 64 blocks that so many operations may need at most, splits of every level included. Two bounds hold:
-     * each may have all of the bytes in its key, and all of them together have no more.
+     * The most groups of 64 blocks that the operations can need, with splits at every level. Two bounds apply: each
+     * operation's key has at most {@code bytes}, and so have all keys together.
      */
     private long wordsForPages(int operations, long bytes) {
         int keyBytes = (int) Math.min(bytes, keyLengthMax);

@@ -3,7 +3,7 @@ package io.stele.storage.page;
 import io.stele.storage.file.DiskWrites;
 import java.util.Arrays;
 
-/** Options of a {@link PageStore}: geometry of the file and of its trees. Small values make the simulator find more. */
+/** Options of a {@link PageStore}: geometry of the file and of its trees. Small values help the simulator find bugs. */
 public final class PageStoreContext {
     /**
      * Keys longer than this are refused; a store of small blocks or regions refuses shorter ones, see

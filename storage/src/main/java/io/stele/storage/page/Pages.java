@@ -17,7 +17,7 @@ import org.agrona.collections.IntArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * From block to bytes, for one reader: the node thread's, or a view's own that may live on another thread.
+ * Resolves block numbers to verified bytes for one reader: the node thread, or a view on any thread.
  *
  * <p>A page that was on the disk when the store was opened is checked against the checksum in its parent on first
  * touch. The file can change after that, so every use is verified against the {@link ChecksumTable} too: the bytes that
@@ -81,7 +81,7 @@ final class Pages {
         return view;
     }
 
-    /** The regions, of which only so many blocks are there: to touch others of the last region is a fault. */
+    /** Sets the region buffers and the number of blocks in the file. Accessing a block beyond it would fault. */
     void buffers(UnsafeBuffer[] newBuffers, int newBlockCount) {
         buffers = newBuffers.clone();
         blockCount = newBlockCount;
@@ -339,7 +339,7 @@ final class Pages {
         }
     }
 
-    /** Length of a page by its own word, which is checked for sense but not by checksum. */
+    /** The length in a page's header, checked for plausibility but not by checksum. */
     int pageBytes(int block) {
         int count = Page.blockCount(buffer(block), offset(block));
         if (count <= 0 || !isWithin(block, count)) {
@@ -348,7 +348,7 @@ final class Pages {
         return count * blockBytes;
     }
 
-    /** Whether so many blocks lie in the file and in one region. */
+    /** Whether the blocks lie in the file and in one region. */
     private boolean isWithin(int block, int count) {
         return block <= blockCount - count && (block & regionMask) <= regionMask + 1 - count;
     }

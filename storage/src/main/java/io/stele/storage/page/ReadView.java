@@ -4,8 +4,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A pinned state: stays as it is, byte for byte, until closed, whatever the store does. Pin and close on the node
- * thread; between them one other thread at a time may read. Space freed meanwhile is not reused: close it soon.
+ * A pinned state of the store, which stays unchanged until it is closed. Pin and close on the node thread; between them
+ * one other thread at a time may read. Space freed meanwhile is not reused: close it soon.
  */
 public final class ReadView implements AutoCloseable {
     final long epoch;
@@ -55,7 +55,7 @@ public final class ReadView implements AutoCloseable {
         return trees[treeId].weight;
     }
 
-    /** The caller's state as it was. */
+    /** The caller's metadata at the time of the pin. */
     public DirectBuffer stamp() {
         return stamp;
     }

@@ -8,9 +8,9 @@ import static io.stele.storage.page.PageDescriptor.TREE_COUNT;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Gives space back in small steps between the node's other work. A pass goes through all trees in key order, packing
+ * Reclaims space in small steps between the node's other work. A pass goes through all trees in key order, packing
  * sparse leaves ({@link LeafPacker}) and moving what lies beyond where the file could end ({@link Relocator}).
- * Checkpoints then free what was left behind and cut the file.
+ * Checkpoints then free the old blocks and truncate the file.
  *
  * <p>A pass starts when much has been removed since the last one, or when the file could lose enough. Each group of
  * leaves is finished within a step, so the trees are consistent between steps.
@@ -49,12 +49,12 @@ final class Reclaimer {
         removedBytes += bytes;
     }
 
-    /** Bytes removed that no pass has looked after: survives a restart. */
+    /** Bytes removed since the last packing pass. Persisted with the root. */
     long removedBytes() {
         return removedBytes;
     }
 
-    /** Works through about so many pages; the pages looked at, 0 when there is nothing to do now. */
+    /** Visits about {@code pageBudget} pages and returns how many; 0 when there is nothing to do now. */
     int step(int pageBudget) {
         int done = 0;
         while (done < pageBudget && (isRunning || begin())) {
@@ -69,7 +69,7 @@ final class Reclaimer {
                 pages.finishRewrites();
             }
             if (pagesSeen == 0) {
-                break; // no free block to work with: after the next checkpoint
+                break; // no free blocks: retry after the next checkpoint
             }
             done += pagesSeen;
         }
@@ -132,7 +132,7 @@ final class Reclaimer {
         return seen;
     }
 
-    /** Moves the pass behind the group; false if nothing follows. */
+    /** Advances the pass past the group; false if nothing follows. */
     private boolean advance(TreePath path, int count) {
         for (int depth = path.leaf() - 1; depth >= 0; depth--) {
             int next = path.indexes[depth] + (depth == path.leaf() - 1 ? count : 1);

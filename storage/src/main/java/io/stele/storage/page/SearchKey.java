@@ -31,7 +31,7 @@ final class SearchKey {
         length = keyLength;
     }
 
-    /** Four bytes from {@code position} on, zero padded, in an order that a signed compare understands. */
+    /** Four bytes from {@code position} on, zero padded, biased so that a signed comparison gives key order. */
     int head(int position) {
         return bytes.getInt(position, ByteOrder.BIG_ENDIAN) ^ Integer.MIN_VALUE;
     }

@@ -2,7 +2,7 @@ package io.stele.storage.page;
 
 import org.agrona.DirectBuffer;
 
-/** A window onto bytes of the page store, not a copy: valid until the next mutation of the store. */
+/** A view of bytes of the page store, not a copy: valid until the next mutation of the store. */
 public final class Slice {
     private DirectBuffer buffer;
     private int offset;

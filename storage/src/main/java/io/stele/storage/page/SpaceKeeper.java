@@ -5,14 +5,14 @@ import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 
 /**
- * How long the file is, and who may have its last blocks.
+ * Decides the length of the page file and reserves its last free blocks.
  *
- * <p>It grows before it must: when allocation comes near the end, and at each checkpoint by as much as was taken while
- * the one before ran, when nothing can be freed. It is not cut below the growth that is expected. A store at rest wants
- * nothing, and its file ends with the step in use.
+ * <p>The file grows ahead of need: when allocation nears its end, and at each checkpoint by the amount allocated while
+ * the previous one ran, since nothing can be freed during that time. It is not truncated below the expected growth. An
+ * idle store's file ends with the last step in use.
  *
- * <p>On a full disk puts are refused while there are blocks for removals left, removals while there are blocks for a
- * checkpoint's free map left: whoever makes room can always go on.
+ * <p>On a full disk, puts are rejected while blocks remain for removals, and removals are rejected while blocks remain
+ * for a checkpoint's free map. Operations that free space can therefore always make progress.
  */
 final class SpaceKeeper {
     private static final long DISK_FREE_REGIONS = 4;
@@ -29,7 +29,7 @@ final class SpaceKeeper {
     private long expectedGrowth;
     private int usedAtBegin;
     private int takenInRun;
-    /** Steps that are kept ready while the store grows: what it took between two checkpoints. */
+    /** Steps kept ready while the store grows: as many as it used between the last two checkpoints. */
     private int lead = 1;
 
     private boolean nearEnd;
@@ -52,7 +52,7 @@ final class SpaceKeeper {
     }
 
     void expectGrowth(long bytes) {
-        expectedGrowth = Math.min(bytes, file.length()); // more could not keep a longer file
+        expectedGrowth = Math.min(bytes, file.length()); // the estimate only prevents truncation
     }
 
     /** Called for each allocation. */
@@ -67,8 +67,8 @@ final class SpaceKeeper {
     }
 
     /**
-     * Steps that the file should have now: those in use, and room for what is likely to come, with what puts leave
-     * alone. Else the next put had to wait until the file has grown, after each checkpoint of a quiet store.
+     * The number of steps that the file should have: those in use, expected growth and the put headroom. Without the
+     * headroom, the first put after each checkpoint of an idle store would wait for the file to grow.
      */
     int stepsToKeep() {
         int used = (map.usedEnd() + stepBlocks - 1) / stepBlocks;
@@ -79,7 +79,7 @@ final class SpaceKeeper {
         return Math.max(Math.max(likely, uncut), nearEnd ? used + lead : used);
     }
 
-    /** A checkpoint begins, with so many steps kept or to come. */
+    /** Called when a checkpoint begins, with the number of steps that the file should have. */
     void noteBegin(int steps) {
         stepsWanted = steps;
         nearEnd = false;
@@ -98,7 +98,7 @@ final class SpaceKeeper {
         return stepsWanted > file.stepCount();
     }
 
-    /** One step at a time; any thread. A disk too full to grow ahead of need is no failure yet. */
+    /** Grows the file by one step; any thread. A full disk is not an error, since the space is not needed yet. */
     boolean growAhead() {
         int steps = file.stepCount();
         if (stepsWanted <= steps) {
@@ -126,7 +126,7 @@ final class SpaceKeeper {
         return removeHeadroom() + (onlyRemovals ? 0 : Math.min(map.capacity() / 32, 64 * Long.SIZE));
     }
 
-    /** Puts come from removals only, and may have what is kept for these. */
+    /** While on, puts only record removals and may use the headroom reserved for removals. */
     void onlyRemovals(boolean on) {
         onlyRemovals = on;
     }
@@ -142,7 +142,9 @@ final class SpaceKeeper {
         return 4 * (freeMapBlocks + values.regionCount() * values.mapBlocks());
     }
 
-    /** Whether the blocks in hand surely suffice. {@code words}: groups of 64 blocks that pages may take at most. */
+    /**
+     * Whether the free blocks are certain to suffice. {@code words}: groups of 64 blocks that pages may take at most.
+     */
     boolean hasRoom(long words, int runBlocks, int headroom) {
         return map.freeWordCount() >= words
                 && map.freeCount() >= words * Long.SIZE + headroom
@@ -156,7 +158,7 @@ final class SpaceKeeper {
         return files.freeBytes() / regionBytes * regionBytes;
     }
 
-    /** Whether the disk has room to grow by so much when it comes to it, and to spare. */
+    /** Whether the disk has space for {@code words} more groups of 64 blocks, plus a margin. */
     boolean canGrow(long words) {
         long regionBytes = (long) regionBlocks * blockBytes;
         return files.freeBytes() > words * Long.SIZE * blockBytes + DISK_FREE_REGIONS * regionBytes;

@@ -10,7 +10,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * the branches. A path of a frozen state may rest on a page for long, so it reads verified private copies instead.
  */
 final class TreePath {
-    /** A scan of a cold tree stays at least so many leaves behind what it has asked the disk for. */
+    /** A scan of a cold tree prefetches at least this many leaves ahead. */
     private static final int READ_AHEAD_LEAVES = 16;
 
     final int[] blocks = new int[PageDescriptor.HEIGHT_MAX];
@@ -153,7 +153,7 @@ final class TreePath {
         isAppending = false;
     }
 
-    /** Goes down the branches and starts reading the key's leaf. The way is not verified: it only yields a hint. */
+    /** Goes down the branches and starts reading the key's leaf. The path is not verified: it only yields a hint. */
     void prefetchLeaf(SearchKey key) {
         try {
             for (int depth = 0; depth < leaf(); depth++) {

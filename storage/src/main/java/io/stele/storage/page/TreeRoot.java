@@ -1,6 +1,6 @@
 package io.stele.storage.page;
 
-/** Where a tree starts and what it holds. Mutable: the current state's, or a frozen copy. */
+/** A tree's root page and counts, for the current state or as a frozen copy. */
 final class TreeRoot {
     final int treeId;
     int block;
@@ -25,7 +25,7 @@ final class TreeRoot {
         return copy;
     }
 
-    /** Names a root page that is not sealed yet. */
+    /** Points at a root page that is not sealed yet. */
     void page(int newBlock) {
         block = newBlock;
         crc = 0;

@@ -31,7 +31,7 @@ final class TreeShrinker {
         trimsLeaves = true;
     }
 
-    /** Puts right what a removal from the (writable) page at {@code depth} left behind; invalidates the path. */
+    /** Rebalances after a removal from the writable page at {@code depth}; invalidates the path. */
     void shrink(int depth) {
         int d = depth;
         while (true) {
@@ -164,7 +164,7 @@ final class TreeShrinker {
         return isComfortable(longer, level, used, longest) ? longer : 0;
     }
 
-    /** Where more is used, the page would soon be split again. */
+    /** Whether a merged page would have enough free space not to be split again soon. */
     private static boolean isComfortable(int bytes, int level, int used, int longestEntry) {
         return used <= (bytes - PAGE_HEADER_BYTES) * 4 / 5 && longestEntry <= TreeWriter.entryBytesMax(level, bytes);
     }
@@ -193,7 +193,7 @@ final class TreeShrinker {
         Page.compact(b, p, pages.pageBytes(left), store.scratch());
         int from = 0;
         if (level > 0) {
-            // The first child's own key never counted: what parts the two pages is the parent's key.
+            // The first child's own key is ignored: the parent's key separates the two pages.
             int index = Page.count(b, p);
             Page.insert(b, p, index, parent, separator + ENTRY_KEY, Page.keyLength(parent, separator), 0);
             b.putBytes(

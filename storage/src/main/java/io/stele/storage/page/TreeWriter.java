@@ -22,12 +22,12 @@ final class TreeWriter {
     /** Entries of any length that a branch has room for. */
     static final int BRANCH_ENTRIES_MIN = 8;
 
-    /** After so many ascending insertions a page is split where the run stands, leaving full pages behind. */
+    /** After this many ascending insertions a page is split at the insertion point, leaving full pages behind. */
     private static final int RUN_MIN = 6;
 
     private static final int LEAF_ENTRIES_MIN = 2;
 
-    /** After so many changes of one leaf in a row, a batch expects more of them. */
+    /** After this many changes of one leaf in a row, a batch expects more of them. */
     private static final int REPEATS_MIN = 4;
 
     private final PageStore store;
@@ -59,17 +59,17 @@ final class TreeWriter {
         return ENTRY_KEY + keyLength + valueLength + LEAF_SLOT_BYTES;
     }
 
-    /** Longest entry, slot included, that a page of so many bytes may hold. */
+    /** Longest entry, slot included, that a page of this length may hold. */
     static int entryBytesMax(int level, int pageBytes) {
         return (pageBytes - PAGE_HEADER_BYTES) / entriesMin(level);
     }
 
-    /** Longest key that branches of at most so many bytes may hold. */
+    /** Longest key that branches of at most this length may hold. */
     static int keyLengthMax(int branchBytes) {
         return entryBytesMax(1, branchBytes) - ENTRY_KEY - BRANCH_SLOT_BYTES;
     }
 
-    /** Length of a page of that level that may hold an entry of so many bytes. */
+    /** Length of a page of that level that may hold an entry of this length. */
     static int bytesFor(int level, int entryBytes, int pageBytes) {
         int least = entriesMin(level) * entryBytes + PAGE_HEADER_BYTES;
         return (least + pageBytes - 1) / pageBytes * pageBytes;
@@ -111,7 +111,7 @@ final class TreeWriter {
         }
     }
 
-    /** Copies the page at {@code depth} unless it was born in this epoch; its parent must be writable. */
+    /** Copies the page at {@code depth} unless it was allocated in this epoch; its parent must be writable. */
     void makeWritable(int depth) {
         path.visit(depth);
         if (Page.epoch(path.buffers[depth], path.offsets[depth]) != store.epoch()) {
@@ -208,7 +208,7 @@ final class TreeWriter {
         guard.updateHeaderAndSlots(index, count);
     }
 
-    /** Fails now, if at all, for want of space: afterwards one entry can be inserted whatever splits it causes. */
+    /** Reserves space for one insertion and any splits that it causes. Throws on a full disk, before any change. */
     void reserveRoom(int keyLength, int valueLength) {
         int entryBytes = entryBytes(keyLength, valueLength);
         int leaf = path.leaf();
@@ -383,13 +383,13 @@ final class TreeWriter {
             int at = index - cut;
             fill(rb, rp, level, at, Page.insert(rb, rp, at, key, keyOffset, keyLength, valueLength), word, weight);
             if (at == 0 && level > 0) {
-                Page.refit(rb, rp); // what was slot 0 has a key that counts now
+                Page.refit(rb, rp); // the key of the former slot 0 is compared from now on
             }
         }
         link(depth, right);
     }
 
-    /** Hangs the new right neighbour of the page at {@code depth} into the parent. */
+    /** Links the new right neighbour of the page at {@code depth} into the parent. */
     private void link(int depth, int right) {
         int level = path.level(depth);
         int stride = Page.stride(level);
@@ -435,7 +435,7 @@ final class TreeWriter {
         return bytes <= pageBytes;
     }
 
-    /** How many entries, the new one counted where it belongs, the left page keeps. */
+    /** How many entries, including the new one, stay in the left page. */
     private int leftCount(int depth, int index, int need) {
         UnsafeBuffer b = path.buffers[depth];
         int p = path.offsets[depth];
@@ -457,7 +457,7 @@ final class TreeWriter {
             int old = i <= index ? i : i - 1;
             bytes += i == index ? need : Page.entryBytes(b, Page.entry(b, p, stride, old)) + stride;
             if (bytes >= total / 2) {
-                // Where the entry in the middle is one too many on the left, there is room for it on the right.
+                // If the middle entry overflows the left page, it fits into the right one.
                 int left = bytes > bytesOf(depth) - PAGE_HEADER_BYTES ? i : i + 1;
                 return Math.max(1, Math.min(left, count));
             }

@@ -41,7 +41,10 @@ final class ValueConverter {
         resumeKey.set(resumeKey.bytes(), 0, 0);
     }
 
-    /** Works through about so many pages' worth of entries. Returns how many; 0 when there is nothing to do now. */
+    /**
+     * Works through about {@code pageBudget} pages' worth of entries. Returns how many; 0 when there is nothing to do
+     * now.
+     */
     int step(int pageBudget) {
         if (!isNeeded
                 || tree == null

@@ -170,7 +170,7 @@ final class ValueSpace {
         }
     }
 
-    /** Has the next checkpoint save the value maps again that lie at or beyond this block, if there is room below. */
+    /** Makes the next checkpoint move the value maps at or beyond this block, if there is space below it. */
     void moveMapsBelow(int boundary) {
         int lowest = map.find(mapBlocks());
         for (ValueRegion region : regions) {

@@ -84,7 +84,7 @@ final class ValueWriter {
         return isBuffered;
     }
 
-    /** Forgets what waits to be written into this range, where nothing is needed any more. */
+    /** Discards buffered bytes destined for this range, which has been freed. */
     void discard(long position, int length) {
         if (base >= position && base < position + length) {
             begin = end;
