@@ -24,7 +24,7 @@ class StorageArchitectureTest {
     }
 
     @Test
-    void shouldReachTheDiskThroughThePortOnly() {
+    void shouldAccessTheDiskOnlyThroughTheFileStore() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("io.stele.storage.file")
@@ -36,7 +36,7 @@ class StorageArchitectureTest {
     }
 
     @Test
-    void shouldTakeTimeAndChanceFromOutside() {
+    void shouldUseNoClockOrUnseededRandomness() {
         noClasses()
                 .should()
                 .dependOnClassesThat()

@@ -32,7 +32,7 @@ class DiskFileStoreTest extends FileStoreContract {
     }
 
     @Test
-    void shouldKeepOthersOut() throws IOException {
+    void shouldCreatePrivateFiles() throws IOException {
         try (StoredFile file = DiskFileStore.open(parent.resolve("private")).create("a", 1)) {
             assertEquals("a", file.name());
         }
@@ -65,12 +65,12 @@ class DiskFileStoreTest extends FileStoreContract {
         assertEquals(70, process.exitValue(), output);
     }
 
-    /** As where the storage behind it hiccups: an empty file in its place would be the end of what it holds. */
+    /** A transient storage error must not look like a missing file, or an empty file would replace the data. */
     @Test
-    void shouldNotTakeAFileThatCannotBeLookedAtForAbsent() throws IOException {
+    void shouldNotMistakeAnInaccessibleFileForAMissingOne() throws IOException {
         try (FileStore files = DiskFileStore.open(parent.resolve("odd"))) {
             Path pages = parent.resolve("odd/pages");
-            Files.createSymbolicLink(pages, Path.of("pages")); // leads round and round
+            Files.createSymbolicLink(pages, Path.of("pages")); // a symlink loop
             assertThrows(StorageException.class, () -> files.exists("pages"));
             assertThrows(StorageException.class, files::list);
             Files.delete(pages);
@@ -78,9 +78,9 @@ class DiskFileStoreTest extends FileStoreContract {
         }
     }
 
-    /** The memory of a process is a file whose first bytes nobody can read: an error like that of a worn disk. */
+    /** The first bytes of {@code /proc/self/mem} are unreadable, with the same error as a bad sector. */
     @Test
-    void shouldSayWhatCannotBeRead() throws IOException {
+    void shouldReportUnreadableRanges() throws IOException {
         Path memory = Path.of("/proc/self/mem");
         assumeTrue(Files.isReadable(memory));
         try (FileChannel channel = FileChannel.open(memory)) {
@@ -117,12 +117,12 @@ class DiskFileStoreTest extends FileStoreContract {
     }
 
     /**
-     * What the file system lies on is full for a moment, and the kernel's own write of a changed page fails: the force
-     * that is to make the page durable must say so, whatever is forced before. Needs root; the mounts are seen by the
-     * second process only, and go with it.
+     * The device under the file system is briefly full, so the kernel's write-back of a dirty page fails. The fsync for
+     * that page must report the error, whatever was synced before. Needs root; the mounts are private to the second
+     * process and end with it.
      */
     @Test
-    void shouldLeaveAFailureToTheForceThatItConcernsWhileAFileGrows() throws Exception {
+    void shouldNotLoseAWriteBackErrorWhileAFileGrows() throws Exception {
         Path pool = Files.createDirectory(parent.resolve("pool"));
         String mounts =
                 "mount -t tmpfs -o size=24m pool $0 && truncate -s 20m $0/disk && mkfs.ext4 -qO ^has_journal $0/disk"
@@ -202,7 +202,7 @@ class DiskFileStoreTest extends FileStoreContract {
     }
 
     @Test
-    void shouldSayWhenTheDiskIsFull() {
+    void shouldReportAFullDisk() {
         StorageException full = DiskFileStore.failure("cannot extend a", new IOException("No space left on device"));
         assertEquals(StorageException.Kind.NO_SPACE, full.kind());
         assertEquals("cannot extend a: No space left on device", full.getMessage());

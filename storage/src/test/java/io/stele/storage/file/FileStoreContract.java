@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What every side of the disk port does. */
+/** The tests that every file store implementation must pass. */
 public abstract class FileStoreContract {
     private FileStore store;
 
@@ -58,7 +58,7 @@ public abstract class FileStoreContract {
     }
 
     @Test
-    void shouldRefuseToOpenWhatIsNotThere() {
+    void shouldRefuseToOpenAMissingFile() {
         StorageException failure = assertThrows(StorageException.class, () -> store.open("a"));
         assertEquals(StorageException.Kind.IO, failure.kind());
         assertTrue(failure.getMessage().contains("no such file"), failure.getMessage());
@@ -163,7 +163,7 @@ public abstract class FileStoreContract {
     }
 
     @Test
-    void shouldKeepTheMappingOfWhatIsCutAndExtendedAgain() {
+    void shouldKeepAMappingAcrossTruncateAndExtend() {
         try (StoredFile file = store.create("a", 64 * 1024);
                 MappedRegion region = file.map(0, 64 * 1024)) {
             byte[] bytes = pattern(64 * 1024);
@@ -290,7 +290,7 @@ public abstract class FileStoreContract {
     }
 
     @Test
-    void shouldTellFreeSpace() {
+    void shouldReportFreeSpace() {
         assertTrue(store.freeBytes() > 0);
     }
 

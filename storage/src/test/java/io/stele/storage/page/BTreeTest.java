@@ -69,9 +69,9 @@ final class BTreeTest {
         return String.format("%x", 0x1000000L + number * 157L).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Every found key lets the next search take pages' common prefixes for given: keys that differ there only. */
+    /** A leaf search first assumes the page's common prefix, so keys that differ only in it must not match. */
     @Test
-    void shouldNotTakeAKeyForAnotherThatDiffersInWhatAPageHasInCommon() {
+    void shouldDistinguishKeysThatDifferOnlyInThePagePrefix() {
         PageStore store = PageStore.open(new HeapFileStore(4 << 20), small(new Random(1)));
         BTree tree = store.tree(0);
         ModelTree model = new ModelTree();

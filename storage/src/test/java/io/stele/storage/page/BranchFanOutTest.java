@@ -20,7 +20,7 @@ final class BranchFanOutTest {
 
     private final UnsafeBuffer key = new UnsafeBuffer(new byte[PageStoreContext.KEY_LENGTH_MAX]);
 
-    /** In which order numbers come. */
+    /** The order in which keys are inserted. */
     private enum Order {
         ASCENDING,
         DESCENDING,

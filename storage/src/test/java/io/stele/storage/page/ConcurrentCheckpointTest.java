@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Checkpoints and readers of views on threads of their own, beside a node thread that goes on changing everything. */
+/** Runs checkpoints and view readers on their own threads while the node thread keeps modifying the store. */
 final class ConcurrentCheckpointTest {
     private static final int ROUNDS = 40;
 

@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Rot, lost and misdirected writes: whatever is read is right, or it is an error that names file and position. */
+/** Bit rot, lost writes and misdirected writes: a read returns correct data or an error naming file and position. */
 final class CorruptionTest {
     private static final int BLOCK = 512;
     private static final int PAGE = 1024;
@@ -41,7 +41,7 @@ final class CorruptionTest {
             older = disk.bytes("pages");
             for (int i = 0; i < 600; i++) {
                 if (i == 300) {
-                    store.checkpoint(); // from here on, places of the older state are used again
+                    store.checkpoint(); // from here on, the older state's blocks are reused
                 }
                 byte[] key = model.entries().ceilingKey(keys.next());
                 put(store, key == null ? new byte[] {1} : key, random.nextInt(60));
@@ -68,7 +68,7 @@ final class CorruptionTest {
         assertTrue(detected > tries * 3 / 4, "only " + detected + " of " + tries + " detected");
     }
 
-    /** The system ends who touches such a sector through a mapping, be it to write there. */
+    /** Any access to an unreadable sector through a mapping, even a store, kills the process. */
     @Test
     void shouldNeitherReadNorWriteWhereTheDiskCannotBeRead() {
         byte[] good = disk.bytes("pages");
@@ -173,7 +173,7 @@ final class CorruptionTest {
         }
     }
 
-    /** Opens and reads everything; what is left of a run's last block is not looked at. True if an error came up. */
+    /** Opens and reads everything but the unused tail of a run's last block. True if an error was reported. */
     private boolean isDetected() {
         boolean failed = false;
         try (FileStore files = disk.mount()) {
@@ -236,7 +236,7 @@ final class CorruptionTest {
     }
 
     @Test
-    void shouldFillWhatACrashHasLeftBehindTheEnd() {
+    void shouldFillAHoleThatACrashLeftAtTheEnd() {
         long length = disk.bytes("pages").length;
         try (FileStore files = disk.mount()) {
             StoredFile file = files.open("pages");
@@ -248,7 +248,7 @@ final class CorruptionTest {
         }
     }
 
-    /** As a page is that has left memory and comes back from the disk as something else. */
+    /** Corrupts a page in memory, as if it had been evicted and read back damaged. */
     private byte[] rot(PageStore store) {
         Slice value = new Slice();
         byte[] key = model.entries().keySet().stream()
@@ -263,7 +263,7 @@ final class CorruptionTest {
     }
 
     @Test
-    void shouldNotGiveRotAChecksumOfItsOwn() {
+    void shouldNotComputeANewChecksumOverCorruption() {
         try (FileStore files = disk.mount()) {
             PageStore store = PageStore.open(files, CONTEXT);
             byte[] key = rot(store);
@@ -273,9 +273,9 @@ final class CorruptionTest {
         }
     }
 
-    /** Others would take it for the state. */
+    /** Otherwise a snapshot would pass the damage on to other members. */
     @Test
-    void shouldFindRotWhenItIsCopiedElsewhere() {
+    void shouldDetectCorruptionWhenAViewIsRead() {
         try (FileStore files = disk.mount()) {
             PageStore store = PageStore.open(files, CONTEXT);
             rot(store);

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Power cuts at every call of the disk port, before, inside and after it: what is found afterwards is exactly the state
- * of the last completed checkpoint, or of the one under way, and the store works on.
+ * Cuts the power before, during and after every disk call. The store must recover exactly the last completed checkpoint
+ * or the one in progress, and keep working.
  */
 final class CrashSweepTest {
     private static final int SCRIPTS = 6;

@@ -59,7 +59,7 @@ final class FullDiskTest {
     }
 
     @Test
-    void shouldLetPutsThatBelongToRemovalsHaveWhatIsKeptForThese() {
+    void shouldLetPutsThatRecordRemovalsUseTheirHeadroom() {
         HeapFileStore files = new HeapFileStore(4 << 20);
         files.lengthMax = 2 << 20;
         PageStore store = PageStore.open(files, context());
@@ -88,7 +88,7 @@ final class FullDiskTest {
         }
     }
 
-    /** Else the first entry that needs more would stop a node that has found space again long ago. */
+    /** Otherwise the first large entry would stop a node whose disk has long had free space again. */
     @Test
     void shouldGrowWhenThereIsSpaceAgainAlthoughItWasOpenedWithout() {
         HeapFileStore files = new HeapFileStore(4 << 20);
@@ -115,7 +115,7 @@ final class FullDiskTest {
     }
 
     @Test
-    void shouldRefuseAPutThatWouldSplitWhenOnlyCrumbsAreFree() {
+    void shouldRefuseASplitWhenFreeSpaceIsFragmented() {
         HeapFileStore files = new HeapFileStore(4 << 20);
         files.lengthMax = 256 << 10;
         PageStore store = PageStore.open(files, context());
@@ -148,7 +148,7 @@ final class FullDiskTest {
     }
 
     @Test
-    void shouldSayBeforehandWhetherThereIsRoom() {
+    void shouldPredictWhetherThereIsSpace() {
         for (int seed = 0; seed < 12; seed++) {
             Random random = new Random(seed);
             HeapFileStore files = new HeapFileStore(4 << 20);

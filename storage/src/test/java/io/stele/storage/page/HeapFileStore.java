@@ -12,7 +12,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Files on the heap that never fail, except for want of space. What is stored is there, forced or not. */
+/** Files on the heap whose only failure is a full disk. Writes persist whether or not they are synced. */
 final class HeapFileStore implements FileStore {
     private final TreeMap<String, HeapFile> files = new TreeMap<>();
     private final int capacity;

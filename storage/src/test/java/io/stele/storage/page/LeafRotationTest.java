@@ -23,7 +23,7 @@ class LeafRotationTest {
     }
 
     @Test
-    void shouldGoOnBehindTheLastEpochAndWrapAtTheUsedEnd() {
+    void shouldContinueAfterTheLastEpochAndWrapAtTheUsedEnd() {
         runEpoch(HEAVY_COUNT);
         for (int block = 10 * HEAVY_COUNT; block < USED_END; block += 10) {
             assertEquals(block, rotation.allocate());

@@ -11,7 +11,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** What a tree should hold, and the comparison of both. */
+/** A reference model of a tree, with methods that compare the two. */
 final class ModelTree {
     static final class Entry {
         private final byte[] value;

@@ -57,7 +57,7 @@ final class ReclaimTest {
         assertEquals(List.of(), PageCheck.check(files, "pages").problems());
     }
 
-    /** Who writes now and then would wait for it each time. */
+    /** Otherwise an occasional writer would wait for the file to grow on every put. */
     @Test
     void shouldNotGrowForOnePutAfterACheckpoint() {
         HeapFileStore files = new HeapFileStore(256 << 20);
@@ -69,7 +69,7 @@ final class ReclaimTest {
         }
         settle(store);
         while (store.doBackgroundWork()) {
-            // what was wanted ahead
+            // finish the pending growth
         }
         long length = store.fileLength();
         put(store.tree(1), 150_000, 20);

@@ -14,14 +14,14 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** A root that is found at the start may not have been forced by the process that wrote it: only its process died. */
+/** After a process crash, the root found at start-up may be in the page cache but not on the disk. */
 class RecoveredRootTest {
     private static final int CALLS_MAX = 40;
     private static final int SEEDS = 8;
     private static final PageStoreContext CONTEXT = context();
 
     @Test
-    void shouldNotGoBackBehindTheRootThatItOpenedWhenThePowerFailsLater() {
+    void shouldKeepTheOpenedRootAfterALaterPowerFailure() {
         int interrupted = 0;
         for (DiskFault fault : new DiskFault[] {DiskFault.CRASH_BEFORE, DiskFault.CRASH_AFTER, DiskFault.EIO}) {
             for (int call = 1; call <= CALLS_MAX; call++) {
@@ -33,9 +33,9 @@ class RecoveredRootTest {
         assertTrue(interrupted >= SEEDS * 9, "interrupted checkpoints: " + interrupted);
     }
 
-    /** What a failed force leaves in memory is not on the disk, and nobody writes it unless it is stored again. */
+    /** Bytes that a failed sync leaves in the page cache never reach the disk unless they are written again. */
     @Test
-    void shouldNotCountOnWhatAFailedForceHasLeftInMemory() {
+    void shouldNotRelyOnCachedBytesAfterAFailedSync() {
         PageStoreContext context = new PageStoreContext().blockBytes(512).regionBytes(128 * 1024);
         for (int tree = 0; tree < PageStoreContext.TREE_COUNT; tree++) {
             context.pageBytes(tree, 4096);
@@ -78,7 +78,7 @@ class RecoveredRootTest {
 
         PageStore second = PageStore.open(disk.mount(), CONTEXT);
         long opened = second.stamp().getLong(0);
-        write(second, 3); // into what the root before does not need any more
+        write(second, 3); // reuses the previous root's blocks
         disk.crash(seed);
 
         FileStore files = disk.mount();

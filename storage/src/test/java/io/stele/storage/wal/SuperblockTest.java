@@ -57,7 +57,7 @@ class SuperblockTest {
     }
 
     @Test
-    void shouldNeverGoBack() {
+    void shouldRejectALowerTerm() {
         try (Superblock superblock = Superblock.open(store)) {
             assertThrows(IllegalArgumentException.class, () -> superblock.save(5, 1));
             assertEquals(6, superblock.term());
@@ -94,7 +94,7 @@ class SuperblockTest {
     }
 
     @Test
-    void shouldHealATruncatedFile() {
+    void shouldRepairATruncatedFile() {
         try (StoredFile file = store.open(Superblock.NAME)) {
             file.truncate(5000);
         }
@@ -113,7 +113,7 @@ class SuperblockTest {
     }
 
     @Test
-    void shouldRememberAllPeersThereCanBe() {
+    void shouldPersistTheMaximumNumberOfPeers() {
         try (Superblock superblock = Superblock.open(store)) {
             for (int peer = 1; peer <= 31; peer++) {
                 superblock.savePeer(peer, 100 + peer, 200 + peer);
@@ -128,7 +128,7 @@ class SuperblockTest {
     }
 
     @Test
-    void shouldSaveNotesOnAnotherThreadsTime() {
+    void shouldSaveStagedUpdatesInTheBackground() {
         try (Superblock superblock = Superblock.open(store)) {
             assertFalse(superblock.saveNotes());
             superblock.noteLife(7);
@@ -145,7 +145,7 @@ class SuperblockTest {
     }
 
     @Test
-    void shouldSaveWhatWasNotedTogetherWithAVote() {
+    void shouldSaveStagedUpdatesTogetherWithAVote() {
         try (Superblock superblock = Superblock.open(store)) {
             superblock.noteLife(7);
             superblock.save(8, 9);
@@ -200,7 +200,7 @@ class SuperblockTest {
         }
     }
 
-    /** It differs in where its checksum is. */
+    /** Version 1 has its checksum at a different offset. */
     @Test
     void shouldReadTheFirstVersion() {
         UnsafeBuffer block = new UnsafeBuffer(new byte[512]);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Stops the machine at every call of the disk port in turn, and fails every call in turn. */
+/** Crashes at each disk call in turn, and fails each call in turn. */
 class WalCrashTest {
     private static final WalContext CONTEXT = new WalContext()
             .segmentLength(4096)
@@ -144,7 +144,7 @@ class WalCrashTest {
         return run(script, new WalModel(new SimDisk(), CONTEXT, 1));
     }
 
-    /** The log must be sound, and as usable as any, after whatever has happened. */
+    /** Checks that the log is intact and fully usable after a fault. */
     private static void goOn(WalModel model) {
         model.open();
         model.append(5, 900);
@@ -290,7 +290,7 @@ class WalCrashTest {
     }
 
     @Test
-    void shouldGoOnWhenSpaceReturns() {
+    void shouldResumeWhenSpaceReturns() {
         SimDisk disk = new SimDisk();
         WalModel model = new WalModel(disk, CONTEXT, 1);
         model.open();
@@ -309,7 +309,7 @@ class WalCrashTest {
     }
 
     @Test
-    void shouldSurviveManyLives() {
+    void shouldSurviveManyRestarts() {
         for (int seed = 0; seed < 40; seed++) {
             Random random = new Random(seed);
             WalModel model = new WalModel(new SimDisk(), CONTEXT, seed);

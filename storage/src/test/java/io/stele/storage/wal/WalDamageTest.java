@@ -17,7 +17,7 @@ import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Damages the files of a small log in every place: never a wrong entry, never a forced entry silently gone. */
+/** Damages a small log at every position. It must never return a wrong entry or silently lose a synced one. */
 class WalDamageTest {
     private static final WalContext CONTEXT =
             new WalContext().segmentLength(4096).headerCount(64).salt(4711);
@@ -112,7 +112,7 @@ class WalDamageTest {
     }
 
     @Test
-    void shouldNoticeRotBeforeTheLastGroupEvenWithoutTheHeaderRing() {
+    void shouldDetectCorruptionBeforeTheLastGroupWithoutTheHeaderRing() {
         SimDisk sound = log(true);
         sound.lose(HeaderRing.NAME);
         Random random = new Random(4);
@@ -123,7 +123,7 @@ class WalDamageTest {
                 SimDisk disk = sound.copy();
                 disk.flipBit(name, position, random.nextInt(8));
                 long last = open(disk, name + " byte " + position);
-                // The last group of three is what no later record vouches for.
+                // No later record shows that the last group of three was durable.
                 assertTrue(last == -1 || last >= ENTRY_COUNT - 3, name + " byte " + position + " ends at " + last);
                 silentlyShorter += last != -1 && last < ENTRY_COUNT ? 1 : 0;
             }
@@ -132,7 +132,7 @@ class WalDamageTest {
     }
 
     @Test
-    void shouldTreatACutAtAnyByteAsTornUnlessItWasForced() {
+    void shouldTreatTruncationAsATornTailUnlessSynced() {
         for (boolean ring : new boolean[] {true, false}) {
             SimDisk sound = log(false);
             if (!ring) {
@@ -146,7 +146,8 @@ class WalDamageTest {
                 if (ring || length < WalDescriptor.SEGMENT_HEADER_LENGTH) {
                     assertTrue(last == -1 || last == ENTRY_COUNT, "cut at " + length + " ends at " + last);
                 } else {
-                    // Without a witness a cut group cannot be known to have been forced; open() has checked the rest.
+                    // Without evidence, a truncated group is not known to have been synced; open() has checked the
+                    // rest.
                     assertTrue(last >= ENTRY_COUNT - 8 || last == -1, "cut at " + length + " ends at " + last);
                 }
             }
@@ -154,9 +155,9 @@ class WalDamageTest {
         }
     }
 
-    /** Nothing after the first group was ever forced: any cut is a torn tail, and the log restarts by itself. */
+    /** Only the first group was synced, so any truncation is a torn tail and the log recovers by itself. */
     @Test
-    void shouldRestartAfterACutAtAnyByteOfWhatWasNotForced() {
+    void shouldRecoverFromAnyTruncationOfUnsyncedRecords() {
         SimDisk disk = new SimDisk();
         Wal wal = Wal.open(disk.mount(), CONTEXT);
         for (int index = 1; index <= 5; index++) {
@@ -191,7 +192,7 @@ class WalDamageTest {
     }
 
     @Test
-    void shouldNameTheFileThePlaceAndTheIndexOfRot() {
+    void shouldReportTheFileOffsetAndIndexOfCorruption() {
         SimDisk disk = log(true);
         Wal wal = Wal.open(disk.copy().mount(), CONTEXT);
         assertTrue(wal.read(2, view));
@@ -203,7 +204,7 @@ class WalDamageTest {
     }
 
     @Test
-    void shouldNotGiveOutWhatRotsWhileTheLogIsOpen() {
+    void shouldNotReturnAnEntryCorruptedWhileTheLogIsOpen() {
         SimDisk disk = log(true);
         Wal wal = Wal.open(disk.mount(), CONTEXT);
         assertTrue(wal.read(2, view));
@@ -220,9 +221,9 @@ class WalDamageTest {
         assertTrue(wal.read(ENTRY_COUNT, view));
     }
 
-    /** A sector that cannot be read is rot like any other; where nothing had been written, it is written again. */
+    /** An unreadable sector counts as corruption, unless it was unused, in which case it is overwritten. */
     @Test
-    void shouldNoticeWhatCannotBeRead() {
+    void shouldDetectUnreadableSectors() {
         int refused = 0;
         int whole = 0;
         for (String name : log(true).names()) {
@@ -259,7 +260,7 @@ class WalDamageTest {
             SimDisk disk = log(true);
             disk.lose(name);
             if (name.equals(FIRST_SEGMENT)) {
-                // Nobody but the caller, who knows what it has applied, can know that this was not released.
+                // Only the caller, which knows its applied index, can tell that this segment was not released.
                 Wal wal = Wal.open(disk.mount(), CONTEXT);
                 assertTrue(wal.firstIndex() > 1);
             } else {
@@ -273,7 +274,7 @@ class WalDamageTest {
     }
 
     @Test
-    void shouldNoticeASectorThatWentAstray() {
+    void shouldDetectAMisdirectedWrite() {
         SimDisk sound = log(true);
         int end = usedLength(sound.bytes(SECOND_SEGMENT));
         for (int from = 0; from < 4096; from += 512) {
@@ -295,7 +296,7 @@ class WalDamageTest {
     }
 
     @Test
-    void shouldNoticeASyncThatLied() {
+    void shouldDetectALostSync() {
         for (int seed = 0; seed < 30; seed++) {
             SimDisk disk = new SimDisk();
             Wal wal = Wal.open(disk.mount(), CONTEXT);
@@ -329,7 +330,7 @@ class WalDamageTest {
 
     /** The same entry again, at the same place, must not bring back those that once followed it. */
     @Test
-    void shouldNotBringBackWhatWasDropped() {
+    void shouldNotResurrectDroppedEntries() {
         SimDisk disk = new SimDisk();
         Wal wal = Wal.open(disk.mount(), CONTEXT);
         int start = WalDescriptor.offset(wal.appendedPosition());
@@ -364,7 +365,7 @@ class WalDamageTest {
         assertEquals(0, wal.lastIndex());
     }
 
-    /** Right in all but the salt, which a client cannot know. */
+    /** A record that is valid except for the salt, which a client cannot know. */
     private static UnsafeBuffer forgedRecord(int offset) {
         SimDisk disk = new SimDisk();
         WalContext context =
@@ -403,7 +404,7 @@ class WalDamageTest {
     }
 
     @Test
-    void shouldFindNothingWrongWithNothing() {
+    void shouldFindNoProblemInAnEmptyDirectory() {
         WalCheck.Report report = WalCheck.run(new SimDisk().mount());
         assertTrue(report.isSound());
         assertEquals(0, report.segmentCount());

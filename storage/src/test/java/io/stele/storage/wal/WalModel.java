@@ -14,9 +14,8 @@ import java.util.TreeMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A log beside its model. The model keeps what the log would hold after each operation; after a crash the log must hold
- * what it held after some operation that is not older than the last acknowledged one, and not newer than the last
- * begun.
+ * A WAL and its reference model, which records the expected content after each operation. After a crash, the log must
+ * match the state after some operation between the last acknowledged one and the last one begun.
  */
 final class WalModel {
     /** Entries by index: term and payload, as one string; and where the log ends if it has none. */
@@ -119,7 +118,7 @@ final class WalModel {
         }
     }
 
-    /** Takes back the last entries, and goes on in the next term. */
+    /** Truncates the last entries and continues in the next term. */
     void truncate(int count) {
         State before = begin();
         long from = Math.max(wal.firstIndex(), before.lastIndex - count + 1);

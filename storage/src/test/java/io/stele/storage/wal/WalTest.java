@@ -158,16 +158,16 @@ class WalTest {
         long first = wal.firstIndex();
         assertTrue(first > 2900);
         reopen();
-        // A released segment that still waits for its next use is there again, no harm done.
+        // A released segment that has not been recycled yet reappears, which is harmless.
         assertTrue(wal.firstIndex() > 2700 && wal.firstIndex() <= first, "first " + wal.firstIndex());
         assertEquals(1, wal.term(wal.firstIndex() - 1));
         assertEquals(Wal.NO_TERM, wal.term(wal.firstIndex() - 2));
         assertEntries(wal.firstIndex(), 3000, 1);
     }
 
-    /** A member that needs older entries than there are still wants those behind them. */
+    /** A follower that needs entries older than the first one also needs all that are still retained. */
     @Test
-    void shouldReleaseNothingMoreWhereLessIsWantedThanBefore() {
+    void shouldReleaseNothingWhenTheIndexMovesBack() {
         appendMany(1, 500, 1);
         wal.sync();
         wal.releaseTo(250);
@@ -177,9 +177,9 @@ class WalTest {
         assertEquals(first, wal.firstIndex());
     }
 
-    /** Where a crash came before it, the log would begin behind entries that are neither in it nor in the state. */
+    /** Otherwise a crash could leave a gap between the state and the first entry of the log. */
     @Test
-    void shouldReleaseNothingBeforeItIsDurableThatEntriesWereTakenBack() {
+    void shouldReleaseNothingUntilATruncationIsDurable() {
         appendMany(1, 500, 1);
         wal.sync();
         wal.truncateFrom(11);
@@ -233,7 +233,7 @@ class WalTest {
     }
 
     @Test
-    void shouldForceOnlyWhatWasFlushed() {
+    void shouldSyncOnlyWhatWasFlushed() {
         UnsafeBuffer buffer = new UnsafeBuffer(new byte[100]);
         long before = wal.appendedPosition();
         wal.append(1, 1, (byte) 1, buffer, 0, 100);
@@ -295,7 +295,7 @@ class WalTest {
     }
 
     @Test
-    void shouldSayWhenAppendingWouldWait() {
+    void shouldReportWhenAppendingWouldWait() {
         assertTrue(wal.canAppend(3000));
         assertFalse(wal.canAppend(5000));
         UnsafeBuffer buffer = new UnsafeBuffer(new byte[3000]);

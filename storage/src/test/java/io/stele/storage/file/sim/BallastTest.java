@@ -14,7 +14,7 @@ class BallastTest {
     private final Ballast ballast = new Ballast(store, 1000);
 
     @Test
-    void shouldGiveItsSpaceToOthers() {
+    void shouldFreeItsSpaceWhenDropped() {
         assertTrue(ballast.takeUp());
         assertTrue(ballast.takeUp());
         assertEquals(1000, disk.usedBytes());
@@ -35,7 +35,7 @@ class BallastTest {
     }
 
     @Test
-    void shouldNotTakeAFullDiskForAFailure() {
+    void shouldNotThrowOnAFullDisk() {
         disk.plan(FaultPlan.at(disk.callCount() + 3, DiskFault.NO_SPACE));
         assertFalse(ballast.takeUp());
         assertFalse(ballast.isHeld());

@@ -46,7 +46,7 @@ class BallastedFileStoreTest {
     }
 
     @Test
-    void shouldTakeTheBallastUpOnlyWhenThereIsSpaceForOthersToo() {
+    void shouldRecreateTheBallastOnlyWithSpaceToSpare() {
         store.takeUp();
         store.create("a", 8_500).close();
         store.create("b", 800).close();

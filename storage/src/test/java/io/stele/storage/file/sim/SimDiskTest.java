@@ -170,7 +170,7 @@ class SimDiskTest {
     }
 
     @Test
-    void shouldLieWhenTold() {
+    void shouldLoseASyncOnRequest() {
         StoredFile file = dirtyFile();
         disk.plan(FaultPlan.at(disk.callCount() + 1, DiskFault.LOST_SYNC));
         file.sync();
@@ -200,7 +200,7 @@ class SimDiskTest {
     }
 
     @Test
-    void shouldShowRotToEveryReader() {
+    void shouldShowCorruptionToEveryReader() {
         StoredFile file = dirtyFile();
         file.sync();
         disk.flipBit("a", 700, 5);
