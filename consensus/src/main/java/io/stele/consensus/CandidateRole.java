@@ -3,12 +3,11 @@ package io.stele.consensus;
 import io.stele.consensus.quorum.VoteResult;
 
 /**
- * A candidate, in one of two rounds. As pre-candidate it asks who would vote for it in the next term, changing
- * nothing; with a quorum of such promises it enters the term, votes for itself and asks in earnest. Its own vote
- * counts once it is durable, like everybody else's.
+ * The pre-candidate and candidate roles. A pre-candidate requests pre-votes for the next term without changing any
+ * state. With a quorum of them it enters that term, votes for itself and requests votes. Its own vote counts only once
+ * it is durable.
  *
- * <p>Who does not answer is asked again: a member that still hears the leader says nothing, and a little later it may
- * not hear it any more.
+ * <p>Unanswered requests are repeated: a voter ignores them while it hears from the leader, which may soon change.
  */
 final class CandidateRole {
     private final Raft raft;
@@ -19,7 +18,7 @@ final class CandidateRole {
         this.raft = raft;
     }
 
-    /** Asks everybody. */
+    /** Starts a round and requests the vote of every voter. */
     void begin(boolean transfers) {
         tally.clear();
         byTransfer = transfers;
@@ -29,7 +28,7 @@ final class CandidateRole {
         }
     }
 
-    /** Asks those who have not answered. */
+    /** Sends a request to each voter that has not replied. */
     void ask() {
         boolean preVote = raft.role() == Role.PRE_CANDIDATE;
         MessageType type = preVote ? MessageType.PRE_VOTE : MessageType.VOTE;
@@ -45,7 +44,7 @@ final class CandidateRole {
         }
     }
 
-    /** Our own vote is durable. */
+    /** Counts this member's own vote, which is now durable. */
     void onOwnVoteDurable() {
         count(raft.memberId(), true);
     }

@@ -1,10 +1,10 @@
 package io.stele.consensus;
 
-/** Whether a member should lead; the node says it, from what the core does not see: its disk, its state. */
+/** A member's election priority. The node sets it from what the core cannot see: the health of its disk and state. */
 public enum Fitness {
     FIT,
-    /** It can lead but would do it badly: it campaigns, and says so, and those who are fit go before it. */
+    /** Low priority: the member campaigns, but marks its pre-votes so that members of normal priority go first. */
     RELUCTANT,
-    /** It must not lead: it never campaigns. It votes and takes entries like everybody else. */
+    /** Ineligible: the member never campaigns, but still votes and replicates. */
     UNFIT
 }

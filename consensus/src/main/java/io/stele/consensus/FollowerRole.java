@@ -5,11 +5,11 @@ import io.stele.consensus.log.EntryList;
 import io.stele.consensus.log.RaftLog;
 
 /**
- * A follower: takes entries and snapshots from the leader of its term, acknowledges what is durable, and waits for the
- * leader to fall silent. The election deadline lives here for candidates too.
+ * The follower role: accepts entries and snapshots from the leader, acknowledges durable entries and runs the election
+ * timer, which candidates use too.
  *
- * <p>An acknowledgement names the last entry that both agrees with the leader's log and is durable here. It is made
- * when a batch is taken: one force acknowledges all that it covered.
+ * <p>An acknowledgement names the last entry that matches the leader's log and is durable here. It is created when a
+ * batch is taken, so one reply covers all the entries of one fsync.
  */
 final class FollowerRole {
     private final Raft raft;
@@ -20,7 +20,7 @@ final class FollowerRole {
     private long ticks;
     private int elapsed;
     private int timeout;
-    private long matched; // up to here our log agrees with that of this term's leader, for all we know
+    private long matched; // the last index known to match the log of this term's leader
     private long acked;
     private boolean wantsAck;
     private boolean leaderIsGone;
@@ -34,9 +34,9 @@ final class FollowerRole {
         drawTimeout();
     }
 
-    // Coming and going
+    // Role changes
 
-    /** A new term, a new leader, or a campaign begins: nothing is known of the leader's log. */
+    /** Resets the state for a new term, leader or campaign: nothing is known about the leader's log. */
     void begin() {
         matched = 0;
         acked = 0;
@@ -73,43 +73,45 @@ final class FollowerRole {
         }
     }
 
-    /** Whether a leader was heard so lately that nobody else may be voted for. */
+    /** Whether this member heard from the leader so recently that it must ignore vote requests. */
     boolean hearsLeader() {
         return raft.leaderId() != 0 && !leaderIsGone && elapsed < config.electionTicks();
     }
 
-    /** The leader's process has ended, it seems: if a heartbeat fails to come, that is enough. */
+    /** The leader's process appears to have exited, so a single missed heartbeat starts an election. */
     void onLeaderGone() {
         leaderIsGone = true;
         timeout = Math.min(timeout, config.heartbeatTicks() + 1);
     }
 
-    /** Ticks since the leader, or whatever moved the deadline last, was heard. */
+    /** Ticks since the election timer was last reset. */
     int silentTicks() {
         return elapsed;
     }
 
-    /** A vote was given: give the candidate time. */
+    /** Resets the election timer after granting a vote. */
     void restartTimer() {
         elapsed = 0;
     }
 
-    /** A vote was promised: give the one who asks time to ask in earnest, but not so much that he could hinder us. */
+    /**
+     * Delays this member's campaign after it grants a pre-vote. The delay is short, so that a rival cannot block it.
+     */
     void giveWay() {
         timeout = Math.max(timeout, elapsed + graceTicks());
     }
 
-    /** What a campaign takes that nothing stands in the way of. */
+    /** The time allowed for an uncontested campaign. */
     private int graceTicks() {
         return config.electionTicks() / 2;
     }
 
-    /** Of a candidate: whether it began so lately that it may still succeed. */
+    /** Whether this member's campaign is recent enough that it may still succeed. */
     boolean isFresh() {
         return elapsed <= graceTicks();
     }
 
-    // What the leader says
+    // Messages from the leader
 
     void onAppend(Message message) {
         heard();
@@ -130,20 +132,20 @@ final class FollowerRole {
         raft.commitTo(Math.min(message.commit(), matched));
         raft.pledge().onAppend(message);
         if (message.entryCount() == 0 && !message.flag() && acked == matched) {
-            return; // it only tells what is committed
+            return; // the append only carries the commit index
         }
         wantsAck |=
-                matched <= log.durable(); // else once it is: an early answer would only make the leader repeat itself
+                matched <= log.durable(); // else wait for the fsync: an early reply causes a resend
     }
 
-    /** Appends what is new, after cutting off what conflicts. Returns the last entry that agrees with the leader's. */
+    /** Truncates conflicting entries and appends new ones. Returns the last index that matches the leader's log. */
     private long accept(EntryList entries, long previous) {
         int place = 0;
         while (place < entries.count() && agrees(entries.get(place))) {
             place++;
         }
         if (place == entries.count()) {
-            return previous + place; // more may be committed here, by a later leader than this one
+            return previous + place; // a later leader may have committed more here
         }
         long at = previous + place + 1;
         if (at <= log.lastIndex()) {
@@ -153,7 +155,7 @@ final class FollowerRole {
         for (; place < entries.count(); place++) {
             Entry entry = entries.get(place);
             if (!log.hasRoomFor(entry.length())) {
-                break; // the rest comes again
+                break; // the leader resends the rest
             }
             log.append(entry.term(), entry.type(), entry.buffer(), entry.offset(), entry.length());
             raft.trace().onAppend(config.memberId(), entry.logIndex(), entry.term());
@@ -161,7 +163,7 @@ final class FollowerRole {
         return log.lastIndex();
     }
 
-    /** What is committed agrees with every later leader's log, even where it has been released here. */
+    /** A committed entry matches every later leader's log, even if it has been released here. */
     private boolean agrees(Entry entry) {
         return entry.logIndex() <= log.committed() || log.matches(entry.logIndex(), entry.term());
     }
@@ -190,7 +192,7 @@ final class FollowerRole {
                 .flag(raft.fitness() != Fitness.FIT || raft.isPledged());
     }
 
-    /** The log has been replaced by a snapshot; what it covers is committed, so every leader agrees with it. */
+    /** The log was replaced by a snapshot. Its entries are committed, so they match every leader's log. */
     void onSnapshotInstalled() {
         matched = log.lastIndex();
         wantsAck = true;
@@ -223,7 +225,7 @@ final class FollowerRole {
         }
     }
 
-    // Leaving
+    // Outgoing messages
 
     void onOwnDurable() {
         if (Math.min(matched, log.durable()) > acked) {

@@ -3,12 +3,11 @@ package io.stele.consensus;
 import java.util.Arrays;
 
 /**
- * A follower's linearizable reads, waiting for the leader to tell a read index.
+ * A follower's linearizable reads that are waiting for a read index from the leader.
  *
- * <p>All reads that come in one duty cycle share an <em>attempt</em>. Attempt ids ascend from a start that differs
- * from life to life and are never used twice, so an answer that was long under way, even one to an earlier life,
- * confirms nothing it was not meant for. An answer to an attempt holds for the earlier ones too: its index is from
- * later.
+ * <p>The reads of one duty cycle share an <em>attempt</em>. Attempt IDs ascend from a start that differs at each boot
+ * and are never reused, so a delayed reply, even from before a restart, cannot confirm the wrong read. A reply also
+ * confirms earlier attempts, because its index was taken after they began.
  */
 final class ForwardedReads {
     private final int countMax;
@@ -54,7 +53,7 @@ final class ForwardedReads {
         return lastAttempt;
     }
 
-    /** How many of the oldest reads an answer holds for. */
+    /** How many of the oldest reads a reply to this attempt confirms. */
     int confirmedBy(long attempt) {
         if (attempt <= firstAttempt || attempt > lastAttempt) {
             return 0; // not ours

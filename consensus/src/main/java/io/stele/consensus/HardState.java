@@ -1,18 +1,18 @@
 package io.stele.consensus;
 
 /**
- * What a member must never forget, and where its state machine stands when it starts.
+ * A member's persistent Raft state, and its applied index at start-up.
  *
- * @param term the highest term it has seen; forced before anything of that term leaves
- * @param vote whom it has voted for in that term, 0 for nobody; forced likewise
- * @param applied up to where the state machine has applied; what is applied is committed. The commit index itself
- *     needs no forcing: a leader tells it again
+ * @param term the highest term it has seen; durable before any message of that term is sent
+ * @param vote the member it voted for in that term, or 0; durable before the vote is sent
+ * @param applied the applied index, and thus a lower bound on the commit index. The commit index is not persisted,
+ *     because the leader sends it again
  */
 public record HardState(long term, long vote, long applied) {
     /** A member that has never run. */
     public static final HardState INITIAL = new HardState(0, 0, 0);
 
-    /** Checks what can be checked. */
+    /** Rejects impossible values. */
     public HardState {
         if (term < 0 || applied < 0 || (term == 0 && (vote != 0 || applied != 0))) {
             throw new IllegalArgumentException("impossible: term " + term + ", vote " + vote + ", applied " + applied);

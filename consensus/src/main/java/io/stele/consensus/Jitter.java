@@ -1,6 +1,6 @@
 package io.stele.consensus;
 
-/** A stream of numbers from a seed (the SplitMix64 recurrence): all the randomness there is in the core. */
+/** A seeded PRNG (SplitMix64): the core's only source of randomness. */
 final class Jitter {
     private long state;
 

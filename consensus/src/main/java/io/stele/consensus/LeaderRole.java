@@ -10,10 +10,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A leader: takes proposals, counts who has made them durable, commits, beats its heart, confirms reads.
+ * The leader role: accepts proposals, tracks replication, commits, sends heartbeats and confirms reads.
  *
- * <p>It counts itself like everybody else, by what is durable. It commits by counting only entries of its own term
- * (§5.4.2); since terms ascend in a log, these are the ones from its first entry on.
+ * <p>Like any voter, the leader counts towards a quorum only with its durable entries. It commits only entries of its
+ * own term by counting replicas (§5.4.2); these are the entries from its first one on.
  */
 final class LeaderRole {
     private static final int ROUNDS_IN_FLIGHT_MAX = 4;
@@ -47,7 +47,7 @@ final class LeaderRole {
         leave.encode(leaveJoint, 0);
     }
 
-    // Coming and going
+    // Role changes
 
     void begin() {
         progress.reset(raft.membership(), log.lastIndex() + 1);
@@ -69,7 +69,7 @@ final class LeaderRole {
         transfer.end();
     }
 
-    // What the node asks for
+    // Requests from the node
 
     long propose(byte type, DirectBuffer payload, int offset, int length) {
         if (transfer.isUnderWay()) {
@@ -133,7 +133,7 @@ final class LeaderRole {
             }
         }
         if (!raft.membership().isVoter(config.memberId()) && !transfer.isUnderWay()) {
-            raft.becomeFollower(raft.term(), 0); // removed, and nobody has taken over
+            raft.becomeFollower(raft.term(), 0); // removed, and the leadership transfer has ended
             return;
         }
         if (heartbeatElapsed >= config.heartbeatTicks()) {
@@ -153,7 +153,7 @@ final class LeaderRole {
         return alive;
     }
 
-    /** Begins a round: every waiting read will be confirmed by it. */
+    /** Starts a heartbeat round, which will confirm all waiting reads. */
     private void beat() {
         heartbeatElapsed = 0;
         round++;
@@ -173,7 +173,7 @@ final class LeaderRole {
         confirmReads();
     }
 
-    // What members say
+    // Replies from followers
 
     void onAppendReply(Message message) {
         Progress member = progress.get(message.from());
@@ -216,7 +216,7 @@ final class LeaderRole {
         transfer.advance(progress);
     }
 
-    /** The membership has changed: new members get probed, and fewer may be needed to agree. */
+    /** Applies a new configuration: probes new members, and rechecks the commit index against the new quorum. */
     void onMembership() {
         progress.update(raft.membership(), log.lastIndex() + 1);
         replicator.wake();
@@ -278,13 +278,13 @@ final class LeaderRole {
         return logIndex;
     }
 
-    // Leaving
+    // Outgoing messages
 
     boolean wantsFlush() {
         return replicator.isAwake() || mayBeginRound();
     }
 
-    /** Few rounds at a time: what comes meanwhile shares the next one. */
+    /** Limits the rounds in flight, so that reads arriving meanwhile share the next one. */
     private boolean mayBeginRound() {
         return reads.wantsRound() && hasCommittedInTerm() && round - confirmedRound < ROUNDS_IN_FLIGHT_MAX;
     }

@@ -4,13 +4,13 @@ import java.util.function.LongPredicate;
 
 /** The Raft operations that influence which member leads. */
 public interface Leadership extends RaftStatus {
-    /** Hands leadership over to a voter, or asks the leader to. It may fail silently: watch the leader. */
+    /** Transfers leadership to a voter, or asks the leader to. May fail silently: check the leader afterwards. */
     void transferLeadership(long target);
 
     /**
      * The voter to transfer leadership to; 0 if this member does not lead, or no other reachable voter has replied
-     * within an election timeout. One that keeps up with the log is preferred, then one that is fit, then the longest
-     * log.
+     * within an election timeout. One that keeps up with the log is preferred, then one of normal election priority,
+     * then the longest log.
      */
     long successor(LongPredicate isReachable);
 

@@ -1,6 +1,6 @@
 package io.stele.consensus;
 
-/** The bounds of what a configuration may ask for. {@code LimitsTest} asserts how they relate, and says why. */
+/** Upper bounds for the configuration. {@code LimitsTest} asserts and explains how they relate. */
 public final class Limits {
     /** Voters and learners in one configuration. */
     public static final int MEMBERS_MAX = 32;
@@ -20,7 +20,7 @@ public final class Limits {
     /** Bytes accepted between two batches. */
     public static final int UNSTABLE_BYTES_MAX = 256 * 1024 * 1024;
 
-    /** Appends on the way to one member. */
+    /** Appends in flight to one member. */
     public static final int INFLIGHT_MESSAGES_MAX = 16 * 1024;
 
     /** Entries proposed and not yet committed. */

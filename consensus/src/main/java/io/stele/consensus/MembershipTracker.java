@@ -7,21 +7,22 @@ import io.stele.consensus.membership.MembershipChange;
 import io.stele.consensus.membership.MembershipEdit;
 
 /**
- * The active configuration: as of the last change that is known to be committed.
+ * Tracks the active configuration: that of the last change known to be committed.
  *
- * <p>Why not as of the last change that is appended, as in the paper (§6): a change that is active only when committed
- * never has to be taken back. That is safe because
+ * <p>The paper (§6) activates a change when it is appended. Activating it on commit means that it never has to be
+ * rolled back. This is safe because:
  *
  * <ol>
- *   <li>a leader proposes a change only when all earlier ones are committed, and so active, at itself;
- *   <li>whoever holds a later change knows that the earlier ones are committed ({@link RaftLog}), so a member is at
- *       most one configuration behind its own log;
- *   <li>neighbouring configurations have no two quorums without a common member ({@link MembershipEdit}).
+ *   <li>a leader proposes a change only when all earlier ones are committed, and thus active on that leader;
+ *   <li>a member that holds a change knows that the earlier ones are committed ({@link RaftLog}), so it is at most one
+ *       configuration behind its own log;
+ *   <li>any two quorums of consecutive configurations intersect ({@link MembershipEdit}).
  * </ol>
  *
- * <p>So let a member that is at configuration i campaign while change i + 2 is committed. A quorum of i + 1 holds that
- * change, and it shares a member with any quorum of i; that one votes only for a log which holds change i + 2 as well,
- * whose owner would be at i + 1. Hence whoever is elected is at most one step away from everybody who can commit.
+ * <p>Suppose a member at configuration i campaigns while change i + 2 is committed. A quorum of i + 1 holds that change
+ * and shares a voter with any quorum of i. That voter supports only a candidate whose log also holds change i + 2, and
+ * such a candidate would be at i + 1. So a new leader is at most one configuration away from any leader that can
+ * commit.
  */
 final class MembershipTracker {
     private final Raft raft;
@@ -52,8 +53,8 @@ final class MembershipTracker {
     }
 
     /**
-     * 0 if the leader may propose the change, else one of {@link ProposeResult}. Whoever asks for one has looked at the
-     * applied state, so all earlier ones must have got there.
+     * Returns 0 if the leader may propose the change, else a {@link ProposeResult}. Callers validate a change against
+     * the applied state, so all earlier changes must be applied.
      */
     long refusal(MembershipChange change) {
         if (isChangePending()) {
@@ -70,7 +71,7 @@ final class MembershipTracker {
         return active.isJoint() && active.autoLeave() && !log.hasMembership();
     }
 
-    /** Makes all changes active that are committed. Who has no configuration cannot change it. */
+    /** Activates all committed changes. Does nothing on a member that has no configuration yet. */
     void activate() {
         if (active.isEmpty()) {
             return;
@@ -90,12 +91,12 @@ final class MembershipTracker {
         }
     }
 
-    /** The configuration of a snapshot. */
+    /** Adopts the configuration of a snapshot. */
     void restore(Membership restored) {
         become(restored, log.committed());
     }
 
-    /** The configuration as of an entry, of a member that knew none. */
+    /** Gives a member without a configuration the one that was active at an index. */
     void begin(long logIndex, Membership then) {
         log.skipMembershipsTo(logIndex);
         become(then, logIndex);

@@ -11,7 +11,7 @@ import org.agrona.DirectBuffer;
  *   type             logIndex      logTerm  commit   round    hint   flag       entries
  *   PRE_VOTE, VOTE   last entry    its term sender's below    its    transfer   .
  *   ..._REPLY        .             .        sender's .        term   refused    .
- *   APPEND           previous      its term leader's .        .      answer     entries behind logIndex
+ *   APPEND           previous      its term leader's .        .      answer     entries after logIndex
  *   APPEND_REPLY     acknowledged  .        .        .        .      .          .
  *     refused        of the append hint's   .        see below where  refused    .
  *   HEARTBEAT        .             .        safe     round    .      .          .
@@ -23,15 +23,15 @@ import org.agrona.DirectBuffer;
  *   CAMPAIGN_NOW     .             .        .        .        .      .          .
  * </pre>
  *
- * <p>Round 1 in a PRE_VOTE says that the member can lead but had better not, see {@link Fitness#RELUCTANT}.
+ * <p>Round 1 in a PRE_VOTE says that the member has low election priority, see {@link Fitness#RELUCTANT}.
  *
- * <p>Round 1 in a refused APPEND_REPLY says that the member has no configuration, so that only a snapshot helps it:
- * the first configuration of a cluster is in no entry. Round 2 in any APPEND_REPLY says that the member has lost
- * entries that it may have acknowledged; commit is a token then, which the leader's appends to it carry as their round
- * from then on, see {@link Pledge}.
+ * <p>Round 1 in a refused APPEND_REPLY says that the member has no configuration and needs a snapshot, because no entry
+ * holds a cluster's first configuration. Round 2 in any APPEND_REPLY says that the member has lost entries that it may
+ * have acknowledged; commit then holds a token, which the leader echoes as the round of its later appends, see
+ * {@link Pledge}.
  *
- * <p>An APPEND that leaves the core names its entries only by {@link #logIndex()} and {@link #entryCount()}: they are
- * in the log by the time the message is sent, and the sender encodes them from there. One that enters carries them in
+ * <p>An outgoing APPEND names its entries only by {@link #logIndex()} and {@link #entryCount()}: they are in the log by
+ * the time the message is sent, and the sender encodes them from there. An incoming one carries them in
  * {@link #entries()}; the core copies what it keeps.
  */
 public final class Message {
@@ -52,7 +52,7 @@ public final class Message {
     private boolean flag;
     private int entryCount;
 
-    /** Starts over: everything else is zero. */
+    /** Resets the message, zeroing all other fields. */
     public Message reset(MessageType newType, long sender, long receiver, long senderTerm) {
         type = newType;
         from = sender;
@@ -95,13 +95,13 @@ public final class Message {
         return this;
     }
 
-    /** Of an APPEND that leaves: how many entries behind {@link #logIndex()} go along. */
+    /** For an outgoing APPEND: the number of entries after {@link #logIndex()} to send. */
     public Message entryCount(int count) {
         entryCount = count;
         return this;
     }
 
-    /** Of an APPEND that enters: adds the next entry; it is referred to until the core has stepped. */
+    /** For an incoming APPEND: adds the next entry. Its buffer must stay valid until the core has stepped. */
     public Message addEntry(long entryTerm, byte newEntryType, DirectBuffer buffer, int offset, int length) {
         entryCount++;
         entries.add(logIndex + entryCount, entryTerm, newEntryType, buffer, offset, length);
@@ -136,7 +136,7 @@ public final class Message {
         return commit;
     }
 
-    /** A heartbeat round or an attempt to read; never used twice. */
+    /** A heartbeat round or a read attempt; never reused. */
     public long round() {
         return round;
     }
@@ -146,8 +146,8 @@ public final class Message {
     }
 
     /**
-     * Refused; of a vote request: by wish of the leader, so that nobody need protect it; of an append: answer even if
-     * there is nothing new to say; of a heartbeat's reply: the member should not lead.
+     * The type's flag. In a vote request: a leadership transfer, which bypasses leader stickiness. In an append: a
+     * reply is required. In a heartbeat reply: the member should not lead. In other replies: rejected.
      */
     public boolean flag() {
         return flag;
@@ -161,7 +161,7 @@ public final class Message {
         return entries;
     }
 
-    /** Whether only a leader says this. */
+    /** Whether only a leader sends this type. */
     boolean isFromLeader() {
         return type == MessageType.APPEND || type == MessageType.HEARTBEAT;
     }
@@ -173,7 +173,7 @@ public final class Message {
                 || type == MessageType.VOTE_REPLY;
     }
 
-    /** Refuses what no correct member sends; throws, for such a message must not get any further. */
+    /** Throws on a message that no correct member sends, before it can affect any state. */
     public void check(long receiver) {
         if (type == null || from == 0 || from == receiver || to != receiver || term <= 0) {
             throw new IllegalArgumentException("malformed " + this);

@@ -13,7 +13,7 @@ public final class MessageList {
         return count;
     }
 
-    /** The message at a place in {@code [0, count)}. */
+    /** The message at an index in {@code [0, count)}. */
     public Message get(int place) {
         assert place >= 0 && place < count : "place " + place + " of " + count;
         return messages[place];

@@ -1,9 +1,9 @@
 package io.stele.consensus;
 
 /**
- * What members say to each other. The code is what goes over the wire; it never changes its meaning.
+ * The types of Raft message. The code is the wire value and must never change its meaning.
  *
- * <p>The fields each type uses are drawn in {@link Message}.
+ * <p>See {@link Message} for the fields of each type.
  */
 public enum MessageType {
     PRE_VOTE(1),
@@ -14,14 +14,14 @@ public enum MessageType {
     APPEND_REPLY(6),
     HEARTBEAT(7),
     HEARTBEAT_REPLY(8),
-    /** To the node that leads: the member needs a snapshot. Does not go over the wire as it is. */
+    /** Tells the leader's own node that a member needs a snapshot. Never sent over the wire. */
     SNAPSHOT(9),
     READ(10),
     READ_REPLY(11),
     // Code 12 is reserved. No release has sent it.
-    /** Asks the leader to hand over. */
+    /** Asks the leader to transfer leadership. */
     TRANSFER(13),
-    /** The leader hands over: campaign at once. */
+    /** Tells the target of a leadership transfer to campaign at once. */
     CAMPAIGN_NOW(14);
 
     private static final MessageType[] BY_CODE = new MessageType[16];

@@ -3,18 +3,19 @@ package io.stele.consensus;
 import io.stele.consensus.log.RaftLog;
 
 /**
- * What a member may have acknowledged and has no more. It is kept, and over, when either
+ * The vote floor: the last entry that this member may have acknowledged before it lost part of its log. While the floor
+ * is in force, the member does not campaign and votes only for logs that reach it. It is lifted when either
  *
  * <ol>
- *   <li>the durable log is at least as good as the one that was lost: whatever is in it comes from a leader, and was
- *       elected by nobody who had less; or
- *   <li>a leader that counts on nothing any more that was lost, for it was told so in this life, has said up to where
- *       it has committed in its own term, and the durable log has got there. What was acknowledged behind that is not
- *       committed, and will not be on this member's word.
+ *   <li>the durable log is at least as up to date as the lost one: its entries come from a leader, and no leader is
+ *       elected with less; or
+ *   <li>a leader that has learned of the loss since this member started, and so no longer counts the lost entries, has
+ *       sent a commit index in its own term, and the durable log has reached it. Lost entries after that index are not
+ *       committed, and the old acknowledgements can no longer commit them.
  * </ol>
  *
- * The leader shows that it was told with a token, which goes along with what the member answers, and comes back with
- * the leader's appends.
+ * <p>The member reports the loss with a token in its replies. The leader confirms it by echoing the token in its
+ * appends.
  */
 final class Pledge {
     private final Raft raft;
@@ -36,7 +37,7 @@ final class Pledge {
         term = logTerm;
     }
 
-    /** What shows that a leader was told; no other life has the same. */
+    /** The token that the leader echoes to confirm the loss; different at each boot. */
     long token() {
         return token;
     }
@@ -61,11 +62,11 @@ final class Pledge {
             return false;
         }
         boolean isOfOwnTerm = log.matches(promisedIndex, promisedTerm);
-        promisedTerm = 0; // else the leader had committed nothing in its term yet: its next word counts
+        promisedTerm = 0; // if the leader had not committed in its term yet, use its next append
         return isOfOwnTerm;
     }
 
-    /** An append has been taken, of the leader of the present term. */
+    /** Called after accepting an append from the current term's leader. */
     void onAppend(Message message) {
         if (term != 0 && message.round() == token && promisedTerm != message.term()) {
             promisedTerm = message.term();
@@ -73,7 +74,7 @@ final class Pledge {
         }
     }
 
-    /** Whether a log that ends like this has all that was lost. */
+    /** Whether a candidate's log that ends at this entry satisfies the vote floor. */
     boolean isKeptBy(long otherLastIndex, long otherLastTerm) {
         return !isOpen() || reaches(otherLastIndex, otherLastTerm);
     }

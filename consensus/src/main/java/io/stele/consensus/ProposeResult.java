@@ -1,18 +1,18 @@
 package io.stele.consensus;
 
-/** What became of a proposal, where it is not the log index (which is at least 1). */
+/** Negative codes for a rejected proposal. An accepted one returns its log index, which is at least 1. */
 public final class ProposeResult {
 
     /** This member does not lead. */
     public static final long NOT_LEADER = -1;
 
-    /** Nobody is known to lead. */
+    /** No leader is known. */
     public static final long NO_LEADER = -2;
 
-    /** Leadership is being handed over. */
+    /** A leadership transfer is in progress. */
     public static final long TRANSFERRING = -3;
 
-    /** Too much is under way; later it will fit again. */
+    /** Too many proposals are pending; retry later. */
     public static final long OVERLOADED = -4;
 
     /** Longer than an entry may be. */
@@ -26,7 +26,7 @@ public final class ProposeResult {
 
     private ProposeResult() {}
 
-    /** For people. */
+    /** Describes a result for logs and error messages. */
     public static String text(long result) {
         if (result > 0) {
             return "entry " + result;

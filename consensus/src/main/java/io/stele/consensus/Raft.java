@@ -11,7 +11,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * One member's side of the Raft algorithm: a pure function of what it is told, without I/O, clock or thread.
+ * One member's side of the Raft algorithm: a deterministic state machine without I/O, clock or threads.
  *
  * <p>The node's duty cycle, always in this order:
  *
@@ -23,16 +23,15 @@ import org.agrona.ExpandableArrayBuffer;
  *   }
  * </pre>
  *
- * <p>Appending, making durable and applying are three steps. {@code advance()} promises that the hard state is
- * durable, the messages are sent and the entries are appended, not that they are durable; that is told later by {@link
- * #onDurable}, and everything that depends on it (the leader's own count, a follower's acknowledgement, applying)
- * waits for it in here. So the node cannot send too early.
+ * <p>Appending, making durable and applying are three steps. {@code advance()} confirms that the hard state is durable,
+ * the messages are sent and the entries are appended, not that they are durable; that is reported later by
+ * {@link #onDurable}, and everything that depends on it (the leader's own count, a follower's acknowledgement,
+ * applying) waits for it in here. So the node cannot send too early.
  *
  * <p>A member that is the only voter leads from its first batch on.
  *
- * <p>Nothing is promised to be retried: proposals and reads may get lost with a change of the leader. Reads are
- * reported as dropped; a proposal's fate is known when its index is applied (it is lost when the entry there has
- * another term).
+ * <p>The core does not retry: proposals and reads may be lost when the leader changes. Reads are reported as dropped; a
+ * proposal's outcome is known when its index is applied (it is lost when the entry there has another term).
  */
 public final class Raft implements Leadership, Proposer {
     private final RaftConfig config;
@@ -75,8 +74,8 @@ public final class Raft implements Leadership, Proposer {
     /**
      * Starts a member.
      *
-     * @param log what it has appended in earlier lives, all of it durable
-     * @param hardState what it has forced, and where its state machine stands
+     * @param log the entries of earlier runs, all durable
+     * @param hardState the persisted term and vote, and the applied index
      * @param membership the configuration as of the applied index
      */
     public Raft(RaftConfig config, LogReader log, HardState hardState, Membership membership, RaftTrace trace) {
@@ -114,7 +113,7 @@ public final class Raft implements Leadership, Proposer {
         }
     }
 
-    /** Takes a message. Throws on one that no correct member sends; the core is unchanged then. */
+    /** Processes a message. Throws, leaving the core unchanged, on one that no correct member sends. */
     public void step(Message message) {
         assert !readyTaken;
         message.check(config.memberId());
@@ -140,7 +139,7 @@ public final class Raft implements Leadership, Proposer {
                     follower.onReadReply(message);
                 }
             }
-            case SNAPSHOT -> {} // refused by the check above: the node comes with installSnapshot
+            case SNAPSHOT -> {} // rejected above; snapshots arrive through installSnapshot
             case CAMPAIGN_NOW -> {
                 if (role == Role.FOLLOWER && mayCampaign()) {
                     campaign(true);
@@ -152,9 +151,9 @@ public final class Raft implements Leadership, Proposer {
     }
 
     /**
-     * Elections carry what each side knows to be committed; that holds in whatever term it is said. Without it, a
-     * leader that removed itself could refuse its vote for ever, for its log is longer, to a successor that still
-     * counts on it, for it has not heard of the removal.
+     * Adopts the commit index of an election message, which is valid whatever the term. Otherwise a leader that removed
+     * itself could block elections for ever: its log is longer, so it rejects the remaining voter, which has not
+     * learned of the removal and still needs its vote.
      */
     private void learnCommit(Message message) {
         if (role != Role.LEADER && log.matches(message.commit(), message.hint())) {
@@ -196,7 +195,7 @@ public final class Raft implements Leadership, Proposer {
         }
     }
 
-    // In: wishes
+    // In: requests
 
     @Override
     public long propose(byte type, DirectBuffer payload, int offset, int length) {
@@ -252,7 +251,7 @@ public final class Raft implements Leadership, Proposer {
         }
     }
 
-    /** Campaigns now instead of when the leader has been silent for long enough. */
+    /** Campaigns now, without waiting for the election timeout. */
     public void campaign() {
         assert !readyTaken;
         if (role != Role.LEADER && mayCampaign()) {
@@ -261,22 +260,22 @@ public final class Raft implements Leadership, Proposer {
     }
 
     /**
-     * The log has lost its end, to a damaged disk: up to this entry the member may have acknowledged more than it has.
-     * Until it has that again it votes only for those whose logs have got as far, as it would have done before, and
-     * does not campaign. So nobody is elected without what it has vouched for. To be said before anything else.
+     * Sets the vote floor after disk damage has truncated the log: the member may have acknowledged entries up to this
+     * one. Until its log is repaired, it does not campaign and votes only for candidates whose logs reach the floor, so
+     * no leader is elected without those entries. Must be the first call after construction.
      */
     public void pledge(long logIndex, long logTerm) {
         pledge.make(logIndex, logTerm);
     }
 
-    /** Votes for nobody in any term up to this one: what was voted in it may be forgotten. */
+    /** Abstains in all terms up to this one, because the member may have voted in them and lost the record. */
     public void forgoVotes(long lastTerm) {
         assert !readyTaken;
         becomeFollower(Math.max(term, lastTerm), 0);
         vote = config.memberId();
     }
 
-    /** Whether there is a pledge, and it is not kept yet. */
+    /** Whether a vote floor is in force. */
     public boolean isPledged() {
         return pledge.isOpen();
     }
@@ -294,12 +293,12 @@ public final class Raft implements Leadership, Proposer {
         }
     }
 
-    // In: what has become of earlier batches
+    // In: results of earlier batches
 
     /**
      * All entries up to an index are durable.
      *
-     * @param epoch what {@link #logEpoch()} was when the force <em>began</em>; a report of an older one is ignored
+     * @param epoch what {@link #logEpoch()} was when the fsync <em>began</em>; a report from an older epoch is ignored
      */
     public void onDurable(long logIndex, long epoch) {
         assert !readyTaken;
@@ -319,7 +318,7 @@ public final class Raft implements Leadership, Proposer {
     }
 
     /**
-     * A snapshot is here, complete and checked. False if it is of no use: the log has got as far by itself.
+     * Installs a complete, verified snapshot. Returns false if it is not needed, as the log has already reached it.
      *
      * @param membershipThen the configuration as of {@code logIndex}
      */
@@ -345,9 +344,9 @@ public final class Raft implements Leadership, Proposer {
     }
 
     /**
-     * The state machine has been replaced by another member's as of {@code logIndex}, an entry that the log holds and
-     * that is durable; the log stays as it is. False, and nothing has changed, if the log does not hold the entry, or
-     * the state machine had got further.
+     * Reports that the state machine was replaced by another member's state as of {@code logIndex}, an entry that the
+     * log holds and that is durable; the log stays as it is. False, and nothing has changed, if the log does not hold
+     * the entry, or the state machine had applied beyond it.
      *
      * @param membershipThen the configuration as of {@code logIndex}
      */
@@ -368,8 +367,8 @@ public final class Raft implements Leadership, Proposer {
     }
 
     /**
-     * A member's process has ended, as far as one can tell from outside. If it leads and is silent, nobody need wait
-     * for it any longer; if it lives after all nothing is lost, for whoever hears it promises nobody a vote.
+     * Reports that a peer's process appears to have exited. If it is the leader, this follower campaigns after one
+     * missed heartbeat. A false report is harmless: members that still hear from the leader grant no pre-vote.
      */
     public void onGone(long peerId) {
         assert !readyTaken;
@@ -378,14 +377,14 @@ public final class Raft implements Leadership, Proposer {
         }
     }
 
-    /** Messages to a member get lost for sure. */
+    /** Reports that messages to a peer are being lost. */
     public void onUnreachable(long peerId) {
         if (role == Role.LEADER) {
             leader.replicator().onUnreachable(peerId);
         }
     }
 
-    /** A member's process has started anew. */
+    /** Reports that a peer has restarted. */
     public void onNewLife(long peerId) {
         if (role == Role.LEADER) {
             leader.replicator().onNewLife(peerId);
@@ -414,7 +413,7 @@ public final class Raft implements Leadership, Proposer {
                 || (role == Role.LEADER ? leader.wantsFlush() : follower.wantsFlush());
     }
 
-    /** What to do now. Nothing else may be called until {@link #advance()}, but for {@link #onApplied}. */
+    /** The next batch of work. Only {@link #onApplied} may be called until {@link #advance()}. */
     public Ready ready() {
         assert !readyTaken;
         if (role == Role.LEADER) {
@@ -449,7 +448,7 @@ public final class Raft implements Leadership, Proposer {
         return ready;
     }
 
-    /** The batch is done: hard state forced, snapshot installed, entries appended, messages sent. */
+    /** The batch is done: hard state synced, snapshot installed, entries appended, messages sent. */
     public void advance() {
         assert readyTaken;
         readyTaken = false;
@@ -669,7 +668,7 @@ public final class Raft implements Leadership, Proposer {
         vote = candidateId;
     }
 
-    /** A message of an election. */
+    /** Queues an election message, which also carries the commit index and its term. */
     Message sendElection(MessageType type, long to, long messageTerm) {
         return send(type, to, messageTerm).commit(log.committed()).hint(log.term(log.committed()));
     }

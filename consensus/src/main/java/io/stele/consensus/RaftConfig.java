@@ -1,12 +1,10 @@
 package io.stele.consensus;
 
 /**
- * What a core is told once. Times are in ticks; what a tick is, the node decides. {@link #validate()} is called by the
- * core.
+ * The settings of a Raft core. Times are in ticks, whose length the node decides. The core calls {@link #validate()}.
  *
- * <p>The seed must differ between members and between the lives of one member: election timeouts are drawn from it,
- * and the ids of attempts to read, which must never come twice, or a late answer could confirm a read it was not
- * meant for.
+ * <p>The seed must differ between members and between restarts of a member. It determines election timeouts and read
+ * attempt IDs; a repeated ID would let a late reply confirm the wrong read.
  */
 public final class RaftConfig {
     private long memberId;
@@ -18,11 +16,11 @@ public final class RaftConfig {
     private int entryBytesMax = 2 * 1024 * 1024;
     private int appendBytesMax = 1024 * 1024;
     private int appendEntriesMax = 4096;
-    private int unstableBytesMax; // 0: follows from the others
+    private int unstableBytesMax; // 0: derived from the other limits
     private int inflightMessagesMax = 256;
     private long inflightBytesMax = 16 * 1024 * 1024;
     private int uncommittedEntriesMax = 16 * 1024;
-    private long uncommittedBytesMax; // 0: follows from the others
+    private long uncommittedBytesMax; // 0: derived from the other limits
     private int applyingEntriesMax = 16 * 1024;
     private int readsMax = 64 * 1024;
 
@@ -36,7 +34,7 @@ public final class RaftConfig {
         return this;
     }
 
-    /** A follower that has not heard a leader for one to two times as long campaigns. */
+    /** The election timeout: a follower campaigns after one to two times this long without hearing from a leader. */
     public RaftConfig electionTicks(int ticks) {
         electionTicks = ticks;
         return this;
@@ -47,13 +45,16 @@ public final class RaftConfig {
         return this;
     }
 
-    /** Ask before campaigning, so that a member that was cut off disturbs nobody when it comes back. */
+    /** Enables pre-vote, so that a member that rejoins after a partition does not disrupt the leader. */
     public RaftConfig preVote(boolean on) {
         preVote = on;
         return this;
     }
 
-    /** A leader that does not hear a quorum for an election timeout steps down; who hears a leader votes for nobody. */
+    /**
+     * A leader steps down after an election timeout without replies from a quorum, and a member that hears from a
+     * leader ignores vote requests.
+     */
     public RaftConfig checkQuorum(boolean on) {
         checkQuorum = on;
         return this;

@@ -24,7 +24,7 @@ public interface RaftStatus {
 
     long lastIndex();
 
-    /** How many ticks a follower has not heard its leader; 0 if it has none, or is none. */
+    /** Ticks since this follower heard from its leader; 0 if it has no leader or is not a follower. */
     int leaderSilentTicks();
 
     /** The active configuration: as of the last committed change. */
@@ -36,7 +36,7 @@ public interface RaftStatus {
     /** Whether a follower has recently heard from a leader, or this leader has committed an entry of its term. */
     boolean isLed();
 
-    /** Whether this member leads and has committed an entry of its term: it knows all that was ever acknowledged. */
+    /** Whether this member leads and has committed an entry of its term: its commit index is then current. */
     boolean hasCommittedInTerm();
 
     /** The target of the leadership transfer in progress, or 0. */
@@ -45,10 +45,10 @@ public interface RaftStatus {
     /** Whether this leader is transferring leadership, or this member waits for the election that a transfer began. */
     boolean isTransferring();
 
-    /** What the leader knows to be durable at a member; -1 if it is none or this is not the leader. */
+    /** The last index known to be durable on a peer; -1 if the peer is unknown or this member is not the leader. */
     long matchIndex(long peerId);
 
-    /** Whether a member has said that it is fit to lead; true as long as this leader has not heard from it. */
+    /** Whether a peer last reported normal election priority; true until this leader has heard from it. */
     boolean isFit(long peerId);
 
     default boolean isLeader() {

@@ -2,9 +2,9 @@ package io.stele.consensus;
 
 import io.stele.consensus.membership.Membership;
 
-/** One hook per transition, for tests, checkers and counters. What is called must not touch the core. */
+/** One hook per transition, for tests, checkers and counters. A hook must not call into the core. */
 public interface RaftTrace {
-    /** Hears nothing. */
+    /** Ignores all events. */
     RaftTrace NONE = new RaftTrace() {};
 
     default void onRole(long memberId, Role role, long term) {}

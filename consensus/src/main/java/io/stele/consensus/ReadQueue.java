@@ -1,12 +1,13 @@
 package io.stele.consensus;
 
 /**
- * The leader's linearizable reads: each waits until a quorum has answered a heartbeat round that began after it came.
+ * The leader's linearizable reads: each waits until a quorum has answered a heartbeat round that began after it
+ * arrived.
  *
  * <p>Rounds are numbered by the leader and never used twice in a term; answers of another term are dropped before they
- * get here. A member's answer to a round confirms all earlier ones, for it has promised after all of them not to have
- * seen a newer leader. The read index is taken when the round begins: the commit index may only have grown since the
- * request, and a leader that has committed an entry of its own term knows all that was ever acknowledged.
+ * get here. A reply to a round also confirms all earlier rounds, since it shows that the member had seen no newer
+ * leader by then. The read index is taken when the round begins. This is safe because the commit index only grows, and
+ * covers every acknowledged write once the leader has committed an entry of its own term.
  *
  * <pre>
  *   oldest                                                newest
@@ -18,7 +19,7 @@ final class ReadQueue {
 
     private final int countMax;
     private long[] requestIds = new long[CAPACITY_INITIAL];
-    private long[] readers = new long[CAPACITY_INITIAL]; // who asks; our own id for a local read
+    private long[] readers = new long[CAPACITY_INITIAL]; // the requesting member; this one for a local read
     private long[] rounds = new long[CAPACITY_INITIAL];
     private long[] readIndices = new long[CAPACITY_INITIAL];
     private long first; // first, begun and end only grow; places are taken modulo the capacity, a power of two
@@ -52,7 +53,7 @@ final class ReadQueue {
         return true;
     }
 
-    /** A round begins: it will confirm all that wait without one. */
+    /** Assigns a new round and its read index to all reads that have none. */
     void begin(long round, long readIndex) {
         for (; begun < end; begun++) {
             rounds[place(begun)] = round;
@@ -65,7 +66,7 @@ final class ReadQueue {
         return first < begun && rounds[place(first)] <= confirmedRound;
     }
 
-    /** Of the oldest read; likewise the next two. */
+    /** The request ID of the oldest read. The next two methods describe the same read. */
     long requestId() {
         return requestIds[place(first)];
     }

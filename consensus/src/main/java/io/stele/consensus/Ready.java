@@ -7,18 +7,18 @@ import org.agrona.collections.LongArrayList;
  * What the node has to do now, in the order of the fields; a reusable batch, valid until {@code advance()}.
  *
  * <ol>
- *   <li>{@link #hardStateChanged()}: force {@link #term()} and {@link #vote()}. Must be durable before step 4.
+ *   <li>{@link #hardStateChanged()}: sync {@link #term()} and {@link #vote()}. Must be durable before step 4.
  *   <li>{@link #snapshotIndex()} above 0: install the snapshot that was announced by {@code installSnapshot}, durably;
- *       the log starts over behind it.
- *   <li>{@link #truncateFrom()} above 0: cut the log; then append {@link #entries()}. They need not be durable: force
- *       them beside this and report with {@code onDurable(lastIndex, logEpoch())}, the epoch being that of
- *       the last batch appended when the force <em>began</em>. Nothing that depends on their durability is in here;
- *       it comes in a later batch.
- *   <li>{@link #messages()}: send. They may be lost, repeated and overtake one another.
+ *       the log restarts after it.
+ *   <li>{@link #truncateFrom()} above 0: truncate the log; then append {@link #entries()}. They need not be durable:
+ *       sync them in the background and report with {@code onDurable(lastIndex, logEpoch())}, the epoch being that of
+ *       the last batch appended when the sync <em>began</em>. Nothing that depends on their durability is in here; it
+ *       comes in a later batch.
+ *   <li>{@link #messages()}: send. They may be lost, duplicated or reordered.
  *   <li>{@link #committedFrom()} to {@link #committedTo()}: apply, now or later, in order, then report with
  *       {@code onApplied}. All types of entries are in the range.
  *   <li>Reads: serve {@link #readRequestId} once {@link #readIndex} is applied; answer the dropped ones with an error
- *       or ask anew.
+ *       or retry them.
  * </ol>
  */
 public final class Ready {
@@ -64,15 +64,15 @@ public final class Ready {
         return snapshotTerm;
     }
 
-    /** The first entry to be cut off; 0 for none. */
+    /** The first entry to truncate; 0 for none. */
     public long truncateFrom() {
         return truncateFrom;
     }
 
     /**
-     * The first of the entries that this member has had and has not any more; 0 for none. Others may have them, but who
-     * waits for one here waits in vain. Also those that were cut off before they were handed over, or given up for a
-     * snapshot, of which {@link #truncateFrom()} does not speak.
+     * The first entry that was dropped from this member's log; 0 for none. The node must fail the pending proposals
+     * from that index on, although other members may still hold them. Unlike {@link #truncateFrom()}, this covers
+     * entries that never reached the WAL and entries replaced by a snapshot.
      */
     public long lostFrom() {
         return lostFrom;
@@ -83,7 +83,7 @@ public final class Ready {
         return entries;
     }
 
-    /** To be handed back with {@code onDurable} by each force that begins after step 3. */
+    /** To be handed back with {@code onDurable} by each sync that begins after step 3. */
     public long logEpoch() {
         return logEpoch;
     }

@@ -8,8 +8,8 @@ import io.stele.consensus.progress.ProgressTable;
 /**
  * Sends the leader's log to each member, as fast as its {@link Progress} allows.
  *
- * <p>Appends are made when a batch is taken and not before: everything proposed in a duty cycle leaves together, and a
- * leader that is deposed within the cycle sends nothing any more.
+ * <p>Appends are created only when a batch is taken, so the proposals of a duty cycle are sent together, and a leader
+ * that is deposed within the cycle sends none.
  */
 final class Replicator {
     private final Raft raft;
@@ -29,7 +29,7 @@ final class Replicator {
         this.appendEntriesMax = raft.config().appendEntriesMax();
     }
 
-    /** Something has changed that may let an append leave. */
+    /** Makes the next flush check for appends to send. */
     void wake() {
         awake = true;
     }
@@ -72,7 +72,7 @@ final class Replicator {
             }
             case SNAPSHOT -> {
                 if (member.match() + 1 >= log.firstIndex()) {
-                    member.becomeReplicate(); // it can be served from the log, by whatever way it got there
+                    member.becomeReplicate(); // the member has caught up with the retained log
                 }
             }
             case REPLICATE -> {}
@@ -80,14 +80,14 @@ final class Replicator {
         awake = true;
     }
 
-    /** A member says, for the first time in its life and our term, that it has lost what it had acknowledged. */
+    /** Whether a member reports lost entries for the first time since its restart and in this term. */
     private static boolean isNewLoss(Progress member, Message message) {
         return message.round() == Message.LOG_SHORTENED && member.token() != message.commit();
     }
 
     void onHeartbeatReply(Progress member, Message message) {
         member.onHeartbeatReply(message.round(), message.commit(), !message.flag());
-        // Who has told of a loss needs our word on what is committed, and hears it where nobody writes, too.
+        // A member needs an append with the commit index to lift its vote floor, even if there are no writes.
         boolean isOwed = member.token() != 0 && !member.isFit();
         if (member.match() < log.lastIndex() || member.state() == Progress.State.PROBE || isOwed) {
             probe(member);
@@ -95,7 +95,7 @@ final class Replicator {
         awake = true;
     }
 
-    /** What was sent to a member may be lost. */
+    /** Falls back to probing, because appends to the member may have been lost. */
     void onUnreachable(long memberId) {
         Progress member = progress.get(memberId);
         if (member != null && member.state() == Progress.State.REPLICATE) {
@@ -104,8 +104,8 @@ final class Replicator {
     }
 
     /**
-     * What a process has acknowledged may have gone with it, from a disk that lied: the next one says what it has. Who
-     * has acknowledged nothing yet is being asked for that already.
+     * Resets a restarted member's match index, because a disk that ignored fsync may have lost acknowledged entries. A
+     * member that has acknowledged nothing is already being probed.
      */
     void onNewLife(long memberId) {
         Progress member = progress.get(memberId);
@@ -133,7 +133,7 @@ final class Replicator {
             Progress member = progress.at(i);
             if (member.memberId() != self) {
                 while (sendNext(member)) {
-                    // until there is nothing more, or no more may be on the way
+                    // until the member is up to date or the in-flight limit is reached
                 }
             }
         }
@@ -145,7 +145,7 @@ final class Replicator {
         return (hasEntries || hasCommit) && send(member, member.state() == Progress.State.PROBE);
     }
 
-    /** Sends even if there is nothing to say: the reply tells where the member's log is. */
+    /** Sends an empty append, whose reply shows where the member's log ends. */
     private void probe(Progress member) {
         if (member.next() > log.lastIndex()) {
             send(member, true);
@@ -185,7 +185,7 @@ final class Replicator {
     private void sendSnapshot(Progress member) {
         long covers = log.applied();
         if (!member.isActive() || covers == 0) {
-            return; // one that is not there needs none; and where nothing is applied there is none
+            return; // the member is inactive, or nothing is applied yet
         }
         member.becomeSnapshot(covers);
         raft.send(MessageType.SNAPSHOT, member.memberId()).log(covers, log.term(covers));

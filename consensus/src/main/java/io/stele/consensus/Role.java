@@ -1,9 +1,9 @@
 package io.stele.consensus;
 
-/** What a member is at the moment. */
+/** A member's Raft role. */
 public enum Role {
     FOLLOWER,
-    /** Asks whether it could win, without disturbing anybody by a higher term. */
+    /** Collects pre-votes, without raising its term. */
     PRE_CANDIDATE,
     CANDIDATE,
     LEADER

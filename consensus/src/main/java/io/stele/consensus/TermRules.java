@@ -1,12 +1,12 @@
 package io.stele.consensus;
 
 /**
- * What a message's term means (§5.1), and who gets our vote (§5.2, §5.4.1; pre-vote and the protection of a live
- * leader: §9.6 and §6.4 of the dissertation).
+ * The rules for message terms (§5.1) and for granting votes (§5.2, §5.4.1; pre-vote and leader stickiness: §9.6 and
+ * §6.4 of the dissertation).
  *
- * <p>Members that campaign at the same time would promise each other their votes, enter the next term all at once, and
- * split it. So one of them goes first: the fit before the reluctant, then the better log, then the higher id; the
- * others step aside for a while. That concerns promises only, which are not binding: votes are given as ever.
+ * <p>Members that campaign simultaneously would grant each other pre-votes, enter the next term together and split the
+ * vote. A tie-break lets one go first: normal before low election priority, then the more up-to-date log, then the
+ * higher ID. The others delay their campaigns. This affects only pre-votes, which are not binding.
  */
 final class TermRules {
     private final Raft raft;
@@ -19,7 +19,7 @@ final class TermRules {
         this.follower = follower;
     }
 
-    /** Adopts a higher term; false for a message that goes no further. */
+    /** Adopts a higher term; returns false if the message is to be dropped. */
     boolean admit(Message message) {
         if (message.term() > raft.term()) {
             return admitHigher(message);
@@ -35,7 +35,7 @@ final class TermRules {
         MessageType type = message.type();
         boolean asksForVote = type == MessageType.PRE_VOTE || type == MessageType.VOTE;
         if (asksForVote && !message.flag() && config.checkQuorum() && hearsLeader()) {
-            return false; // a leader lives here: not even the term is taken
+            return false; // the leader is alive: ignore the request and its term
         }
         boolean ofFutureTerm = type == MessageType.PRE_VOTE || (type == MessageType.PRE_VOTE_REPLY && !message.flag());
         if (!ofFutureTerm) {
@@ -49,9 +49,9 @@ final class TermRules {
     }
 
     /**
-     * A sender that is behind. It may be a leader that lost its office while it was cut off, or a member whose
-     * requests nobody takes because its term is too low for us and our own requests are not taken for a leader lives:
-     * in both cases only learning our term helps it.
+     * Tells a sender with a stale term the current one. It may be a leader that was deposed during a partition. Or it
+     * may be a pre-candidate whose term is too low for this member, while this member's own requests are ignored
+     * because a leader is alive. Neither makes progress until it learns the term.
      */
     private void answerLower(Message message) {
         if (message.isFromLeader() && (config.checkQuorum() || config.preVote())) {
@@ -74,7 +74,7 @@ final class TermRules {
             if (raft.role() == Role.FOLLOWER) {
                 raft.campaign(false);
             }
-            return; // no answer: it asks again, and if we have not succeeded by then it is its turn
+            return; // no reply: the rival retries, and goes next if this campaign fails
         }
         MessageType reply = preVote ? MessageType.PRE_VOTE_REPLY : MessageType.VOTE_REPLY;
         // A grant carries the term asked for, a refusal ours: a pre-candidate that is behind learns it.
@@ -88,14 +88,14 @@ final class TermRules {
         }
     }
 
-    /** Whether this member campaigns before one that asks for its promise, and has a log that is as good as ours. */
+    /** Whether this member wins the tie-break against a pre-candidate whose log is at least as up to date. */
     private boolean goesBefore(Message rival) {
         boolean campaigns = raft.role() == Role.PRE_CANDIDATE;
         if (!raft.mayCampaign() || (campaigns ? !follower.isFresh() : raft.role() != Role.FOLLOWER)) {
-            return false; // one that has campaigned for long and has not succeeded does not stand in others' way
+            return false; // a stale campaign must not block others
         }
         if (rival.term() > raft.term() + 1) {
-            return false; // it is ahead of us
+            return false; // the rival's term is ahead
         }
         boolean logsAreEqual = rival.logIndex() == raft.log().lastIndex()
                 && rival.logTerm() == raft.log().lastTerm();

@@ -9,7 +9,7 @@ import io.stele.consensus.progress.ProgressTable;
  * the target up to date and tells it to campaign. It is aborted after an election timeout.
  *
  * <p>Committing first lets the leader answer every proposal itself. A leader that was removed or is shutting down would
- * not learn their fate from its successor.
+ * not learn their outcome from its successor.
  */
 final class Transfer {
     private final Raft raft;

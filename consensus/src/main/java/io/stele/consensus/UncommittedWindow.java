@@ -1,6 +1,6 @@
 package io.stele.consensus;
 
-/** What the leader has accepted and not yet committed, so that a slow quorum cannot make it accept without end. */
+/** Bounds the leader's uncommitted entries, so that a slow quorum causes back pressure. */
 final class UncommittedWindow {
     private final int[] lengths;
     private final long bytesMax;
@@ -13,7 +13,7 @@ final class UncommittedWindow {
         this.bytesMax = bytesMax;
     }
 
-    /** Starts over behind an index. */
+    /** Empties the window, which then starts after this index. */
     void reset(long behind) {
         firstIndex = behind + 1;
         lastIndex = behind;

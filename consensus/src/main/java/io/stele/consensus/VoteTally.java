@@ -5,7 +5,7 @@ import io.stele.consensus.quorum.Quorum;
 import io.stele.consensus.quorum.VoteResult;
 import org.agrona.collections.LongArrayList;
 
-/** Who has answered in one election; the first answer counts. */
+/** The replies of one election. Only a voter's first reply counts. */
 final class VoteTally {
     private final LongArrayList granted = new LongArrayList();
     private final LongArrayList refused = new LongArrayList();

@@ -5,8 +5,8 @@ import org.agrona.DirectBuffer;
 /**
  * One log entry: a reusable view of {@code (logIndex, term, type, payload)}.
  *
- * <p>The payload is a slice of a buffer that somebody else owns; it is valid only as long as the one who filled the
- * view says so. {@link #NOOP} and {@link #MEMBERSHIP} are the core's own types; every other value is opaque to it.
+ * <p>The payload is a slice of a borrowed buffer, and the code that filled the view defines how long it is valid.
+ * {@link #NOOP} and {@link #MEMBERSHIP} are the core's own types; every other value is opaque to it.
  */
 public final class Entry {
     /** What a new leader appends first: no payload, nothing to apply. */

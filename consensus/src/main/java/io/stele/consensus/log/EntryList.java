@@ -3,7 +3,7 @@ package io.stele.consensus.log;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 
-/** A reusable list of entries: its views are kept and filled anew after {@link #clear()}. */
+/** A reusable list of entries: its views are kept and refilled after {@link #clear()}. */
 public final class EntryList {
     private Entry[] entries = new Entry[0];
     private int count;
@@ -12,7 +12,7 @@ public final class EntryList {
         return count;
     }
 
-    /** The entry at a place in {@code [0, count)}. */
+    /** The entry at an index in {@code [0, count)}. */
     public Entry get(int place) {
         assert place >= 0 && place < count : "place " + place + " of " + count;
         return entries[place];

@@ -1,11 +1,11 @@
 package io.stele.consensus.log;
 
 /**
- * The port through which the core sees what it has handed over for appending: the node's write-ahead log.
+ * The core's read access to the node's write-ahead log.
  *
- * <p>It shows every entry of every {@code Ready} up to the last {@code advance()}, durable or not. It may drop old
- * entries from the front at any time outside {@code ready()…advance()}. Whatever it shows when a core is created must
- * already be durable.
+ * <p>It must show every entry of every {@code Ready} up to the last {@code advance()}, durable or not. It may drop old
+ * entries from the front at any time outside {@code ready()…advance()}. All entries that it shows when a core is
+ * created must be durable.
  */
 public interface LogReader {
     /** What {@link #term} answers for an entry that is not there. */

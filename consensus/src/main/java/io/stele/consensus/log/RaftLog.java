@@ -4,7 +4,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayList;
 
 /**
- * The log as the algorithm sees it: what the {@link LogReader} has, continued by what is not yet handed over.
+ * The log as the algorithm sees it: the entries of the {@link LogReader}, followed by those not yet in the WAL.
  *
  * <pre>
  *   released   |            LogReader                 |   UnstableLog   |
@@ -17,9 +17,9 @@ import org.agrona.collections.LongArrayList;
  * may pass {@code durable} on a follower: a quorum of others has the entry. Nothing is applied before it is durable
  * here, so a restart never finds a state machine ahead of its log.
  *
- * <p>Durability reports carry an <em>epoch</em>, which changes whenever entries that were handed over are cut off. A
- * sync that began before the cut may report an index whose entry has been replaced meanwhile, even by one with the
- * same term as before; such a report is ignored, for the sync of the replacement is still to come.
+ * <p>Durability reports carry an <em>epoch</em>, which changes whenever entries in the WAL are truncated. A sync that
+ * began before the truncation may report an index whose entry has been replaced meanwhile, even by one with the same
+ * term as before; such a report is ignored, because the sync of the replacement is still to come.
  */
 public final class RaftLog {
     private final LogReader reader;
@@ -107,7 +107,7 @@ public final class RaftLog {
         return term(logIndex) == term;
     }
 
-    /** Whether a log that ends with this entry is at least as good as ours (§5.4.1). */
+    /** Whether a log that ends with this entry is at least as up to date as this one (§5.4.1). */
     public boolean isUpToDate(long otherLastIndex, long otherLastTerm) {
         return otherLastTerm > lastTerm || (otherLastTerm == lastTerm && otherLastIndex >= lastIndex);
     }
@@ -129,7 +129,7 @@ public final class RaftLog {
         while (at > 0) {
             long here = term(at);
             if (here <= term) {
-                return at; // also where the term is unknown: what has been released is committed and agrees
+                return at; // or the term is unknown: released entries are committed, so they match
             }
             at--;
         }
@@ -140,7 +140,7 @@ public final class RaftLog {
         return unstable.hasRoomFor(length);
     }
 
-    /** Appends behind the last entry; the payload is copied. */
+    /** Appends after the last entry; the payload is copied. */
     public long append(long term, byte type, DirectBuffer buffer, int offset, int length) {
         assert term >= lastTerm : "term goes back";
         unstable.append(lastIndex + 1, term, type, buffer, offset, length);
@@ -152,7 +152,7 @@ public final class RaftLog {
         return lastIndex;
     }
 
-    /** Cuts the log's tail off, for an entry that conflicts with the leader's. Never below what is committed. */
+    /** Truncates the log from an entry that conflicts with the leader's. Throws if that entry is committed. */
     public void truncateFrom(long logIndex) {
         if (logIndex <= committed) {
             throw new IllegalStateException("entry " + logIndex + " conflicts, but is committed up to " + committed);
@@ -198,7 +198,7 @@ public final class RaftLog {
         applied = snapshotIndex;
     }
 
-    /** The state machine stands behind this entry by other means than applying: it came as a whole. */
+    /** Advances the applied index to that of a state that was installed as a whole. */
     public void skipTo(long logIndex) {
         assert logIndex >= applied && logIndex <= durable && logIndex <= committed;
         applied = logIndex;
@@ -210,7 +210,7 @@ public final class RaftLog {
         committed = Math.max(committed, logIndex);
     }
 
-    /** Takes a report of durability; false if it is out of date or says nothing new. */
+    /** Records a durable index; false if the report is stale or adds nothing. */
     public boolean onDurable(long logIndex, long reportedEpoch) {
         if (reportedEpoch != epoch || logIndex <= durable) {
             return false;
@@ -239,7 +239,7 @@ public final class RaftLog {
         handed = logIndex;
     }
 
-    /** Index of the first membership entry above what its user has taken; 0 if there is none. */
+    /** Index of the first membership entry that has not been taken; 0 if there is none. */
     public long nextMembership() {
         return memberships.isEmpty() ? 0 : memberships.getLong(0);
     }
@@ -248,7 +248,7 @@ public final class RaftLog {
         memberships.removeAt(0);
     }
 
-    /** Forgets the membership entries up to an index: what they have come to is known otherwise. */
+    /** Drops the membership entries up to an index, whose resulting configuration is already known. */
     public void skipMembershipsTo(long logIndex) {
         while (!memberships.isEmpty() && memberships.getLong(0) <= logIndex) {
             memberships.removeAt(0);
@@ -260,7 +260,7 @@ public final class RaftLog {
         return !memberships.isEmpty();
     }
 
-    // What a Ready shows
+    // Input for Ready
 
     public EntryList unstableEntries() {
         return unstable.entries();
@@ -270,7 +270,7 @@ public final class RaftLog {
         return truncateFrom;
     }
 
-    /** The first entry that has gone from the log, whether or not the reader has had it; 0 for none. */
+    /** The first entry dropped from the log, whether or not it had reached the WAL; 0 for none. */
     public long lostFrom() {
         return lostFrom;
     }
@@ -287,7 +287,7 @@ public final class RaftLog {
         return !unstable.isEmpty() || truncateFrom > 0 || lostFrom > 0 || baseIndex > 0;
     }
 
-    /** The reader has all that was unstable. */
+    /** Called once the WAL holds all unstable entries. */
     public void handedOver() {
         unstable.clear();
         truncateFrom = 0;
@@ -310,9 +310,9 @@ public final class RaftLog {
     }
 
     /**
-     * A leader appends a membership entry only after the one before has been committed. So whoever holds two knows
-     * that the earlier one is committed, even if a restart made it forget: without this, a member could come back two
-     * configurations late and be elected by a quorum that does not meet the present one.
+     * A leader appends a membership entry only after the previous one is committed. A member that holds two can
+     * therefore commit the earlier one, even after a restart has reset its commit index. Otherwise it could restart two
+     * configurations behind and be elected by a quorum that does not intersect the current one.
      */
     private void noteMembership(long logIndex) {
         if (!memberships.isEmpty()) {

@@ -87,6 +87,6 @@ final class UnstableLog {
         int wanted = Math.max(used + length, (int) Math.min(bytesMax, 2L * arena.capacity()));
         byte[] grown = new byte[wanted];
         arena.getBytes(0, grown, 0, used);
-        arena.wrap(grown); // the entries refer to the buffer, not to its memory: they move along
+        arena.wrap(grown); // entries refer to the buffer object, so they stay valid
     }
 }

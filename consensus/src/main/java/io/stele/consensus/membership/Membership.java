@@ -6,15 +6,15 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Who votes and who only learns; immutable.
+ * The voters and learners of a cluster; immutable.
  *
  * <p>While a change of several voters is under way the configuration is <em>joint</em>: decisions need a majority of
  * the {@link #voters()} and one of the {@link #outgoingVoters()}. A voter that is to become a learner waits in
- * {@link #learnersNext()} until the joint configuration is left, so nobody is voter and learner at once. The id 0 is
- * nobody's.
+ * {@link #learnersNext()} until the joint configuration is left, so no member is voter and learner at once. 0 is not a
+ * valid member ID.
  */
 public final class Membership {
-    /** Nobody: a member that has not joined a cluster yet. */
+    /** The configuration of a member that has not joined a cluster yet. */
     public static final Membership EMPTY = new Membership(new long[0], new long[0], new long[0], new long[0], false);
 
     private final long[] voters;
@@ -73,7 +73,7 @@ public final class Membership {
         return outgoing.length;
     }
 
-    /** Whether there is nobody: the member has not joined a cluster yet. */
+    /** Whether there are no voters: the member has not joined a cluster yet. */
     public boolean isEmpty() {
         return voters.length == 0;
     }
@@ -199,7 +199,7 @@ public final class Membership {
         return 31 * (31 * Arrays.hashCode(voters) + Arrays.hashCode(outgoing)) + Arrays.hashCode(learners);
     }
 
-    /** For people: {@code voters 1 2 3, outgoing 1 2, learners 4, next learners 2, leaves by itself}. */
+    /** For example {@code voters 1 2 3, outgoing 1 2, learners 4, next learners 2, leaves by itself}. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder("voters");

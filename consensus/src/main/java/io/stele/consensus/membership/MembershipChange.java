@@ -8,8 +8,8 @@ import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A wish to change the membership: some steps, how to get there, and a context that only the state machine understands
- * (names and addresses). Without steps it is the wish to leave a joint configuration.
+ * A request to change the membership: its steps, the kind of transition, and a context that only the state machine
+ * interprets (names and addresses). A change without steps leaves a joint configuration.
  */
 public final class MembershipChange {
     /** What is done to one member. Its code is part of the layout. */
@@ -19,7 +19,7 @@ public final class MembershipChange {
         /** Adds a learner or demotes a voter. */
         ADD_LEARNER(1),
         REMOVE(2),
-        /** Changes nothing but what the context says. */
+        /** Changes only the data in the context. */
         UPDATE(3);
 
         private final int code;
@@ -31,9 +31,9 @@ public final class MembershipChange {
 
     /** How the next configuration is reached. Its code is part of the layout. */
     public enum Transition {
-        /** In one step if that is safe, else by a joint configuration that is left by itself. */
+        /** In one step if that is safe, else by a joint configuration that is left automatically. */
         AUTO(0),
-        /** By a joint configuration that is left by itself. */
+        /** By a joint configuration that is left automatically. */
         JOINT_IMPLICIT(1),
         /** By a joint configuration that lasts until it is left by a further change. */
         JOINT_EXPLICIT(2);
@@ -54,7 +54,7 @@ public final class MembershipChange {
         this.transition = transition;
     }
 
-    /** The wish to leave a joint configuration. */
+    /** The change that leaves a joint configuration. */
     public static MembershipChange leave() {
         return new MembershipChange(Transition.AUTO);
     }
@@ -112,7 +112,7 @@ public final class MembershipChange {
         return stepCount() == 0 && transition == Transition.AUTO;
     }
 
-    /** Whether a simple step would not do. */
+    /** Whether the change needs a joint configuration. */
     boolean changesSeveralVoters(Membership before) {
         return MembershipEdit.simple(before, this).refusal() == MembershipEdit.Refusal.SEVERAL_VOTERS;
     }

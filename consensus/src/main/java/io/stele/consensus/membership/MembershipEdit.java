@@ -6,14 +6,14 @@ import java.util.Arrays;
  * One step from a {@link Membership} to the next, and the rules that make the step safe.
  *
  * <p>A <em>simple</em> step may change one voter: any majority before and any majority after share a member. A step
- * that changes more must <em>enter</em> a joint configuration and <em>leave</em> it by a second step. Learners count
- * nowhere, so any number of them may change at once.
+ * that changes more must <em>enter</em> a joint configuration and <em>leave</em> it by a second step. Learners are in
+ * no quorum, so any number of them may change at once.
  *
- * <p>Within one step, adding a member that is there, and removing or demoting one that is not, are nothing, so that a
- * change proposed twice does no harm.
+ * <p>Within one step, adding a member that is present, or removing or demoting one that is absent, has no effect, so
+ * that a change proposed twice does no harm.
  */
 public final class MembershipEdit {
-    /** Why a step is not taken. */
+    /** Why a step is rejected. */
     public enum Refusal {
         NONE,
         /** A joint configuration must be left before anything else. */

@@ -32,7 +32,7 @@ public final class Inflights {
         return bytesInFlight;
     }
 
-    /** Notes an append; the last one may pass the byte limit, so that an entry of any length can leave. */
+    /** Records an append. The last one may exceed the byte limit, so that an entry of any length can be sent. */
     public void add(long lastIndex, long appendBytes) {
         assert !isFull() : "full";
         assert count == 0 || lastIndices[at(count - 1)] < lastIndex : "indices must ascend";
@@ -49,7 +49,7 @@ public final class Inflights {
         }
     }
 
-    /** Frees the oldest: gives a member that may have lost everything the chance of one more message. */
+    /** Frees the oldest append, so that one more can be sent to a member that may have missed them all. */
     public void freeFirst() {
         bytesInFlight -= bytes[first];
         first = at(1);

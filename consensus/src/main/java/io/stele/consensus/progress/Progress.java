@@ -11,20 +11,20 @@ package io.stele.consensus.progress;
  *   ---> | PROBE | --------------------------------------------> | REPLICATE |
  *        +-------+                                               +-----------+
  *          |   ^                                                      |
- *          |   | the transfer ended, well or not      what it needs has been released
+ *          |   | the snapshot was sent or failed      what it needs has been released
  *          v   |                                                      |
  *        +----------+                                                 |
  *        | SNAPSHOT | <-----------------------------------------------+
  *        +----------+
  * </pre>
  *
- * <p>Invariant: {@code 0 <= match < next}. {@code match} only grows: it counts what the member has made durable. But
- * for one that says itself that it has lost some of it.
+ * <p>Invariant: {@code 0 <= match < next}. {@code match} only grows: it counts what the member has made durable. The
+ * exception is a member that restarts or reports lost entries.
  */
 public final class Progress {
     /** How the leader sends. */
     public enum State {
-        /** One append at a time: the place where the logs agree is being looked for. */
+        /** One append at a time, while the leader searches for the last matching index. */
         PROBE,
         /** Appends follow one another without waiting, up to the in-flight limits. */
         REPLICATE,
@@ -74,7 +74,7 @@ public final class Progress {
         return inflights;
     }
 
-    /** The highest commit index sent so far that the member can take, for all we know. */
+    /** The highest commit index sent so far that the member is expected to be able to use. */
     public long sentCommit() {
         return sentCommit;
     }
@@ -103,7 +103,7 @@ public final class Progress {
         return silentTicks;
     }
 
-    /** Whether the member is fit to lead, as it has last said. */
+    /** Whether the member last reported normal election priority. */
     public boolean isFit() {
         return fit;
     }
@@ -125,7 +125,7 @@ public final class Progress {
         outgoingVoter = outgoing;
     }
 
-    /** Whether an append may leave now. */
+    /** Whether an append may be sent now. */
     public boolean maySend() {
         return switch (state) {
             case PROBE -> !paused;
@@ -134,7 +134,7 @@ public final class Progress {
         };
     }
 
-    /** Notes an append that is about to leave. */
+    /** Records an append that is about to be sent. */
     public void onSent(int entryCount, long bytes, long commit) {
         assert maySend();
         if (state == State.PROBE) {
@@ -147,7 +147,7 @@ public final class Progress {
         sentCommit = Math.max(sentCommit, Math.min(commit, carried));
     }
 
-    /** Takes an acknowledgement; false if it says nothing new. */
+    /** Records an acknowledgement; false if it does not advance the match index. */
     public boolean onAcked(long logIndex) {
         if (state == State.REPLICATE) {
             inflights.freeTo(logIndex);
@@ -167,10 +167,7 @@ public final class Progress {
         next = match + 1;
     }
 
-    /**
-     * Takes a refusal of the append behind {@code refused}; false if it is out of date, that is, answers something
-     * else than what was last sent.
-     */
+    /** Records a rejection of the append after {@code refused}; false if the rejection is stale. */
     public boolean onRefused(long refused, long hint) {
         if (state == State.REPLICATE) {
             if (refused <= match) {
@@ -189,8 +186,8 @@ public final class Progress {
     }
 
     /**
-     * The member has lost what it had acknowledged behind an entry, and says so under a token. Up to {@code agreed} its
-     * log is surely the leader's, and behind {@code agreedMax} surely not.
+     * Records that the member has lost acknowledged entries, as reported with a token. Its log matches the leader's up
+     * to {@code agreed}, and does not after {@code agreedMax}.
      */
     public void onShortened(long agreed, long agreedMax, long newToken) {
         token = newToken;
@@ -201,26 +198,26 @@ public final class Progress {
         }
     }
 
-    /** Shows the member that its loss is known; 0 if it has told of none. */
+    /** The token that appends echo to confirm the member's loss; 0 if it has reported none. */
     public long token() {
         return token;
     }
 
-    /** A heartbeat was answered: the member lives, so one more append may leave whatever came of the last one. */
+    /** Records a heartbeat reply. The member is alive, so one more append may be sent even if the last was lost. */
     public void onHeartbeatReply(long round, long memberCommit, boolean memberIsFit) {
         active(true);
         fit = memberIsFit;
         paused = false;
         ackedRound = Math.max(ackedRound, round);
         if (memberCommit < sentCommit && memberCommit < match) {
-            sentCommit = memberCommit; // lost on the way, or forgotten in a restart
+            sentCommit = memberCommit; // the append was lost, or the member restarted
         }
         if (state == State.REPLICATE && inflights.isFull()) {
             inflights.freeFirst();
         }
     }
 
-    /** A round of our own heartbeats begins: we have heard ourselves. */
+    /** Counts the leader's own acknowledgement of a new heartbeat round. */
     public void onOwnRound(long round) {
         ackedRound = round;
         active = true;
@@ -250,11 +247,11 @@ public final class Progress {
         inflights.clear();
     }
 
-    /** The transfer failed: what it would have brought is not there. */
+    /** Returns to probing from the match index after a failed snapshot transfer. */
     public void onSnapshotFailed() {
         snapshotIndex = 0;
         becomeProbe();
-        paused = true; // until the member is heard again, or the next attempt would follow at once
+        paused = true; // until the member replies, to avoid an immediate retry
     }
 
     @Override

@@ -17,13 +17,13 @@ public final class ProgressTable {
         this.inflightBytesMax = inflightBytesMax;
     }
 
-    /** Forgets everything: nothing is known of anybody. */
+    /** Discards the progress of all members. */
     public void reset(Membership membership, long next) {
         members = new Progress[0];
         update(membership, next);
     }
 
-    /** Follows a membership change; who stays keeps its progress, who is new gets probed from {@code next} on. */
+    /** Applies a membership change. Remaining members keep their progress; new ones are probed from {@code next}. */
     public void update(Membership membership, long next) {
         long[] ids = membership.memberIds();
         Progress[] updated = new Progress[ids.length];
@@ -45,7 +45,7 @@ public final class ProgressTable {
         return members[place];
     }
 
-    /** The progress of a member, null if it is none. */
+    /** The progress of a member; null if it is not in the configuration. */
     public Progress get(long memberId) {
         for (Progress member : members) {
             if (member.memberId() == memberId) {

@@ -19,10 +19,10 @@ public final class Quorum {
             return Long.MAX_VALUE;
         }
         sort(acked, count);
-        return acked[(count - 1) / 2]; // so many are below, and a majority is not
+        return acked[(count - 1) / 2]; // this voter and those after it are a majority
     }
 
-    /** The outcome among {@code voters} when so many have granted and so many have refused. */
+    /** The outcome of an election among {@code voters}, given the votes granted and refused so far. */
     public static VoteResult vote(int granted, int refused, int voters) {
         assert granted + refused <= voters;
         int majority = majority(voters);
@@ -40,7 +40,7 @@ public final class Quorum {
         return incoming == VoteResult.LOST || outgoing == VoteResult.LOST ? VoteResult.LOST : VoteResult.PENDING;
     }
 
-    /** How many of so many voters are a majority; none of none. */
+    /** The size of a majority; 0 if there are no voters. */
     public static int majority(int voters) {
         return voters == 0 ? 0 : voters / 2 + 1;
     }

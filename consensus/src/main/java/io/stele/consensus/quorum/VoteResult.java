@@ -1,8 +1,8 @@
 package io.stele.consensus.quorum;
 
-/** Where an election stands. */
+/** The state of an election. */
 public enum VoteResult {
-    /** Neither side can be sure yet. */
+    /** The outcome is still open. */
     PENDING,
     /** Enough voters have refused: it cannot be won any more. */
     LOST,

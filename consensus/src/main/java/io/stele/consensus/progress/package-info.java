@@ -1,0 +1,2 @@
+/** The leader's replication state and flow control for each member. */
+package io.stele.consensus.progress;

@@ -1,0 +1,2 @@
+/** Majority arithmetic for commits and elections. */
+package io.stele.consensus.quorum;
