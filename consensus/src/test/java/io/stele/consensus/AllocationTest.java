@@ -31,8 +31,8 @@ final class AllocationTest {
             replicate(leader, follower);
         }
         long committed = leader.raft.commitIndex();
-        // What a round leaves behind, it leaves behind in every batch. A buffer that doubles, or a method that is
-        // compiled again, is not of a round: it shows in one batch.
+        // Garbage per round would show in every batch. One-off allocations, such as a buffer that doubles or a
+        // recompiled method, show in only one, so the test takes the minimum.
         long allocated = Long.MAX_VALUE;
         for (int batch = 0; batch < BATCHES; batch++) {
             long before = threads.getCurrentThreadAllocatedBytes();
@@ -63,7 +63,7 @@ final class AllocationTest {
         }
     }
 
-    /** A node whose log remembers terms and types only, all payloads being the same. */
+    /** A node whose log stores only terms and types; all payloads are the same. */
     private static final class FlatMember implements LogReader {
         private final UnsafeBuffer payload = new UnsafeBuffer(new byte[256]);
         private final Message[] inbox = new Message[64];

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Sees everything that happens in a cluster and fails on the first thing that must not: the paper's safety properties
- * (figure 3), and that what is committed, acknowledged or voted is on the disks.
+ * Observes a cluster and fails on the first violation of the paper's safety properties (figure 3), or when a commit,
+ * acknowledgement or vote is not durable.
  */
 final class Checker implements RaftTrace {
     private record Place(long logIndex, long term) {}
@@ -37,7 +37,7 @@ final class Checker implements RaftTrace {
         this.members = members;
     }
 
-    /** Tells what happens, for scripts. */
+    /** Sets a listener for the transcript of a script. */
     void tell(Consumer<String> listener) {
         story = listener;
     }
@@ -123,7 +123,7 @@ final class Checker implements RaftTrace {
     public void onAppend(long memberId, long logIndex, long term) {
         TestMember member = members.get(memberId);
         if (member == null) {
-            return; // it is just being created
+            return; // the member is still being constructed
         }
         var entry = member.raft().log().entry(logIndex);
         byte[] payload = new byte[entry.length()];
@@ -137,7 +137,7 @@ final class Checker implements RaftTrace {
         check(other == null || other.equals(link), "logs do not match at " + logIndex + ": " + other + ", " + link);
     }
 
-    /** A leader has decided; followers only hear of it. */
+    /** Only a leader's commit extends the committed log; a follower's must stay within it. */
     @Override
     public void onCommit(long memberId, long logIndex, long term) {
         story.accept(memberId + " commits " + logIndex);
@@ -174,7 +174,7 @@ final class Checker implements RaftTrace {
         readsSeen.remove(member.id());
     }
 
-    /** What leaves a member must be on its disk if it is a promise. */
+    /** Checks that a vote or acknowledgement is durable before it is sent. */
     void onLeaves(TestMember member, Message message) {
         HardState durable = member.hardState();
         if (message.type() == MessageType.VOTE_REPLY && !message.flag()) {
@@ -209,7 +209,7 @@ final class Checker implements RaftTrace {
         check(raft.commitIndex() <= committed(), member.id() + " has committed " + raft.commitIndex());
         check(raft.appliedIndex() <= raft.durableIndex(), member.id() + " applies what is not durable");
         List<Stored> state = member.state();
-        int from = Math.max(0, state.size() - 64); // the rest was looked at when it was new
+        int from = Math.max(0, state.size() - 64); // earlier entries were checked before
         for (int i = from; i < state.size(); i++) {
             check(state.get(i).equals(committed.get(i)), member.id() + " has applied another entry " + (i + 1));
         }

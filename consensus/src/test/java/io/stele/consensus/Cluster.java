@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
-/** Members and the messages between them, in one thread; every step is checked. Who is cut off hears nothing. */
+/** A single-threaded cluster and its network, checked at every step. An isolated member sends and receives nothing. */
 final class Cluster {
     private static final int ROUNDS_MAX = 10_000;
 
@@ -28,7 +28,7 @@ final class Cluster {
         this.configs = configs;
     }
 
-    /** So many voters with ids from 1 on. */
+    /** A cluster of {@code count} voters with IDs from 1. */
     static Cluster ofVoters(int count) {
         return ofVoters(count, Cluster::config);
     }
@@ -73,7 +73,7 @@ final class Cluster {
         return members.get(id).raft();
     }
 
-    /** Tells what happens, for scripts. */
+    /** Sets a listener for the transcript of a script. */
     void tell(Consumer<String> listener) {
         story = listener;
         checker.tell(listener);
@@ -124,7 +124,7 @@ final class Cluster {
         checker.checkMember(to);
     }
 
-    /** The core is not told, except that the node knows when a transfer has failed. */
+    /** Drops a packet. The sender learns of the loss only if it was a snapshot. */
     void lose(Packet packet) {
         story.accept("lost: " + packet.describe());
         if (packet.snapshot() != null) {
@@ -169,7 +169,7 @@ final class Cluster {
         return lastReadId;
     }
 
-    /** Lets everybody work, force and talk until there is nothing left to do. */
+    /** Runs all members, syncs and deliveries until there is nothing left to do. */
     void settle() {
         for (int round = 0; round < ROUNDS_MAX; round++) {
             boolean worked = false;
@@ -220,7 +220,7 @@ final class Cluster {
         return best;
     }
 
-    /** Who is what, for people. */
+    /** Describes each member's state, for failure messages. */
     String describe() {
         StringBuilder text = new StringBuilder();
         for (TestMember member : members.values()) {

@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Plays a script: lines that begin with {@code >} are commands, everything after a command is what came of it.
+ * Plays a script: lines that begin with {@code >} are commands, everything after a command is its expected output.
  *
  * <pre>
  *   > members 3 [prevote=off] [checkquorum=off] [inflight=N] [batch=N]
  *   > join 4                 a member without a configuration
  *   > campaign 1             > tick 1 10            > propose 1 text     > read 1
- *   > work 1                 its batches, nothing forced: what it sends is on its way
- *   > sync 1                 begins and ends a force > begin-sync 1      > end-sync 1
- *   > deliver [1->2]         what is on its way now  > lose [1->2]
+ *   > work 1                 its batches, without a sync; queues its messages
+ *   > sync 1                 begins and ends a sync  > begin-sync 1      > end-sync 1
+ *   > deliver [1->2]         the queued messages     > lose [1->2]
  *   > settle                 all of that until nothing is left to do
  *   > cut 3                  > heal
  *   > crash 1 [luck]         > restart 1            > checkpoint 1       > release 1
@@ -33,7 +33,7 @@ final class Conversation {
     private int inflight = 256;
     private int batch = 4096;
 
-    /** The script with what really came of each command. */
+    /** Returns the script with the actual output of each command. */
     String play(List<String> script) {
         for (String line : script) {
             if (line.startsWith("#")) {

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Conversations between members, word for word, in {@code src/test/resources/conversations}; how to write one: {@link
- * Conversation}. After a wanted change let {@code -Dstele.rewrite=true} write the new expectations, and read the diff.
+ * Runs the scripts in {@code src/test/resources/conversations}; {@link Conversation} describes their format. After an
+ * intended change, regenerate the expectations with {@code -Dstele.rewrite=true} and review the diff.
  */
 final class ConversationTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/conversations");

@@ -165,7 +165,7 @@ final class FactsTest {
     }
 
     @Test
-    void shouldHaveLostNoFact() throws IOException {
+    void shouldReadEveryFact() throws IOException {
         assertEquals(66, lines("commit.txt").size());
         assertEquals(61, lines("vote.txt").size());
         long steps = lines("membership.txt").stream()

@@ -9,9 +9,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /**
- * How long a cluster is without a leader when its leader dies: simulated milliseconds until another has committed in
- * its term, with ticks of 25 ms and an election timeout of 250 ms, over so many seeds. Nothing here depends on how fast
- * the machine is.
+ * Measures failover: simulated milliseconds from the leader's death until a new leader has committed in its term, with
+ * 25 ms ticks and a 250 ms election timeout, over many seeds. Independent of the machine's speed.
  */
 final class LeaderLossTest {
     private static final int SEEDS = 400;
@@ -45,13 +44,13 @@ final class LeaderLossTest {
     }
 
     @Test
-    void shouldHaveAnotherLeaderAfterOneElectionWhenTheOldOneJustFallsSilent() {
+    void shouldFailOverInOneElectionWhenTheLeaderFallsSilent() {
         expect(gaps(3, QUIET, timed -> {}), 350, 520);
         expect(gaps(5, QUIET, timed -> {}), 320, 520);
     }
 
     @Test
-    void shouldNotSplitTheVoteAgainAndAgainWhenEverythingIsSlow() {
+    void shouldAvoidRepeatedSplitVotesUnderLoad() {
         Gaps gaps = gaps(3, LOADED, timed -> {});
         expect(gaps, 700, 1200);
         expect(gaps(5, LOADED, timed -> {}), 700, 1200);
@@ -65,7 +64,7 @@ final class LeaderLossTest {
     }
 
     @Test
-    void shouldNotWaitForAFitMemberThatIsNotThere() {
+    void shouldNotWaitForAnAbsentMemberOfHigherPriority() {
         expect(gaps(3, QUIET, timed -> everybody(timed, Fitness.RELUCTANT)), 350, 520);
     }
 
@@ -74,7 +73,7 @@ final class LeaderLossTest {
     }
 
     @Test
-    void shouldElectTheOneThatIsFit() {
+    void shouldElectTheMemberOfHigherPriority() {
         for (int seed = 0; seed < SEEDS; seed++) {
             TimedCluster timed = new TimedCluster(3, seed, QUIET);
             timed.awaitLeader(20_000);

@@ -65,7 +65,7 @@ final class LimitsTest {
     }
 
     @Test
-    void shouldRefuseWhatCannotWork() {
+    void shouldRejectInvalidSettings() {
         refuses(new RaftConfig(), "memberId");
         refuses(valid().electionTicks(1), "electionTicks");
         refuses(valid().heartbeatTicks(10).electionTicks(10), "heartbeatTicks");
@@ -82,7 +82,7 @@ final class LimitsTest {
     }
 
     @Test
-    void shouldRefuseStatesThatCannotBe() {
+    void shouldRejectImpossibleStates() {
         assertThrows(IllegalArgumentException.class, () -> new HardState(0, 1, 0));
         assertThrows(IllegalArgumentException.class, () -> new HardState(-1, 0, 0));
         HardState ahead = new HardState(1, 0, 5);

@@ -11,7 +11,7 @@ import io.stele.consensus.membership.MembershipEdit;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What the core writes into entries and snapshot messages, and that it takes nothing else. */
+/** The core decodes what it encoded, and rejects malformed entries and messages. */
 final class MalformedInputTest {
     private static final int OFFSET = 5;
 
@@ -47,7 +47,7 @@ final class MalformedInputTest {
     }
 
     @Test
-    void shouldRefuseEveryCutOff() {
+    void shouldRejectEveryTruncatedEncoding() {
         UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
         int changeLength = change.encode(buffer, 0);
         for (int length = 0; length < changeLength; length++) {
@@ -62,7 +62,7 @@ final class MalformedInputTest {
     }
 
     @Test
-    void shouldRefuseWhatItDoesNotKnow() {
+    void shouldRejectUnknownOrInvalidFields() {
         UnsafeBuffer buffer = new UnsafeBuffer(new byte[256]);
         int length = change.encode(buffer, 0);
         for (int offset : new int[] {0, 1, 8}) { // version, transition, kind of the first step
@@ -79,13 +79,13 @@ final class MalformedInputTest {
     @Test
     void shouldRefuseMessagesThatNoMemberSends() {
         Raft raft = new Raft(Cluster.config(1), new MemoryLog(), HardState.INITIAL, Membership.ofVoters(1, 2, 3));
-        refuses(raft, new Message().reset(MessageType.APPEND, 2, 9, 1)); // to somebody else
-        refuses(raft, new Message().reset(MessageType.APPEND, 1, 1, 1)); // from ourselves
-        refuses(raft, new Message().reset(MessageType.APPEND, 0, 1, 1)); // from nobody
-        refuses(raft, new Message().reset(MessageType.APPEND, 2, 1, 0)); // of no term
-        refuses(raft, new Message().reset(MessageType.SNAPSHOT, 2, 1, 1)); // never enters
+        refuses(raft, new Message().reset(MessageType.APPEND, 2, 9, 1)); // wrong receiver
+        refuses(raft, new Message().reset(MessageType.APPEND, 1, 1, 1)); // sender is the receiver
+        refuses(raft, new Message().reset(MessageType.APPEND, 0, 1, 1)); // no sender
+        refuses(raft, new Message().reset(MessageType.APPEND, 2, 1, 0)); // no term
+        refuses(raft, new Message().reset(MessageType.SNAPSHOT, 2, 1, 1)); // local only
         refuses(raft, new Message().reset(MessageType.APPEND, 2, 1, 1).log(-1, 0));
-        refuses(raft, new Message().reset(MessageType.APPEND, 2, 1, 1).log(1, 2)); // from the future
+        refuses(raft, new Message().reset(MessageType.APPEND, 2, 1, 1).log(1, 2)); // future log term
         refuses(raft, new Message().reset(MessageType.APPEND, 2, 1, 1).entryCount(3)); // without entries
         Message descending = new Message().reset(MessageType.APPEND, 2, 1, 5);
         descending.addEntry(4, (byte) 1, null, 0, 0).addEntry(3, (byte) 1, null, 0, 0);

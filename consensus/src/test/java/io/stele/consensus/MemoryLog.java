@@ -10,10 +10,10 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** A write-ahead log in memory that knows what would survive a crash. */
 final class MemoryLog implements LogReader {
-    /** One entry as it lies there; its payload as Latin-1, which keeps every byte. */
+    /** A stored entry. Its payload is Latin-1, which preserves every byte. */
     record Stored(long term, byte type, String payload) {}
 
-    /** A force that has begun: it makes durable what was there then. */
+    /** A sync in progress. It makes durable the entries that existed when it began. */
     record Sync(long base, List<Stored> entries, long lastIndex, long epoch) {}
 
     private final List<Stored> entries = new ArrayList<>();
@@ -98,8 +98,8 @@ final class MemoryLog implements LogReader {
     }
 
     /**
-     * Loses what was not forced. Of the entries that were appended behind the forced ones, {@code luck} may have been
-     * written back all the same; a tail that was cut off but not yet overwritten on the disk may come back.
+     * Loses unsynced entries, except for up to {@code luck} that the kernel had written back. A truncated tail that was
+     * not yet overwritten on the disk may reappear.
      */
     void crash(int luck) {
         int agree = 0;

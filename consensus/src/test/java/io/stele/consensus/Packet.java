@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A message on its way, with everything it carries copied; or a snapshot, which is transferred past the core. */
+/** A message in flight with a copy of its entries, or a snapshot, whose transfer bypasses the core. */
 final class Packet {
     private final Message message = new Message();
     private final List<Stored> entries = new ArrayList<>();
@@ -54,7 +54,7 @@ final class Packet {
         return snapshot;
     }
 
-    /** What it says, with the entries it carries as {@code term:payload}. */
+    /** Describes the message, with the entries it carries as {@code term:payload}. */
     String describe() {
         StringBuilder text = new StringBuilder(message.toString());
         for (Stored entry : entries) {

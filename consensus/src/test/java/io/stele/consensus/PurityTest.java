@@ -14,7 +14,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The core is a function: what it may lean on is listed here, and nothing else. */
+/** The core is deterministic and may depend only on the classes listed here. */
 final class PurityTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -54,7 +54,7 @@ final class PurityTest {
             "impure call", call -> IMPURE_CALLS.contains(call.getTargetOwner().getName() + "." + call.getName()));
 
     @Test
-    void shouldLeanOnNothingButTheLanguageAndBuffers() {
+    void shouldDependOnlyOnTheLanguageAndBuffers() {
         classes()
                 .that()
                 .resideInAPackage("io.stele.consensus..")
@@ -64,7 +64,7 @@ final class PurityTest {
     }
 
     @Test
-    void shouldAskNeitherClockNorChance() {
+    void shouldUseNoClockOrUnseededRandomness() {
         noClasses().should().callMethodWhere(IMPURE).check(CLASSES);
         noClasses()
                 .should()
@@ -79,7 +79,7 @@ final class PurityTest {
     }
 
     @Test
-    void shouldHaveArrowsThatPointOneWay() {
+    void shouldHaveNoPackageCycles() {
         slices().matching("io.stele.consensus.(*)..").should().beFreeOfCycles().check(CLASSES);
         noClasses()
                 .that()

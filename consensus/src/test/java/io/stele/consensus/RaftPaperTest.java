@@ -53,7 +53,7 @@ final class RaftPaperTest {
         }
 
         @Test
-        void shouldMakeTermAndVoteDurableBeforeAnythingLeaves() {
+        void shouldPersistTermAndVoteBeforeSending() {
             raft.step(message(MessageType.VOTE, 2, 5));
             Ready ready = raft.ready();
             assertTrue(ready.hardStateChanged());
@@ -83,7 +83,7 @@ final class RaftPaperTest {
         }
 
         @Test
-        void shouldStayFollowerWhileTheLeaderBeats() {
+        void shouldStayFollowerWhileHeartbeatsArrive() {
             for (int i = 0; i < 100; i++) {
                 step(message(MessageType.HEARTBEAT, 2, 1));
                 ticks(9);
@@ -182,7 +182,7 @@ final class RaftPaperTest {
         }
 
         @Test
-        void shouldBeatAtEveryHeartbeatInterval() {
+        void shouldSendAHeartbeatAtEveryInterval() {
             lead();
             sent.clear();
             ticks(1);
@@ -190,7 +190,7 @@ final class RaftPaperTest {
         }
 
         @Test
-        void shouldStopTheWorldWhenATermHasTwoLeaders() {
+        void shouldFailWhenATermHasTwoLeaders() {
             lead();
             assertThrows(IllegalStateException.class, () -> step(message(MessageType.HEARTBEAT, 2, raft.term())));
         }
@@ -290,7 +290,7 @@ final class RaftPaperTest {
             assertEquals(3, raft.lastTerm());
             assertEquals(1, member.log().term(2));
 
-            step(message(MessageType.APPEND, 2, 3).log(1, 1)); // an older one, late: nothing is cut
+            step(message(MessageType.APPEND, 2, 3).log(1, 1)); // a delayed append truncates nothing
             assertEquals(3, raft.lastIndex());
         }
 
@@ -306,7 +306,7 @@ final class RaftPaperTest {
         }
 
         @Test
-        void shouldNeverCutWhatIsCommitted() {
+        void shouldNeverTruncateCommittedEntries() {
             Message append = message(MessageType.APPEND, 2, 1);
             append.addEntry(1, Entry.COMMAND, null, 0, 0);
             step(append.commit(1));
@@ -329,13 +329,13 @@ final class RaftPaperTest {
         }
 
         @Test
-        void shouldRepairLogsThatHaveMore() {
+        void shouldRepairLogsWithExtraEntries() {
             repair(1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 6);
             repair(1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7);
         }
 
         @Test
-        void shouldRepairLogsThatHaveOthers() {
+        void shouldRepairLogsWithConflictingEntries() {
             repair(1, 1, 1, 4, 4, 4, 4);
             repair(1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3);
         }
@@ -358,7 +358,7 @@ final class RaftPaperTest {
     @Nested
     final class Section54Safety {
         @Test
-        void shouldVoteOnlyForALogThatIsAtLeastAsGood() {
+        void shouldVoteOnlyForAnUpToDateLog() {
             assertVote(true, 2, 2);
             assertVote(true, 3, 2);
             assertVote(true, 1, 3);
@@ -389,7 +389,7 @@ final class RaftPaperTest {
         }
 
         @Test
-        void shouldElectOnlyWhoHasAllThatIsCommitted() {
+        void shouldElectOnlyAMemberWithAllCommittedEntries() {
             Cluster cluster = Cluster.ofVoters(3, RaftPaperTest::config);
             cluster.elect(1);
             cluster.cutOff(3);
@@ -430,7 +430,7 @@ final class RaftPaperTest {
         }
 
         @Test
-        void shouldRefuseASnapshotThatBringsNothing() {
+        void shouldRejectAnObsoleteSnapshot() {
             Message append = message(MessageType.APPEND, 2, 1);
             append.addEntry(1, Entry.COMMAND, null, 0, 0).addEntry(1, Entry.COMMAND, null, 0, 0);
             step(append.commit(1));
@@ -472,7 +472,7 @@ final class RaftPaperTest {
         }
 
         @Test
-        void shouldIgnoreAnAnswerToAnAttemptOfAnEarlierLife() {
+        void shouldIgnoreAReadReplyFromBeforeARestart() {
             Cluster cluster = Cluster.ofVoters(3);
             cluster.elect(1);
             cluster.filter(packet -> packet.message().type() != MessageType.READ_REPLY);
@@ -545,7 +545,7 @@ final class RaftPaperTest {
         }
     }
 
-    // The stage
+    // Helpers
 
     private void lead() {
         raft.campaign();
@@ -584,7 +584,7 @@ final class RaftPaperTest {
         member.work(sent::add);
     }
 
-    /** What has been sent since this was last asked. */
+    /** The messages sent since the last call. */
     private List<String> described() {
         List<String> described = sent.stream().map(Packet::describe).toList();
         sent.clear();

@@ -13,8 +13,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whole clusters under a storm of everything that may go wrong, drawn from a seed and checked at each step by {@link
- * Checker}; then calm, in which they must agree and go on. To replay a seed: {@code -Dstele.seed=N}.
+ * Runs clusters under seeded random faults, checked at each step by {@link Checker}. The faults then stop, and the
+ * members must converge and make progress. Replay a seed with {@code -Dstele.seed=N}.
  */
 final class RandomClusterTest {
     private static final int SEEDS = Integer.getInteger("stele.seeds", 500);
@@ -23,7 +23,7 @@ final class RandomClusterTest {
     private static final Kind[] KINDS = Kind.values();
 
     @Test
-    void shouldStaySafeInTheStormAndAgreeInTheCalm() {
+    void shouldStaySafeUnderFaultsAndConvergeAfterwards() {
         Integer only = Integer.getInteger("stele.seed");
         Seen seen = new Seen();
         for (int seed = only == null ? 1 : only; seed <= (only == null ? SEEDS : only); seed++) {
@@ -38,7 +38,7 @@ final class RandomClusterTest {
         }
     }
 
-    /** What must have happened at some time, or the storm was too mild to show anything. */
+    /** Events that must have occurred, or the faults were too mild to test anything. */
     private static final class Seen {
         private long committed;
         private long leaders;
@@ -147,7 +147,7 @@ final class RandomClusterTest {
             }
         }
 
-        // The storm
+        // The fault phase
 
         private void step() {
             TestMember member = cluster.member(1 + random.nextInt(memberMax));
@@ -239,14 +239,14 @@ final class RandomClusterTest {
             }
         }
 
-        /** Several at once: a pause of the others looks like this. */
+        /** Ticks a member in bursts, which is equivalent to pausing the others. */
         private void tick(TestMember member) {
             for (int i = bursts ? random.nextInt(4) : 0; i >= 0; i--) {
                 member.raft().tick();
             }
         }
 
-        /** It takes proposals that nobody else hears of. */
+        /** Isolates the leader and gives it proposals that cannot be replicated. */
         private void isolateLeader() {
             TestMember leader = cluster.leader();
             if (leader != null) {
@@ -300,7 +300,7 @@ final class RandomClusterTest {
             return change;
         }
 
-        // The calm
+        // The recovery phase
 
         private void calm() {
             cluster.heal();

@@ -53,7 +53,7 @@ final class SingleVoterTest {
     }
 
     @Test
-    void shouldHandOverAllProposalsOfOneCycleTogether() {
+    void shouldBatchAllProposalsOfOneCycle() {
         lead();
         for (int i = 0; i < 100; i++) {
             assertEquals(2 + i, propose("value " + i));
@@ -112,7 +112,7 @@ final class SingleVoterTest {
     }
 
     @Test
-    void shouldRefuseWhatIsTooMuch() {
+    void shouldRejectProposalsBeyondTheLimits() {
         lead();
         assertEquals(ProposeResult.TOO_LARGE, raft.propose((byte) 1, new UnsafeBuffer(new byte[1025]), 0, 1025));
         UnsafeBuffer kilobyte = new UnsafeBuffer(new byte[1024]);

@@ -19,7 +19,7 @@ final class TestMember {
     /** The state machine at some index. */
     record Snapshot(long logIndex, long term, Membership membership, List<Stored> state) {}
 
-    /** The process is gone. */
+    /** Simulates a process crash. */
     static final class Crash extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
@@ -41,7 +41,7 @@ final class TestMember {
     private Snapshot arriving;
     private Membership membership;
     private long synced;
-    /** The newest entry that was proposed here and that this member has not lost sight of. */
+    /** The newest entry proposed on this member that has not been reported as lost. */
     private long proposed;
 
     private int fuse;
@@ -110,7 +110,7 @@ final class TestMember {
                 applied, applied == 0 ? 0 : state.get(state.size() - 1).term(), membership, new ArrayList<>(state));
     }
 
-    // Life and death
+    // Crash and restart
 
     /** Crashes at a step of the next batch; see {@link #onReady}. */
     void crashAt(int step) {
@@ -160,7 +160,7 @@ final class TestMember {
 
     // The duty cycle
 
-    /** Does what the core says; what it sends goes to {@code network}. True if there was anything to do. */
+    /** Processes all ready batches, sending messages to {@code network}. True if there was any. */
     boolean work(Consumer<Packet> network) {
         boolean worked = false;
         while (raft.hasReady()) {
@@ -248,7 +248,7 @@ final class TestMember {
 
     // The disk
 
-    /** Begins to force what has been appended since the last time. */
+    /** Starts a sync of the entries appended since the last one. */
     boolean beginSync() {
         if (log.lastIndex() <= synced) {
             return false;
@@ -258,7 +258,7 @@ final class TestMember {
         return true;
     }
 
-    /** The oldest force ends. */
+    /** Completes the oldest sync. */
     boolean endSync() {
         Sync sync = syncs.poll();
         if (sync == null) {
@@ -269,7 +269,7 @@ final class TestMember {
         return true;
     }
 
-    /** Forces everything at once. */
+    /** Syncs everything at once. */
     boolean sync() {
         beginSync();
         boolean any = false;

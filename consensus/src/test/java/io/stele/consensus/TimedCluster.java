@@ -7,13 +7,13 @@ import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 
 /**
- * Voters in simulated time: each with ticks of its own phase, messages and forces that take their time. Nothing but the
- * seed decides.
+ * Voters in simulated time, each with its own tick phase, and with message and fsync latencies. Deterministic for a
+ * seed.
  */
 final class TimedCluster {
     static final int TICK_US = 25_000;
 
-    /** How slow everything is, in microseconds at most; lateness is that of ticks. */
+    /** The maximum delay of a message, an fsync and a tick, in microseconds. */
     record Pace(int messageUs, int forceUs, int lateUs) {}
 
     private record Event(long atUs, long sequence, Runnable what) {}
@@ -41,7 +41,7 @@ final class TimedCluster {
         return cluster;
     }
 
-    /** From now on a member that finds its leader silent is told whether that is dead, as a kernel would tell it. */
+    /** From now on a follower with a silent leader learns whether its process has exited, as a kernel would report. */
     void tellOfTheDead() {
         tellsOfTheDead = true;
     }
@@ -79,7 +79,7 @@ final class TimedCluster {
         cluster.work(member);
         boolean forces =
                 member.hardState().term() != before.term() || member.hardState().vote() != before.vote();
-        long forcedUs = forces ? upTo(pace.forceUs()) : 0; // messages leave behind it
+        long forcedUs = forces ? upTo(pace.forceUs()) : 0; // delays the messages
         List<Packet> leaving = new ArrayList<>(cluster.onTheWay());
         cluster.onTheWay().clear();
         for (Packet packet : leaving) {
@@ -104,7 +104,7 @@ final class TimedCluster {
         }
     }
 
-    /** Goes on until there is a leader that could acknowledge a write; returns how many milliseconds that took. */
+    /** Runs until there is a leader that could acknowledge a write; returns how many milliseconds that took. */
     long awaitLeader(long patienceMs) {
         long beganUs = nowUs;
         while (leader() == null) {
@@ -134,7 +134,7 @@ final class TimedCluster {
         event.what().run();
     }
 
-    /** At some moment the leader dies; returns who it was. */
+    /** Kills the leader after a random delay; returns its ID. */
     long killLeader() {
         run(200 + random.nextInt(300));
         TestMember leader = cluster.leader();
