@@ -414,7 +414,7 @@ public final class BTree {
         int leaf = path.leaf();
         int index = path.indexes[leaf];
 
-        // What may fail for want of space comes first, while the tree still says what it said before.
+        // Allocate first, so that a full disk fails the put before the tree has changed.
         writer.makePathWritable();
         boolean fits = found && valueLengthAt(leaf, index) == valueLength;
         if (!fits) {
