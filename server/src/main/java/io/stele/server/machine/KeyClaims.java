@@ -42,8 +42,8 @@ final class KeyClaims {
     }
 
     /**
-     * As etcd takes it: an end is an end here, even the one zero byte that elsewhere means "no end", and a range that
-     * ends before it starts claims nothing.
+     * Claims a deleted range as etcd does: an end of one zero byte is taken literally, not as unbounded, and a range
+     * that ends before it starts claims nothing.
      */
     void addDeletion(int offset, int length, int endOffset, int endLength) {
         if (endLength == 0) {

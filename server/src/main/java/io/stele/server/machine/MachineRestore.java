@@ -17,17 +17,17 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class MachineRestore {
     private MachineRestore() {}
 
-    /** Newest revision of a state that no machine is at work on. */
+    /** The newest revision of a store that no state machine is using. */
     public static long revision(PageStore store) {
         return new Stamp(store.stamp()).revision();
     }
 
     /**
-     * Forgets who the members were, their alarms and what was announced to them; begins with others, at the same log
-     * index, with an empty log behind it. The feature level, users and roles stay; simple tokens end.
+     * Replaces the members and drops their alarms and downgrade target. The new cluster starts at the same log index
+     * with an empty log. The feature level, users and roles are kept; simple tokens are revoked.
      *
-     * @param revisionBump how much later the newest revision becomes
-     * @param marksCompacted whether nothing before it is readable any more
+     * @param revisionBump the amount to add to the newest revision
+     * @param marksCompacted whether to mark all earlier revisions as compacted
      */
     public static void begin(PageStore store, List<MemberRecord> members, long revisionBump, boolean marksCompacted) {
         BTree system = store.tree(TreeIds.SYSTEM);

@@ -19,14 +19,12 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Whether a state that comes from another member, entry by entry, is the one that its stamp tells of. The digest is
- * summed up from what comes, while it comes: nothing is left to be read again in the end.
+ * Verifies a snapshot from another member against its metadata (the stamp). The digest is accumulated as entries
+ * arrive, so nothing has to be read again at the end.
  *
- * <p>The digest holds the hashes of values, not the values. Trees come in the order of their numbers, so the keys are
- * there when the versions come: each newest version is held against its key, and in the end every key must have had
- * one. Not covered are versions that are not the newest, deleted keys, change markers of
- * indexes, and what each member sums up anew whenever it
- * changes: who the members are, and alarms.
+ * <p>The digest covers the hashes of values, not the values. Trees arrive in ID order, keys before versions, so each
+ * newest version is compared with its key, and every key must have one. Not covered are older versions, deleted keys,
+ * index change markers, and the parts that each member rehashes on every change: members and alarms.
  */
 public final class ReceivedState {
     private final PageStore store;
@@ -44,13 +42,13 @@ public final class ReceivedState {
     private long leaseCount;
     private String malformed;
 
-    /** Of what comes into a store that was empty. */
+    /** Verifies the entries that are received into an empty store. */
     public ReceivedState(PageStore store) {
         this.store = store;
         keys = store.tree(TreeIds.KEYS);
     }
 
-    /** An entry has come. It may be any bytes. */
+    /** Processes a received entry, which may be malformed. */
     public void onEntry(int treeId, DirectBuffer buffer, int keyAt, int keyLength, int valueAt, int valueLength) {
         value.wrap(buffer, valueAt, valueLength);
         try {
@@ -67,7 +65,7 @@ public final class ReceivedState {
                 default -> {} // not in the digest of the stamp
             }
         } catch (IllegalStateException e) {
-            malformed = e.getMessage(); // told in the end, with what else there is to tell
+            malformed = e.getMessage(); // reported at the end
         }
     }
 
@@ -122,7 +120,7 @@ public final class ReceivedState {
         }
     }
 
-    /** All has come, the stamp too: what speaks against its being the state as of this entry; null if nothing does. */
+    /** Called after the last entry and the stamp. Returns why this is not the state at the given index, or null. */
     public String problem(long logIndex, long logTerm) {
 
         Stamp stamp;

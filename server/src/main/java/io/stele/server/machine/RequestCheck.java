@@ -25,14 +25,14 @@ import io.stele.transport.codec.TxnRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * What can be said against a request without looking at any data, in etcd's order: missing keys and contradictions in
- * the order of the operations, both branches; then keys changed twice; then the length of it all.
+ * Validates a request without reading data, in etcd's order: missing keys and conflicting options in operation order,
+ * in both branches; then duplicate keys; then the total length.
  *
- * <p>Keys have a limit here that etcd does not have (see {@link KeyDescriptor#KEY_LENGTH_MAX}); one that is longer
- * makes the request too large.
+ * <p>Unlike etcd, keys have a length limit (see {@link KeyDescriptor#KEY_LENGTH_MAX}); a longer one makes the request
+ * too large.
  */
 final class RequestCheck {
-    /** Alarms and downgrades: 0 asks, 1 does, 2 takes back. */
+    /** Alarm and downgrade actions: 0 gets or validates, 1 activates, 2 cancels. */
     static final int ACTION_MAX = 2;
 
     /** Bounds what an unauthenticated caller can make a member queue. */
@@ -153,7 +153,7 @@ final class RequestCheck {
         return claimBranches(0) ? null : ApiError.DUPLICATE_KEY;
     }
 
-    /** On a TxnRequest; leaves the sequence behind its last part. */
+    /** On a TxnRequest; leaves the sequence after its last part. */
     private ApiError checkTxn(int operationsMax, int depth) {
         txn.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());
         long compares = txn.compareCount();
@@ -189,7 +189,7 @@ final class RequestCheck {
             case RangeRequestDecoder.TEMPLATE_ID -> checkRange();
             case DeleteRangeRequestDecoder.TEMPLATE_ID -> checkDelete();
             case TxnRequestDecoder.TEMPLATE_ID -> checkTxn(operationsMax, depth + 1);
-            default -> ApiError.KEY_NOT_FOUND; // an operation that names none: etcd's answer, odd as it is
+            default -> ApiError.KEY_NOT_FOUND; // an empty operation gets etcd's error
         };
     }
 
@@ -250,7 +250,7 @@ final class RequestCheck {
 
     /**
      * Claims the keys of one branch. Its own deletions come first; then its inner transactions one by one, each seeing
-     * the deletions of those before it but not of those behind; its own puts last.
+     * the deletions of those before it but not of those after it; its own puts last.
      */
     private boolean claim(KeyClaims claims, long operations, int depth) {
         int start = sequence.position();

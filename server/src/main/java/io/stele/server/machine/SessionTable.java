@@ -32,36 +32,34 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What clients' writes have come to, so that one that is sent again is answered again instead of being done again.
+ * Deduplicates client writes: a retried write gets its stored reply and is not applied again.
  *
- * <p>A session has {@value SessionDescriptor#SLOT_COUNT} slots, each of which remembers the last write with a sequence
- * of that slot. The client uses a sequence only when it has heard about the one before in the same slot, or has given
- * it up for good; so a higher sequence is new, an equal one is a repetition, and a lower one is so late that nobody
- * waits for its answer. That is all there is to say that it may be forgotten: nothing has to be acknowledged.
+ * <p>A session has {@value SessionDescriptor#SLOT_COUNT} slots, each of which records the last write whose sequence
+ * maps to it. The client reuses a slot only after the previous write in it was answered or abandoned. So a higher
+ * sequence is new, an equal one is a retry, and a lower one is obsolete. Replies need no acknowledgement to be dropped.
  *
- * <p>Bounded: when there are too many sessions and one more is opened, those go that were used longest ago, by log
- * index, for there is no clock here. A reply that is too long is not kept; then it is known that the write was carried
- * out, but not what it said.
+ * <p>When the table is full, opening a session evicts the least recently used ones, by log index, as there is no clock
+ * here. A reply that is too long is not stored; a retry then learns only that the write was applied.
  */
 final class SessionTable {
     /** Longest reply that is kept. */
     static final int REPLY_LENGTH_MAX = 2048;
 
-    /** So many go at once, so that looking for them is not done at each opening. */
+    /** Sessions are evicted in batches, so that not every opening has to search the table. */
     static final int EVICTED_AT_ONCE = 16;
 
     private static final int SESSION_OFFSET = PutRequestDecoder.sessionIdEncodingOffset();
     private static final int SEQUENCE_OFFSET = PutRequestDecoder.sequenceEncodingOffset();
 
-    /** What is known of a write before it is done. */
+    /** The result of looking a write up. */
     enum Verdict {
-        /** It has not been done. */
+        /** Not applied yet. */
         NEW,
-        /** It has, and its reply can be told. */
+        /** Already applied; its reply can be replayed. */
         REPEATED,
-        /** A later write of its slot has been done: nobody waits for this one. */
+        /** A later write in its slot was applied, so the client no longer waits for this one. */
         OVERTAKEN,
-        /** No such session, or no more. */
+        /** The session does not exist or was evicted. */
         UNKNOWN_SESSION
     }
 
@@ -156,7 +154,7 @@ final class SessionTable {
         return tree.seekForPut(key, 0, KEY_LENGTH, slice);
     }
 
-    /** Remembers what has become of the new write that was looked up. */
+    /** Records the outcome of the new write that was looked up. */
     void remember(long logIndex, ReplyEncoder answer) {
         int slotAt = SessionDescriptor.slotAt(slot);
         long seen = SessionDescriptor.sequence(tile, slotAt);
@@ -211,7 +209,7 @@ final class SessionTable {
         return tree.get(key, 0, KEY_LENGTH, slice);
     }
 
-    /** Opens a session, which is the entry's alone; others may have to go for it. */
+    /** Opens a session with a new ID, evicting others if the table is full. */
     long open(long nonce, long logIndex, int sessionsMax) {
         if (count() >= sessionsMax) {
             evict();

@@ -22,7 +22,7 @@ import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Whether the state machine's trees, its index and its stamp tell one story. Changes nothing. For tests, the simulator
+ * Whether the state machine's trees, its index and its stamp are consistent. Changes nothing. For tests, the simulator
  * and the offline check of a data directory.
  */
 public final class StateCheck {
@@ -164,7 +164,7 @@ public final class StateCheck {
 
     private void checkAnchors(Slice key) {
         int count = chain.size() / 2;
-        // Versions from before depths began anew have depths that nobody knows.
+        // Versions from before the depth wrapped around have unknown depths.
         for (int i = 0; i < count && i <= record.depth; i++) {
             int depth = record.depth - i;
             int back = depth == 0 ? count : i + depth - VersionChain.anchorDepth(depth);

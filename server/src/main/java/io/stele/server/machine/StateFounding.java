@@ -21,13 +21,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Fills an empty store with a state that has grown elsewhere: keys with the revisions, versions and leases that they
- * have there. What was before is not there: the state is compacted at its revision.
+ * Bootstraps an empty store with imported keys, keeping their revisions, versions and leases. There is no history: the
+ * state is compacted at its revision.
  *
- * <p>Keys may come in any order, once each. Those of one revision are put in the order in which they come.
+ * <p>Keys may be added in any order, once each. Keys of one revision get sub-revisions in the order of their addition.
  */
 public final class StateFounding {
-    /** Log index that such a state is of: that of its grants, and of what is known of leases since. */
+    /** The applied index of an imported state: it follows the lease grants and records their remaining TTLs. */
     public static final long LOG_INDEX = 2;
 
     public static final long TERM = 1;
@@ -77,7 +77,7 @@ public final class StateFounding {
         leases.grant(lease);
     }
 
-    /** Takes up a key; its lease may come later. */
+    /** Adds a key; its lease may be added later. */
     public void key(
             DirectBuffer key, DirectBuffer value, long createRevision, long modRevision, long version, long leaseId) {
         record.createRevision = createRevision;
@@ -116,7 +116,7 @@ public final class StateFounding {
         return sub;
     }
 
-    /** All is there: makes it the state of a cluster of these members, who have yet to elect their first leader. */
+    /** Completes the import as the initial state of a cluster of these members. */
     public void finish(long revision, List<MemberRecord> members) {
         stamp.revision(revision);
         stamp.compactRevision(revision);
@@ -150,7 +150,7 @@ public final class StateFounding {
         }
     }
 
-    /** Is told of keys that are read again. */
+    /** Receives the keys that are read back. */
     public interface Reader {
         void onKey(
                 DirectBuffer key, DirectBuffer value, long createRevision, long modRevision, long version, long lease);

@@ -61,18 +61,18 @@ import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 
 /**
- * The replicated state: keys with their history, leases, users and roles, and what clients' sessions remember. The
- * same entries in the same order make the same state and the same replies on every member: there is no clock here, no
- * thread, no randomness, no I/O but the page store's.
+ * The replicated state: keys with their history, leases, users and roles, and client sessions. The same entries in the
+ * same order make the same state and the same replies on every member: there is no clock here, no thread, no
+ * randomness, no I/O but the page store's.
  *
  * <p>Called by one thread. An entry that cannot be applied as asked is answered with etcd's error and changes nothing
- * but the applied index. An exception out of {@link #apply} means that this member's data cannot be trusted to go on.
+ * but the applied index. An exception out of {@link #apply} means that this member's data can no longer be trusted.
  */
 public final class StateMachine {
     /** Type of the log entries that are requests without a principal; see also {@link PrincipalEntry}. */
     public static final byte COMMAND = 1;
 
-    /** Type of those that change the membership. */
+    /** Type of the log entries that change the membership. */
     public static final byte MEMBERSHIP = 2;
 
     private static final int SPARE_SCANS_MAX = 16;
@@ -111,7 +111,7 @@ public final class StateMachine {
     private final OpenSessionRequestDecoder openSession = new OpenSessionRequestDecoder();
     private final CloseSessionRequestDecoder closeSession = new CloseSessionRequestDecoder();
 
-    /** For replies that a session remembers and nobody here waits for. */
+    /** Holds a reply that a session must store when no client waits on this member. */
     private final ReplyEncoder unsent = new ReplyEncoder();
 
     private Pulse pulse = Pulse.NONE;
@@ -122,7 +122,7 @@ public final class StateMachine {
     private final KeyRecord record = new KeyRecord();
     private final RevisionView content = new RevisionView();
 
-    /** Takes up the state in the store, which is an empty one in an empty store. */
+    /** Loads the state from the store; an empty store yields an empty state. */
     public StateMachine(PageStore store, KeyIndex index, MachineLimits limits) {
         this.store = store;
         this.limits = limits;
@@ -146,7 +146,7 @@ public final class StateMachine {
         operations = new Operations(space, leases, counts);
         leaseOperations = new LeaseOperations(leases, space, operations, counts);
         sortRoom = new SortRoom(limits.sortedRowsMax());
-        // A transaction's reply is remembered: it must not depend on what else is read on this member.
+        // A transaction's reply is stored, so it must not depend on other reads on this member.
         SortRoom txnSortRoom = new SortRoom(limits.sortedRowsMax());
         txn = new Txn(space, leases, operations, new RangeScan(space, limits, txnSortRoom));
         compactor = new Compactor(space, stamp);
@@ -210,7 +210,7 @@ public final class StateMachine {
         return stamp.compactRevision();
     }
 
-    /** Whether what a physical compaction at this revision gave up has been removed. */
+    /** Whether a physical compaction at this revision has finished removing its versions. */
     public boolean isPhysicallyCompacted(long revision) {
         return compactor.isSwept(revision);
     }
@@ -219,12 +219,12 @@ public final class StateMachine {
         return compactor.recent();
     }
 
-    /** Who hears of every change from now on, while it is applied. */
+    /** Sets the listener that is called for every change as it is applied. */
     public void listener(ChangeListener listener) {
         space.listener(listener);
     }
 
-    /** What goes on from now on while an entry takes long. */
+    /** Sets the hook that is called repeatedly during a long apply. */
     public void pulse(Pulse value) {
         pulse = value;
         operations.pulse(value);
@@ -232,7 +232,7 @@ public final class StateMachine {
         tokens.pulse(value);
     }
 
-    /** For reading changes again. */
+    /** Creates a reader of past changes. */
     public HistoryReader history() {
         return new HistoryReader(space);
     }
@@ -250,7 +250,7 @@ public final class StateMachine {
         return stamp.digestHigh() + systemDigestHigh();
     }
 
-    /** The part of the digest that is summed up anew whenever it changes. */
+    /** The part of the digest that is recomputed whenever it changes. */
     long systemDigestLow() {
         return members.digestLow() + alarms.digestLow() + downgrade.digest() + featureLevel() - FeatureLevel.BASE;
     }
@@ -277,7 +277,7 @@ public final class StateMachine {
         leases.visit(0, Integer.MAX_VALUE, visitor);
     }
 
-    /** Visits leases in order of their bits, from an id on, at most so many; returns how many. */
+    /** Visits leases in unsigned ID order, from an id on, at most {@code limit}; returns how many. */
     public int visitLeases(long fromId, int limit, LeaseVisitor visitor) {
         return leases.visit(fromId, limit, visitor);
     }
@@ -287,17 +287,17 @@ public final class StateMachine {
         return leases.find(leaseId, into);
     }
 
-    /** Who is told what becomes of leases from now on. */
+    /** Sets the observer of lease changes. */
     public void leaseObserver(LeaseObserver observer) {
         leaseOperations.observer(observer);
     }
 
-    /** Marks the state in a store, which has come from another member as a whole. */
+    /** Marks the state in a store as installed from another member's snapshot. */
     public static void markInstalled(PageStore received) {
         new Stamp(received.stamp()).installed();
     }
 
-    /** The applied index at which this state has come from another member; 0 if it has grown here. */
+    /** The applied index at which this state was installed from a snapshot; 0 if it never was. */
     public long installedIndex() {
         return stamp.installedIndex();
     }
@@ -310,12 +310,12 @@ public final class StateMachine {
         return alarms;
     }
 
-    /** The version that was announced to go back to. */
+    /** The announced downgrade target. */
     public DowngradeTarget downgrade() {
         return downgrade;
     }
 
-    /** What must be refused before it is proposed or read, in etcd's order; null if nothing. */
+    /** Validates a request before it is proposed or read, in etcd's order. Returns the error, or null. */
     public ApiError validate(DirectBuffer request, int offset, int length) {
         RequestType type = RequestType.of(request, offset);
         return type == null ? ApiError.UNIMPLEMENTED : requestCheck.check(type.validator(), request, offset, length);
@@ -326,12 +326,12 @@ public final class StateMachine {
         return alarmRules.refusal(request, offset, length);
     }
 
-    /** Keys that a request removes at most, as things are; -1 for one that may add data. */
+    /** Keys that a request removes at most, in the current state; -1 for one that may add data. */
     public long removalCount(DirectBuffer request, int offset, int length) {
         return removals.of(request, offset, length);
     }
 
-    /** Keys that a transaction may look at, as things are. */
+    /** Keys that a transaction may look at, in the current state. */
     public long lookupCount(DirectBuffer request, int offset, int length) {
         return lookups.of(request, offset, length);
     }
@@ -374,8 +374,7 @@ public final class StateMachine {
     }
 
     /**
-     * Answers a read. The reply holds all of it, or its first slice: then what goes on with it is returned, and is to
-     * be closed by the caller.
+     * Answers a read. If the reply holds only the first slice, returns the continuation, which the caller must close.
      */
     public SlicedRead read(DirectBuffer buffer, int offset, int length, int sliceBytes, ReplyEncoder reply) {
         return read(Principal.ANONYMOUS, buffer, offset, length, sliceBytes, reply);
@@ -412,7 +411,7 @@ public final class StateMachine {
         return null;
     }
 
-    /** Answers how long a lease has to live: so many seconds, if there is such a lease. Returns the number of keys. */
+    /** Answers a lease TTL request with {@code secondsLeft}, if the lease exists. Returns the number of keys. */
     public int readTimeToLive(DirectBuffer buffer, int offset, int length, long secondsLeft, ReplyEncoder reply) {
         sequence.wrap(buffer, offset, length);
         sequence.next();
@@ -445,7 +444,7 @@ public final class StateMachine {
         return space.appendedBytes();
     }
 
-    /** Whether versions that a compaction gave up wait to be removed, and may be. */
+    /** Whether compacted versions are waiting for removal and may be removed now. */
     public boolean isCompacting() {
         return compactor.hasWork(oldestScanRevision());
     }
@@ -503,7 +502,7 @@ public final class StateMachine {
         return !authTable.isEnabled() || sessions.owner(sessionId).equals(principal.user());
     }
 
-    /** What a session remembers is answered, not done again; what it does not is done and remembered. */
+    /** Applies a write and stores its reply, or replays the stored reply if the write is a retry. */
     private void executeOnce(
             RequestType type, Principal principal, long logIndex, long term, int length, ReplyEncoder reply) {
         long correlationId = correlationId();
@@ -713,7 +712,7 @@ public final class StateMachine {
         return sequence.buffer().getLong(sequence.bodyOffset(), PutRequestDecoder.BYTE_ORDER);
     }
 
-    /** Keeps history from a revision on, though it is compacted, for as long as the supplier names it. */
+    /** Retains compacted history from the revision that the supplier returns. */
     public void historyHold(LongSupplier oldestWanted) {
         historyHold = oldestWanted;
     }

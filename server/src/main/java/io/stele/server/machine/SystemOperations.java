@@ -10,7 +10,7 @@ import io.stele.transport.codec.DowngradeRequestDecoder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What is said of the cluster itself, alarms and an announced downgrade: decoded, done, answered. */
+/** Executes alarm and downgrade requests. */
 final class SystemOperations {
     private static final int ASK = 0;
     private static final int RAISE = 1;

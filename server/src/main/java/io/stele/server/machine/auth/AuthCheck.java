@@ -8,7 +8,7 @@ import io.stele.transport.codec.AuthChangeRequestDecoder;
 import io.stele.transport.codec.PermissionType;
 import org.agrona.DirectBuffer;
 
-/** What can be said against a change of users and roles without looking at any. */
+/** Validates a change of users and roles without reading the state. */
 public final class AuthCheck {
     /** A bcrypt hash has 60 bytes. */
     private static final int PASSWORD_HASH_LENGTH_MAX = 256;
@@ -55,7 +55,7 @@ public final class AuthCheck {
         };
     }
 
-    /** A key, or keys up to an end behind them; an end of one zero byte is none. */
+    /** Whether this is a single key or a non-empty range. An end of one zero byte means unbounded. */
     private static boolean isRange(DirectBuffer buffer, int keyAt, int keyLength, int endAt, int endLength) {
         if (keyLength == 0) {
             return false;

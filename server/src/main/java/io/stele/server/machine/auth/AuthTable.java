@@ -25,7 +25,7 @@ public final class AuthTable {
     /** Longest record of a user or role; a grant that would exceed it is refused. */
     static final int RECORD_LENGTH_MAX = 1024 * 1024;
 
-    /** Under this kind entries are in the digest. */
+    /** The kind under which these entries enter the digest. */
     public static final long DIGEST_KIND = 0x3F84D5B5B5470917L;
 
     static final byte[] ROOT = "root".getBytes(UTF_8);
@@ -157,7 +157,7 @@ public final class AuthTable {
         return count;
     }
 
-    /** One at a time: together they may be longer than the heap, and each member has to get through them. */
+    /** Reads one name at a time, because all names together may not fit into the heap. */
     byte[] nameAfter(byte kind, byte[] name) {
         boolean on = seek(kind, name == null ? NO_NAME : name);
         if (on && name != null && isAt(kind) && Arrays.equals(name, nameAtCursor())) {

@@ -68,7 +68,7 @@ public final class PrincipalEntry {
         return entry.getByte(offset + length - KIND_FROM_END) & 0xFF;
     }
 
-    /** Writes the principal behind a request that ends at {@code offset}; returns the offset behind the principal. */
+    /** Writes the principal after a request that ends at {@code offset}; returns the offset after the principal. */
     public int append(Principal principal, MutableDirectBuffer entry, int offset) {
         int slot = principal.user().hashCode() & (CACHE_SLOTS - 1);
         if (byUser[slot] == null || !byUser[slot].principal.equals(principal)) {

@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
  * What is refused while there is an alarm: etcd's rules.
  *
  * <ul>
- *   <li>NOSPACE: puts, transactions with a put in any of their branches, grants of leases. What removes passes.
+ *   <li>NOSPACE: puts, transactions with a put in any of their branches, grants of leases. Removals are allowed.
  *   <li>CORRUPT: whatever changes the key space or the leases.
  * </ul>
  */

@@ -17,20 +17,20 @@ import org.agrona.concurrent.UnsafeBuffer;
  * entries, see {@link AlarmRules}. In the {@code system} tree:
  *
  * <pre>
- *   'a' alarm (1) member id (8, BE)      cause (1): who lifts it again
+ *   'a' alarm (1) member id (8, BE)      cause (1): decides what may clear it
  * </pre>
  */
 public final class AlarmTable {
-    /** Too much data, or no room for it: nothing is added. */
+    /** The quota is exceeded or the disk is full: writes that add data are rejected. */
     public static final int NO_SPACE = 1;
 
-    /** The members' states differ: nothing is changed. */
+    /** The members' states differ: all changes to keys and leases are rejected. */
     public static final int CORRUPT = 2;
 
-    /** Lifted by operators alone: they, or a quota, have raised it. */
+    /** Raised by an operator or a quota; only an operator clears it. */
     public static final int CAUSE_QUOTA = 0;
 
-    /** No majority has one state; the leader lifts the alarm when one has. */
+    /** Raised by the corruption check when no majority has the same state; the leader clears it once one has. */
     public static final int CAUSE_AUDIT = 1;
 
     static final byte ALARM = 'a';
@@ -54,7 +54,7 @@ public final class AlarmTable {
         load();
     }
 
-    /** All of them, by kind and then by member. */
+    /** All alarms, by kind and then by member. */
     public List<Alarm> alarms() {
         return alarms;
     }
@@ -74,7 +74,7 @@ public final class AlarmTable {
         return null;
     }
 
-    /** Raises it, unless it is raised; returns it as it stands. */
+    /** Raises the alarm unless it is already raised, and returns it. */
     public Alarm raise(int alarm, long memberId, int cause) {
         Alarm raised = find(alarm, memberId);
         if (raised == null) {
@@ -86,7 +86,7 @@ public final class AlarmTable {
         return raised;
     }
 
-    /** Lifts it; returns what was lifted, or null. */
+    /** Clears the alarm; returns it, or null if it was not raised. */
     public Alarm lift(int alarm, long memberId) {
         Alarm raised = find(alarm, memberId);
         if (raised != null) {

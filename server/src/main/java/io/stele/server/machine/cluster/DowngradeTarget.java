@@ -9,8 +9,8 @@ import java.util.regex.Pattern;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The earlier version that the members are to go back to, once an operator has announced it. It changes nothing here:
- * there is one layout of the data. In the {@code system} tree:
+ * The downgrade target that an operator has announced. It has no effect on how data is stored. In the {@code system}
+ * tree:
  *
  * <pre>
  *   'd'      major (1) minor (1)

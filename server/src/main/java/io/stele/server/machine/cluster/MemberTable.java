@@ -19,12 +19,12 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Who the members are, as of the applied index: the one source of truth on it. In the {@code system} tree:
+ * The authoritative member list, as of the applied index. In the {@code system} tree:
  *
  * <pre>
  *   'c'                      the configuration: {@link Membership}
  *   'm' member id (8, BE)    {@link MemberRecord}
- *   'r' member id (8, BE)    empty: was a member once, and will never be again
+ *   'r' member id (8, BE)    empty: a removed member, whose ID is never reused
  * </pre>
  */
 public final class MemberTable {
@@ -52,7 +52,7 @@ public final class MemberTable {
         digest();
     }
 
-    /** The table in a store that no state machine is at work on. */
+    /** The table of a store that no state machine is using. */
     public static MemberTable in(PageStore store) {
         return new MemberTable(store);
     }
@@ -62,12 +62,12 @@ public final class MemberTable {
         return membership;
     }
 
-    /** Grows with each change: tells whether there is something new to see. */
+    /** Increases with each change, so that callers can detect one. */
     public long changeCount() {
         return changeCount;
     }
 
-    /** Begins a cluster. The same on every member that is there from the beginning. */
+    /** Bootstraps a cluster. The result is the same on every initial member. */
     public void begin(List<MemberRecord> members) {
         assert membership.isEmpty();
         become(Membership.ofVoters(
@@ -76,7 +76,7 @@ public final class MemberTable {
         digest();
     }
 
-    /** Leaves one member, as a voter, and removes the others, without their consent: no log entry says so. */
+    /** Keeps one member, as a voter, and removes the others without a log entry. */
     public void keepOnly(long memberId) {
         become(Membership.ofVoters(memberId));
         for (MemberRecord member : members()) {
@@ -115,8 +115,8 @@ public final class MemberTable {
     }
 
     /**
-     * Names and client addresses are left out: a member may be told others than its peers in the beginning, until what
-     * it says of itself is applied. So is the order of addresses.
+     * Omits names and client URLs, because members may be bootstrapped with different ones until each has published its
+     * own. The order of peer URLs is ignored too.
      */
     private void digest() {
         digestLow = 0;
@@ -175,7 +175,7 @@ public final class MemberTable {
         tree.put(key(REMOVED, memberId), 0, KEY_LENGTH, value, 0, 0, false);
     }
 
-    /** A member, null if it is none. */
+    /** The member with this ID, or null. */
     public MemberRecord member(long memberId) {
         return tree.get(key(MEMBER, memberId), 0, KEY_LENGTH, slice)
                 ? MemberRecord.decode(slice.buffer(), slice.offset(), slice.length())

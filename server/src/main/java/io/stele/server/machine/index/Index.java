@@ -34,7 +34,7 @@ public final class Index {
 
     final int id;
     final UnsafeBuffer prefix;
-    /** The first key behind those with the prefix; null if there is none. */
+    /** The first key after those with the prefix; null if there is none. */
     final UnsafeBuffer prefixEnd;
 
     State state = State.BUILDING;

@@ -26,7 +26,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   record      | id | RECORDS                | suffix |     see {@link LabelRecord}
  *   posting     | id | OVERSIZED, UNPARSABLE  | suffix |     empty
  *   posting     | id | name hash | value hash | suffix |     empty; the name hash is never 0
- *
  *   definition
  *   0               8               16      17       18     20       22        24
  *   +---------------+---------------+-------+--------+------+--------+---------+------+--------+---------+---------+
@@ -34,7 +33,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   +---------------+---------------+-------+--------+------+--------+---------+------+--------+---------+---------+
  * </pre>
  *
- * <p>The eight bytes behind the ID are the entry's <i>term</i>. Records and postings are counted.
+ * <p>The eight bytes after the ID are the entry's <i>term</i>. Records and postings are counted.
  */
 final class IndexDescriptor {
     /** No more than the key length limit leaves room for: see {@link KeyDescriptor#keyLengthMax}. */

@@ -62,7 +62,7 @@ public final class Indexes {
         return catalog.covering(new KeyRange().wrapParts(request, partsOffset)) != null;
     }
 
-    /** Bytes of index pages that a request may copy if it removes so many keys. */
+    /** Bytes of index pages that a request may copy if it removes {@code keyCount} keys. */
     public long removalBytes(DirectBuffer request, int offset, int length, long keyCount) {
         return removalCost.bytes(request, offset, length, keyCount);
     }

@@ -15,7 +15,7 @@ final class SelectScan implements SlicedRead {
     final boolean keysOnly;
     final boolean countOnly;
     final boolean skipCount;
-    /** The first key behind the range; null if there is none. */
+    /** The first key after the range; null if there is none. */
     final byte[] end;
 
     /** The first key that is not decided yet. */

@@ -20,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * query keeps no cursor between two.
  */
 final class SelectSlice {
-    /** Parsing so many bytes takes about as long as looking at one key. */
+    /** Parsing this many bytes takes about as long as looking at one key. */
     private static final int PARSED_BYTES_PER_STEP = 512;
 
     private static final byte[] UNBOUNDED = new byte[1];
@@ -54,7 +54,7 @@ final class SelectSlice {
         rows = new RowCursor(space);
     }
 
-    /** Writes one RangeReply of about so many bytes; none if the query goes on and this slice has found nothing. */
+    /** Writes one RangeReply of about {@code bytes}; none if the query continues and this slice has found nothing. */
     void run(SelectScan of, ReplyEncoder into, int bytes) {
         scan = of;
         index = of.selection.index();
@@ -99,7 +99,7 @@ final class SelectSlice {
             if (candidates.contains(suffixOf(length))) {
                 consider(key, 0, length, null);
             }
-            key.putByte(length++, (byte) 0); // the lowest key behind this one
+            key.putByte(length++, (byte) 0); // the next possible key
             stepCount += Math.max(1, candidates.takeMoveCount());
         } while (goesOn());
         scan.nextKey = new byte[length];

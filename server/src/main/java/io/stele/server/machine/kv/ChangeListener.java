@@ -2,9 +2,9 @@ package io.stele.server.machine.kv;
 
 import io.stele.server.machine.record.RevisionView;
 
-/** Hears of changes of the key space, one by one, in the order of their revisions. */
+/** Receives the changes of the key space in revision order. */
 public interface ChangeListener {
-    /** Nobody listens. */
+    /** Ignores all changes. */
     ChangeListener NONE = new ChangeListener() {
         @Override
         public boolean onChange(long main, int sub, RevisionView change) {
@@ -16,11 +16,11 @@ public interface ChangeListener {
     };
 
     /**
-     * A key was put, or deleted: then the view is a tombstone. It is valid during the call only. The answer counts
-     * where history is read: false ends the reading before this change.
+     * Called for a put, or with a tombstone for a deletion. The view is valid only during the call. When history is
+     * being read, returning false stops before this change.
      */
     boolean onChange(long main, int sub, RevisionView change);
 
-    /** All changes of this revision have been told. */
+    /** Called after the last change of a revision. */
     void onRevision(long main);
 }

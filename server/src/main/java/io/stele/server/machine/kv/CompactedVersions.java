@@ -15,9 +15,9 @@ import io.stele.storage.page.Slice;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Versions that compaction has given up but that are still in the tree of revisions. Removing one would copy its whole
- * leaf, so it is only listed here until the listed versions of that leaf are worth the copy: they take half of the
- * leaf, or their extents four times its length.
+ * Compacted versions that are still in the tree of revisions. Removing one would copy its whole leaf, so it is only
+ * listed here until the listed versions of that leaf are worth the copy: they take half of the leaf, or their extents
+ * four times its length.
  *
  * <p>A listed version counts as removed. An entry has the version's key, and as its value the bytes that the version
  * takes, in 4 bytes, little endian. Every entry is counted.
@@ -86,7 +86,7 @@ public final class CompactedVersions {
         return 0;
     }
 
-    /** Removes the first listed versions, at most so many; returns how many. */
+    /** Removes the first listed versions, at most {@code countMax}; returns how many. */
     int purge(int countMax) {
         from.setMemory(0, KEY_LENGTH, (byte) 0);
         to.setMemory(0, KEY_LENGTH, (byte) 0xFF);

@@ -13,21 +13,21 @@ import io.stele.transport.ApiError;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Gives up history. {@link #compact} takes effect at once, for readers; the versions go in slices, in the background.
+ * Compacts history. {@link #compact} takes effect for readers at once; a background sweep removes the versions.
  *
- * <p>The sweep walks the revisions from the last target to the new one. For each version that it meets, the next older
- * version of the same key is superseded at or before the target: it goes. The version itself goes if it is a tombstone
- * before the target. All that is exactly at the target stays, even what was superseded within it, because a watch may
- * begin there; so the next sweep starts there again. The place is in the stamp, so a sweep goes on after a restart;
- * doing a part of it twice is harmless.
+ * <p>The sweep walks the revisions from the previous target to the new one. For each version, it removes the preceding
+ * version of the same key, which was superseded at or before the target. It also removes tombstones before the target.
+ * Everything exactly at the target stays, even if superseded within that revision, because a watch may start there; the
+ * next sweep therefore starts there again. The sweep's position is saved in the stamp, so it resumes after a restart;
+ * repeating a part is harmless.
  *
- * <p>From feature level 3 on, a version that goes may stay among the {@link CompactedVersions} for a while. A purge
+ * <p>From feature level 3 on, a compacted version may stay among the {@link CompactedVersions} for a while. A purge
  * removes all of those after the sweep, in order, so that each leaf is copied once.
  */
 public final class Compactor {
     private static final int BATCH_MAX = 128;
 
-    /** A sweep verifies and hashes the values that have no summary, and ends early after so many bytes of them. */
+    /** A sweep verifies and hashes the values that have no summary, and ends early after this many bytes of them. */
     private static final long SWEEP_BYTES_MAX = 4 * 1024 * 1024;
 
     private final KeySpace space;
@@ -101,8 +101,8 @@ public final class Compactor {
     }
 
     /**
-     * Looks at about {@code budget} versions, removing what may go without changing what is readable at {@code
-     * holdRevision} or after. Returns how many it looked at.
+     * Looks at about {@code budget} versions, removing those that are not needed to read at {@code holdRevision} or
+     * after. Returns how many it looked at.
      *
      * @param isSpaceShort whether to remove every compacted version at once, and no more than the budget
      */
@@ -185,7 +185,7 @@ public final class Compactor {
         return count;
     }
 
-    /** It may have gone before: in a sweep that was cut short, or as a tombstone. */
+    /** Removes the preceding version, unless an interrupted sweep or its removal as a tombstone already did. */
     private void removeOlder(int i, long target) {
         if (batchPreviousMain[i] != 0 && batchPreviousMain[i] < target) {
             removeRevision(batchPreviousMain[i], batchPreviousSub[i], batchPreviousTombstone[i], batchMain[i]);
@@ -196,7 +196,7 @@ public final class Compactor {
         removeRevision(batchMain[i], batchSub[i], true, batchMain[i]);
         if (space.graves.get(batch.buffer(), batch.offset(i), batch.length(i), graveValue)) {
             GraveDescriptor.decode(graveValue, grave);
-            // A key may have been created and deleted again since: then its grave is that of a later deletion.
+            // If the key was recreated and deleted again, the tombstone index points at the later deletion.
             if (grave.modRevision == batchMain[i] && grave.modSubRevision == batchSub[i]) {
                 space.graves.remove(batch.buffer(), batch.offset(i), batch.length(i));
             }

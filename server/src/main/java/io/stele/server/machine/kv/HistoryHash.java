@@ -13,11 +13,11 @@ import io.stele.storage.page.Slice;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A checksum of history up to a revision, made piece by piece over a pinned state. In it is what compaction has left,
- * whether or not the rest has been removed by now: members whose compact revisions are equal get the same.
+ * A checksum of history up to a revision, computed incrementally over a pinned state. It covers the versions that
+ * compaction retains, whether or not the others are removed yet, so members with equal compact revisions agree.
  *
- * <p>It is a sum over versions, so what should be gone already can be subtracted when the version that supersedes it is
- * met.
+ * <p>The hash is a sum over versions, so a compacted version that is still stored can be subtracted when its successor
+ * is reached.
  */
 public final class HistoryHash implements AutoCloseable {
     private final ReadView view;
@@ -33,7 +33,7 @@ public final class HistoryHash implements AutoCloseable {
     private boolean onVersion;
     private long sum;
 
-    /** Revision: one that is neither compacted nor in the future. */
+    /** The revision must be neither compacted nor in the future. */
     public HistoryHash(PageStore store, long revision) {
         this(store, revision, null);
     }
@@ -50,7 +50,7 @@ public final class HistoryHash implements AutoCloseable {
         Stamp stamp = new Stamp(copy);
         compactRevision = before == null ? stamp.compactRevision() : before.previousRevision();
         sum = before == null ? 0 : before.removedSum();
-        sweptBefore = Math.min(stamp.sweptMain(), stamp.sweptTarget()); // what is at the target has stayed
+        sweptBefore = Math.min(stamp.sweptMain(), stamp.sweptTarget()); // versions at the target are retained
         sweptTarget = stamp.sweptTarget();
         hashRevision = revision;
         cursor = view.cursor(TreeIds.REVISIONS);
@@ -67,7 +67,7 @@ public final class HistoryHash implements AutoCloseable {
         return hashRevision;
     }
 
-    /** Goes on for so many bytes; false when it is done. */
+    /** Hashes about {@code budgetBytes} more; false when it is done. */
     public boolean add(int budgetBytes) {
         int left = budgetBytes;
         while (onVersion && left > 0) {
@@ -95,7 +95,7 @@ public final class HistoryHash implements AutoCloseable {
         return onVersion;
     }
 
-    /** Takes back the version that another one has superseded before the compact revision, if it is still there. */
+    /** Subtracts a version that was superseded before the compact revision, if it is still stored. */
     private int withoutOlder(long main, int sub) {
         if (main == 0 || !moveTo(older, main, sub) || moveTo(compacted, main, sub)) {
             return 0;
@@ -125,7 +125,7 @@ public final class HistoryHash implements AutoCloseable {
         return value.length();
     }
 
-    /** Of what clients can see: not of the links between versions. */
+    /** Hashes the fields that clients can see, not the links between versions. */
     static long hash(long main, int sub, RevisionView version) {
         return StateDigest.hash(
                 seed(main, sub, version), version.buffer(), version.valueOffset(), version.valueLength());
@@ -137,7 +137,7 @@ public final class HistoryHash implements AutoCloseable {
         return StateDigest.hash(hash + sub, version.createRevision(), version.version(), version.lease());
     }
 
-    /** What it has come to, in 32 bits. */
+    /** The hash, folded to 32 bits. */
     public int value() {
         return (int) (sum ^ (sum >>> Integer.SIZE));
     }

@@ -6,7 +6,7 @@ import io.stele.storage.page.Cursor;
 import io.stele.storage.page.Slice;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Tells again what was changed, from any revision on that is not compacted. Keeps no place: each call seeks. */
+/** Reads past changes from any revision that is not compacted. Keeps no position: each call seeks. */
 public final class HistoryReader {
     private final KeySpace space;
     private final Cursor cursor;
@@ -30,8 +30,8 @@ public final class HistoryReader {
     }
 
     /**
-     * Tells of the changes from {@code (main, sub)} on until the listener has had enough or {@code changesMax} were
-     * told. There is one at {@code main}, and it is not compacted.
+     * Reports changes from {@code (main, sub)} on, until the listener returns false or {@code changesMax} is reached.
+     * Revision {@code main} must have a change and must not be compacted.
      */
     public void read(long main, int sub, int changesMax, ChangeListener listener) {
         if (main < space.historyBegin()) {
@@ -78,7 +78,7 @@ public final class HistoryReader {
 
     /**
      * From a version of a key, goes back to the one before {@code revision}: false if the key did not exist then, or if
-     * that is compacted. The place is that of the version before a change, 0 if there is none.
+     * that is compacted. {@code (main, sub)} is the version before a change, 0 if there is none.
      */
     public boolean before(long revision, long main, int sub, RevisionView into) {
         if (revision <= space.compactRevision()) {

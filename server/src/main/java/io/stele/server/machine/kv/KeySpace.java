@@ -21,12 +21,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * The keys and their versions: three trees and an index that always change together.
  *
- * <p>A live key's newest version stands in the tree of keys, cached by the index; a deleted key's tombstone in the
- * tree of graves until it is compacted.
+ * <p>The tree of keys, cached by the index, points at each live key's newest version. The tombstone index
+ * ({@code graves}) points at each deleted key's tombstone until it is compacted.
  *
- * <p>Every version, tombstones too, has its whole content in the tree of revisions, and is
- * linked to the ones before it ({@link VersionChain}). So a range at the newest revision reads nothing but live keys,
- * however long the history is.
+ * <p>Every version, tombstones too, has its whole content in the tree of revisions, and is linked to the ones before it
+ * ({@link VersionChain}). So a range at the newest revision reads nothing but live keys, however long the history is.
  *
  * <p>All changes between {@link #begin} and {@link #end} are one revision; their order is the sub-revision.
  */
@@ -112,7 +111,7 @@ public final class KeySpace {
         return index;
     }
 
-    /** Who hears of every change from now on. */
+    /** Sets the listener that is called for every change. */
     public void listener(ChangeListener value) {
         listener = value;
     }
@@ -329,7 +328,7 @@ public final class KeySpace {
         changes++;
     }
 
-    /** The version that a put follows: the live one, or the tombstone, which it takes out of its grave; or null. */
+    /** The version that a put follows: the live one, or a tombstone, which leaves the tombstone index; or null. */
     private KeyRecord older(DirectBuffer key, int offset, int length, KeyRecord existing) {
         if (existing != null) {
             return existing;
@@ -341,7 +340,7 @@ public final class KeySpace {
         return grave;
     }
 
-    /** Everything but the value, for which there is room then; its length. */
+    /** Encodes everything but the value and reserves space for that; returns the encoded length. */
     private int encodeContent(DirectBuffer key, int offset, int length, KeyRecord older, int valueLength) {
         chain.extend(older, next);
         int lengthMax = RevisionDescriptor.HEADER_LENGTH_MAX + length + valueLength;
@@ -364,12 +363,12 @@ public final class KeySpace {
         listener.onChange(next.modRevision, next.modSubRevision, change);
     }
 
-    /** From this revision on nothing was removed: the compacted one, or one before, as long as that is not swept. */
+    /** The revision from which no version has been removed. It precedes the compact revision until that is swept. */
     public long historyBegin() {
         return Math.max(compactedAtBegin, stamp.sweptTarget());
     }
 
-    /** Keys there are in a range, without looking at them; for one key 1, whether it is there or not. */
+    /** Counts the keys in a range without reading them. A single key counts as 1, even if it is absent. */
     long count(KeyRange range) {
         if (range.isSingleKey()) {
             return 1;

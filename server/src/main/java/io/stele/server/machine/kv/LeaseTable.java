@@ -16,8 +16,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Leases and which keys hang on them. Knows how long a lease was granted for, and how long it had to live when a leader
- * last wrote that down; time itself is the business of the leader's clock, which proposes the end.
+ * Leases and their attached keys. Stores the granted TTL and the remaining TTL of the last lease checkpoint. It has no
+ * clock: the leader tracks time and proposes expiry.
  */
 public final class LeaseTable {
     private final BTree tree;
@@ -66,7 +66,7 @@ public final class LeaseTable {
         stamp.leaseCount(stamp.leaseCount() + 1);
     }
 
-    /** Changes what is known of a lease that exists. */
+    /** Updates an existing lease. */
     public void update(LeaseRecord lease) {
         boolean found = find(lease.leaseId, record);
         assert found : "only what exists is updated";
@@ -81,7 +81,7 @@ public final class LeaseTable {
         digest.addLease(lease.leaseId, lease.digest());
     }
 
-    /** Removes a lease that no key hangs on any more. */
+    /** Removes a lease that has no attached keys. */
     public void remove(long leaseId) {
         boolean found = find(leaseId, record);
         assert found : "only what exists is removed";
@@ -182,7 +182,7 @@ public final class LeaseTable {
         return count;
     }
 
-    /** Visits leases in order of their bits, beginning with {@code fromId}, at most so many; returns how many. */
+    /** Visits leases in unsigned ID order, beginning with {@code fromId}, at most {@code limit}; returns how many. */
     public int visit(long fromId, int limit, LeaseVisitor visitor) {
         LeaseDescriptor.encodePrefix(keyScratch, LeaseDescriptor.LEASE, fromId);
         boolean on = cursor.seek(keyScratch, 0, LeaseDescriptor.PREFIX_LENGTH);

@@ -2,8 +2,8 @@ package io.stele.server.machine.kv;
 
 import io.stele.server.machine.record.LeaseRecord;
 
-/** Sees leases, one after the other. */
+/** Receives leases one at a time. */
 public interface LeaseVisitor {
-    /** The record is only good until the call returns. */
+    /** The record is only valid until the call returns. */
     void onLease(LeaseRecord lease);
 }

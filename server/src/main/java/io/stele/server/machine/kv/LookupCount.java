@@ -5,7 +5,7 @@ import io.stele.transport.codec.CompareDecoder;
 import io.stele.transport.codec.RangeRequestDecoder;
 import org.agrona.DirectBuffer;
 
-/** Tells how many keys a transaction may look at, for its comparisons and its ranges, before it is carried out. */
+/** Estimates, before execution, how many keys a transaction's comparisons and ranges may read. */
 public final class LookupCount {
     private final KeySpace space;
     private final MessageSequence parts = new MessageSequence();
@@ -44,11 +44,11 @@ public final class LookupCount {
         query.wrap(request, parts.bodyOffset(), parts.blockLength(), parts.version());
         boolean isOld = query.revision > 0 && query.revision < space.revision();
         if (isOld && !query.range().isSingleKey()) {
-            // It may have to count them, whatever its limit, and those that were deleted since: all of these, at most.
+            // At worst it counts all keys, whatever its limit, and all that were deleted since.
             return space.count(query.range()) + space.graves.entryCount();
         }
         if (query.countOnly && !query.hasFilters()) {
-            return 1; // the tree knows
+            return 1; // the branches hold the count
         }
         long keys = space.count(query.range());
         boolean stopsEarly = !query.hasFilters() && !query.isSorted();

@@ -1,6 +1,6 @@
 package io.stele.server.machine.kv;
 
-/** What was done to the key space since this state came to be here; no part of it. */
+/** Counts the operations applied since this state was loaded. Not replicated. */
 public final class OperationCounts {
     long puts;
     long putBytes;
@@ -14,12 +14,12 @@ public final class OperationCounts {
         return puts;
     }
 
-    /** Keys and values. */
+    /** Bytes of the keys and values that were put. */
     public long putBytes() {
         return putBytes;
     }
 
-    /** Keys. */
+    /** The number of keys deleted. */
     public long deletes() {
         return deletes;
     }

@@ -12,7 +12,7 @@ import io.stele.transport.codec.PutFlagsDecoder;
 import io.stele.transport.codec.PutRequestDecoder;
 import org.agrona.DirectBuffer;
 
-/** Puts and deletions, alone or in a transaction: decoded, done, answered. */
+/** Executes puts and deletions, alone or in a transaction. */
 public final class Operations {
     private final OperationCounts counts;
     private final KeySpace space;
@@ -37,7 +37,7 @@ public final class Operations {
         pulse = value;
     }
 
-    /** What only the data can say against a put that stands alone, or null. */
+    /** Checks a standalone put against the state; returns the error, or null. */
     public ApiError checkPut(MessageSequence sequence) {
         put.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
         if (put.lease() != 0 && !leases.exists(put.lease())) {

@@ -1,12 +1,12 @@
 package io.stele.server.machine.kv;
 
 /**
- * What has to go on in the midst of an entry that takes long, such as the deletion of a million keys: it is called
- * again and again until the entry is applied. The state is between two entries then, and must be left alone.
+ * The yield hook that is called repeatedly during a long apply, such as the deletion of a million keys, so that the
+ * node can handle heartbeats. The entry is only partly applied then, so the hook must not touch the state.
  */
 @FunctionalInterface
 public interface Pulse {
-    /** Nothing has to go on. */
+    /** Does nothing. */
     Pulse NONE = () -> {};
 
     void beat();

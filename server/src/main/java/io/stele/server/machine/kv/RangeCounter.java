@@ -7,11 +7,11 @@ import io.stele.storage.page.Cursor;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * How many keys a range had at a revision, without looking at them: the tree of live keys knows the number of now from
- * its branches, and what came and went since is undone, as long as that is not much.
+ * Counts the keys that a range had at a revision without reading them. It takes the current count from the branches of
+ * the key tree and undoes the later changes, if there are few.
  */
 final class RangeCounter {
-    /** Of changed pairs: whoever meets them for the first time since the start reads them from the disk. */
+    /** Limits the bytes of the changes to undo, because they may have to be read from disk. */
     private static final int CHANGED_BYTES_MAX = 1024 * 1024;
 
     private final KeySpace space;
@@ -28,7 +28,7 @@ final class RangeCounter {
         revisionCursor = space.revisions.cursor();
     }
 
-    /** The number of keys, or -1 where only looking at them all would tell. A single key is not counted here. */
+    /** The number of keys, or -1 if they have to be scanned. A single key is not counted here. */
     long count(KeyRange range, long revision) {
         if (range.isSingleKey()) {
             return -1;

@@ -28,7 +28,7 @@ public final class RangeQuery {
     public boolean keysOnly;
     public boolean countOnly;
 
-    /** Takes up the request whose block starts at {@code offset}. */
+    /** Decodes the request whose block starts at {@code offset}. */
     public RangeQuery wrap(DirectBuffer request, int bodyOffset, int blockLength, int version) {
         decoder.wrap(request, bodyOffset, blockLength, version);
         correlationId = decoder.correlationId();

@@ -12,21 +12,21 @@ import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
 /**
- * A range read in slices, all at one revision, while the state machine goes on applying between them. Each slice is one
- * RangeReply; nothing but the place and, for an unusual order, the order is kept from one to the next.
+ * A range read in slices at one revision, while the state machine keeps applying between them. Each slice is one
+ * RangeReply. Only the position and, for a sorted range, the row order are kept between slices.
  *
- * <p>It reads versions, not a frozen copy: changes behind it are newer versions that it does not look at, and the
- * physical removal of compacted versions stops at the revision of the oldest scan that is open. So close it.
+ * <p>The scan reads versions, not a frozen copy, and skips later changes. Removal of compacted versions stops at the
+ * revision of the oldest open scan, so a scan must be closed.
  */
 public final class RangeScan implements SlicedRead {
     private static final byte[] TOO_MANY_TO_SORT = "stele: too many keys to sort".getBytes(StandardCharsets.US_ASCII);
 
-    /** Rows and bytes of a transaction's range after which the pulse beats: some milliseconds, from a cold disk too. */
+    /** A transaction's range calls the yield hook after this many rows or bytes: milliseconds, even on a cold disk. */
     private static final int ROWS_PER_BEAT = 256;
 
     private static final int BYTES_PER_BEAT = 64 * 1024;
 
-    /** What a scan is at. */
+    /** The phase of a scan. */
     private enum State {
         /** Delivers rows in the order of their keys, or counts them. */
         ROWS,
@@ -102,7 +102,7 @@ public final class RangeScan implements SlicedRead {
         return null;
     }
 
-    /** Who gets the scan back when it is over. */
+    /** Sets the callback that recycles the scan when it is closed. */
     public void onClose(Consumer<RangeScan> taker) {
         onClose = taker;
     }
@@ -173,7 +173,7 @@ public final class RangeScan implements SlicedRead {
         reply.endRange(at, frameRows, knownCount >= 0 ? knownCount : rowsSeen, more, false);
     }
 
-    /** Goes on for about so many bytes and rows; false when there is no room to sort, which ends the scan. */
+    /** Continues for about this many bytes and rows; false if the sort budget is exhausted, which ends the scan. */
     private boolean step(ReplyEncoder reply, int bytes, int rows) {
         int bytesEnd = bytes > Integer.MAX_VALUE - reply.length() ? Integer.MAX_VALUE : reply.length() + bytes;
         if (suspended) {
@@ -243,7 +243,7 @@ public final class RangeScan implements SlicedRead {
     private boolean collect(int rows) {
         long wanted = query.sortedRowsWanted();
         for (int seen = 0; seen < rows; seen++) {
-            // Beyond what is wanted the rest of the range is looked at only if it is not known how many keys it has.
+            // Once enough rows are collected, the rest of the range is read only to count its keys.
             boolean isFull = sortedRows.count() >= wanted;
             int result = isFull && knownCount >= 0 ? RowCursor.END : cursor.next(rows - seen);
             if (result == RowCursor.END) {

@@ -12,7 +12,7 @@ import io.stele.transport.codec.LeaseExpireRequestDecoder;
 import io.stele.transport.codec.LeaseRevokeRequestDecoder;
 import org.agrona.DirectBuffer;
 
-/** Tells, before it is proposed, what a request would do to the space: add data, or remove so many keys. */
+/** Determines, before a request is proposed, whether it adds data or how many keys it removes. */
 public final class RemovalCount {
     private final KeySpace space;
     private final LeaseTable leases;
@@ -28,7 +28,7 @@ public final class RemovalCount {
         this.leases = leases;
     }
 
-    /** Keys that the request removes at most, as things are; -1 for one that may add data. */
+    /** Keys that the request removes at most, in the current state; -1 for one that may add data. */
     public long of(DirectBuffer request, int offset, int length) {
         parts.wrap(request, offset, length);
         long count = 0;

@@ -51,7 +51,7 @@ public final class ReplyEncoder {
     public static final int LEASE_ITEM_LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + LeaseItemEncoder.BLOCK_LENGTH;
 
     private static final int FIRST_LENGTH = 64 * 1024;
-    /** A buffer that grew beyond is given back when the next reply starts. */
+    /** A buffer that has grown beyond this is released when the next reply starts. */
     private static final int KEPT_LENGTH = 8 * 1024 * 1024;
 
     private static final byte[] TOO_LONG =
@@ -137,19 +137,19 @@ public final class ReplyEncoder {
         error(error.code(), text, correlationId, revision, !error.leavesOutcomeOpen());
     }
 
-    /** Replaces what was written by an error whose text ends with the particulars. */
+    /** Replaces what was written by an error whose text ends with a detail. */
     public void error(ApiError error, String detail, long correlationId, long revision) {
         byte[] text = error.text(detail).getBytes(StandardCharsets.UTF_8);
         error(error.code(), text, correlationId, revision, !error.leavesOutcomeOpen());
     }
 
-    /** Says that a write was carried out, once, and that its reply is not known any more. */
+    /** Reports that a write was applied but its reply is no longer stored. */
     public void replyLost(long correlationId, long revision) {
         error(ApiError.REPLY_LOST, correlationId, revision);
         errorReply.flags().clear().applied(true);
     }
 
-    /** A reply that was given before, to whoever asks now. */
+    /** Replays a stored reply under a new correlation ID. */
     public void replay(long correlationId, DirectBuffer frame, int offset, int length) {
         buffer.putBytes(0, frame, offset, length);
         address(buffer, correlationId, raftTerm);
@@ -187,12 +187,12 @@ public final class ReplyEncoder {
         return overflowed;
     }
 
-    /** Gives up on this reply: {@link #finish} will say so. */
+    /** Abandons this reply: {@link #finish} will report an error. */
     void overflow() {
         overflowed = true;
     }
 
-    /** Puts an error in place of a reply that grew too long. What was done stays done, and the error says so. */
+    /** Replaces a reply that grew too long by an error, which says that the request was applied. */
     public void finish(long correlationId, long revision) {
         if (overflowed) {
             error(ErrorCode.RESOURCE_EXHAUSTED, TOO_LONG, correlationId, revision, false);
@@ -200,7 +200,7 @@ public final class ReplyEncoder {
         }
     }
 
-    /** The same for a reply that is whole, and too long for whom it is for. */
+    /** Replaces a complete reply that is too long for its recipient by the same error. */
     public void giveUp(long revision) {
         overflow();
         finish(ReplySplitter.correlationId(buffer, 0), revision);
@@ -252,7 +252,7 @@ public final class ReplyEncoder {
         rangeReply.flags().clear().more(more).partial(partial);
     }
 
-    /** Takes back a message that was begun last. */
+    /** Discards the message that was begun last. */
     public void cancel(int at) {
         position = at;
     }
@@ -324,7 +324,7 @@ public final class ReplyEncoder {
         timeToLiveReply.kvCount(keyCount);
     }
 
-    /** All leases; so many items follow, the first of them in this frame. */
+    /** Starts a lease list of {@code leaseCount} items, the first of which are in this frame. */
     public void leaseLeases(long correlationId, long revision, long leaseCount, boolean isPartial) {
         leasesReply.wrapAndApplyHeader(buffer, position, header);
         leasesReply.correlationId(correlationId).revision(revision).raftTerm(raftTerm);
@@ -333,7 +333,7 @@ public final class ReplyEncoder {
         position = leasesReply.limit();
     }
 
-    /** Goes on with a long reply in another frame. */
+    /** Continues a long reply in another frame. */
     public void continuation(long correlationId, boolean isPartial) {
         continuation.wrapAndApplyHeader(buffer, position, header);
         continuation.correlationId(correlationId).revision(0).raftTerm(0);
@@ -350,7 +350,7 @@ public final class ReplyEncoder {
         position = keepAliveReply.limit();
     }
 
-    /** Of users and roles; so many items follow. */
+    /** Starts a reply about users and roles, with {@code itemCount} items. */
     public void auth(long correlationId, long revision, long authRevision, boolean isEnabled, long itemCount) {
         authReply.wrapAndApplyHeader(buffer, position, header);
         authReply.correlationId(correlationId).revision(revision).raftTerm(raftTerm);
@@ -406,7 +406,7 @@ public final class ReplyEncoder {
         }
     }
 
-    /** So many {@link #indexItem}s follow. */
+    /** Starts a reply that {@code indexCount} {@link #indexItem}s follow. */
     public void indexes(long correlationId, long revision, int indexCount) {
         IndexReplyEncoder encoder = new IndexReplyEncoder().wrapAndApplyHeader(buffer, position, header);
         encoder.correlationId(correlationId).revision(revision).raftTerm(raftTerm);

@@ -14,16 +14,16 @@ import org.agrona.MutableDirectBuffer;
 /**
  * The keys of a range as they were at a revision, in order.
  *
- * <p>At the newest revision that is the tree of live keys. At an older one it is that tree merged with the graves, each
- * key at the version that it had then. Survives changes of the page store if it
- * is told to {@link #suspend} before them and to {@link #resume} behind.
+ * <p>At the newest revision that is the tree of live keys. At an older one it is that tree merged with the tombstone
+ * index, each key at the version that it had then. Call {@link #suspend} before the page store changes and
+ * {@link #resume} afterwards.
  */
 public final class RowCursor {
     /** Results of {@link #next}. */
     public static final int END = 0;
 
     public static final int ROW = 1;
-    /** As many keys as allowed were passed over that were not there at the revision. */
+    /** The limit on skipped keys, which did not exist at the revision, was reached. */
     public static final int PAUSED = 2;
 
     private static final int LIVE = -1;
@@ -40,7 +40,7 @@ public final class RowCursor {
     private long revision;
     private boolean liveOn;
     private boolean graveOn;
-    /** Who stands on the smallest key: {@link #LIVE} or {@link #GRAVE}; no key is both. */
+    /** Which cursor is at the smallest key: {@link #LIVE} or {@link #GRAVE}. No key is in both trees. */
     private int head;
 
     private boolean onRow;
@@ -63,12 +63,12 @@ public final class RowCursor {
         seek(newRange.buffer(), newRange.keyOffset(), newRange.keyLength());
     }
 
-    /** Remembers the place: the row it is on is done, or it is paused. */
+    /** Saves the position: after the current row, or where the cursor paused. */
     void suspend() {
         int length = 0;
         if (onRow) {
             resumeKey.putBytes(0, keyBuffer, keyOffset, keyLength);
-            // The first key greater than this one is this one with a zero byte behind.
+            // The first key greater than this one is this one with a zero byte appended.
             resumeKey.putByte(keyLength, (byte) 0);
             length = keyLength + 1;
         } else if (liveOn || graveOn) {
@@ -93,12 +93,12 @@ public final class RowCursor {
         return skippedCount;
     }
 
-    /** Goes back to the place, however the page store has changed. Not after the end. */
+    /** Returns to the saved position after the page store has changed. Not after the end. */
     void resume() {
         seek(resumeKey, 0, keyLength);
     }
 
-    /** Moves to the next row, passing over at most so many keys that are none. */
+    /** Moves to the next row, skipping at most {@code skipsMax} keys that did not exist at the revision. */
     public int next(int skipsMax) {
         skippedCount = 0;
         if (onRow) {

@@ -1,8 +1,8 @@
 package io.stele.server.machine.kv;
 
 /**
- * How many rows all reads under way may hold together because they are wanted in another order than that of their keys.
- * A limit for each of them would bound nothing: there may be a thousand.
+ * The row budget that all sorted reads in progress share. A limit per read would not bound memory, as there may be a
+ * thousand of them.
  */
 public final class SortRoom {
     private int free;
@@ -11,7 +11,7 @@ public final class SortRoom {
         free = rowsMax;
     }
 
-    /** Whether there is room for one more row; it is taken then. */
+    /** Takes one row from the budget; false if it is exhausted. */
     public boolean take() {
         if (free == 0) {
             return false;

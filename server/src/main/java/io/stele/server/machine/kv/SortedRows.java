@@ -7,8 +7,8 @@ import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Rows of a range that is wanted in another order than that of its keys: where their content lies and what they are
- * sorted by, off the heap. Equal rows stay in the order of their keys.
+ * The rows of a range that is not returned in key order: their revisions and sort keys, off heap. Equal rows stay in
+ * key order.
  */
 public final class SortedRows {
     private static final int ROW_LENGTH = 24;
@@ -49,7 +49,7 @@ public final class SortedRows {
         count++;
     }
 
-    /** Says in which order they are wanted; {@link #sort} brings them there. */
+    /** Sets the order that {@link #sort} will produce. */
     void order(int target, boolean descendingOrder) {
         descending = descendingOrder;
         byValue = target == SortTarget.VALUE.value();
@@ -64,12 +64,12 @@ public final class SortedRows {
         }
     }
 
-    /** Wants them in the order of the sort keys that they were added with, the lowest first. */
+    /** Sets the order to ascending sort keys. */
     public void orderBySortKey() {
         order(SortTarget.MOD.value(), false);
     }
 
-    /** Takes so many steps, of a comparison or less each; true when the rows are in order. */
+    /** Sorts for at most {@code steps} comparisons; true when the rows are in order. */
     public boolean sort(int steps) {
         int stepsLeft = steps;
         while (width < count) {
@@ -116,7 +116,7 @@ public final class SortedRows {
         to = from;
     }
 
-    /** Goes on merging the two runs at {@code from}; returns the steps that are left, 0 if it is to be gone on with. */
+    /** Continues merging the two runs at {@code from}; returns the unused steps, or 0 if it may be unfinished. */
     private int merge(int steps) {
         int middle = Math.min(count, from + width);
         int end = Math.min(count, from + 2 * width);

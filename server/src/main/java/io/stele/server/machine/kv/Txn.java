@@ -20,9 +20,9 @@ import java.util.Arrays;
 import org.agrona.DirectBuffer;
 
 /**
- * A transaction, in three walks over its messages. The first evaluates the comparisons of the outer transaction and of
- * those inner ones that will be executed, all against the state before: it finds the path. The second looks on that
- * path for what cannot be done. The third does it; it cannot fail any more.
+ * Executes a transaction in three passes over its messages. The first evaluates the comparisons of the outer
+ * transaction and of the nested ones that will run, all against the prior state, to find the path. The second checks
+ * that path for errors. The third applies it and cannot fail.
  */
 public final class Txn {
     private final KeySpace space;
@@ -61,8 +61,8 @@ public final class Txn {
     }
 
     /**
-     * Takes up the request, finds the path and checks it. Returns what is wrong, or null. The pulse beats until all is
-     * done: comparisons and ranges may look at millions of keys.
+     * Decodes the request, finds the path and checks it. Returns the error, or null. The yield hook is called
+     * throughout, because comparisons and ranges may read millions of keys.
      */
     public ApiError prepare(DirectBuffer request, int offset, int length, Pulse newPulse) {
         pulse = newPulse;
@@ -90,7 +90,7 @@ public final class Txn {
         }
     }
 
-    /** On a TxnRequest; leaves the sequence behind its last part, as the other two walks do. */
+    /** On a TxnRequest; leaves the sequence after its last part, as the other two passes do. */
     private void evaluate() {
         decodeTxn();
         long compares = txn.compareCount();
@@ -185,7 +185,7 @@ public final class Txn {
         return at;
     }
 
-    /** A range changes nothing, so it is not executed where nobody waits for its result. */
+    /** A range changes nothing, so it is skipped on members where no client waits for it. */
     private void executeRange(ReplyEncoder reply) {
         if (reply == null) {
             return;
@@ -232,7 +232,7 @@ public final class Txn {
         return any || holdsForNothing();
     }
 
-    /** No key: its numbers count as 0, but it has no value to compare, not even an unequal one. */
+    /** Compares an absent key: its numbers count as 0, and every value comparison fails. */
     private boolean holdsForNothing() {
         if (compare.targetRaw() == CompareTarget.VALUE.value()) {
             return false;

@@ -8,20 +8,21 @@ import io.stele.storage.page.BTree;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A key's versions, tombstones too, from the newest to the oldest. Each stands in the tree of revisions and says where
- * the one before it is, and where its anchor is, one much further back:
+ * A key's versions, tombstones too, from the newest to the oldest. Each is in the tree of revisions and links to its
+ * predecessor and to its anchor, a version much further back:
  *
  * <pre>
  *   depth:   0  1 .. 15 16 17 .. 32 33 .. 240 .. 256 257 .. 272
  *   anchor:  -  0 ..  0  0 16 ..  0 32 ..   0 ..   0 256 .. 256
  * </pre>
  *
- * The anchor of depth d is the last version before it whose depth is a multiple of one more power of 16 than d is. So
- * any version among thousands is found in some dozens of steps, among millions in a few hundred, and overwriting a key
- * writes nothing but its new version: there is no tree of old versions by key, in which each put would touch a page.
+ * <p>The anchor of depth d is the last version before it whose depth is a multiple of one more power of 16 than d is.
+ * So any version among thousands is found in some dozens of steps, among millions in a few hundred, and overwriting a
+ * key writes nothing but its new version: there is no tree of old versions by key, in which each put would touch a
+ * page.
  *
- * <p>Links may lead to versions that are compacted away. They are never followed: who reads at a revision that is not
- * compacted stops before.
+ * <p>Links may lead to versions that are compacted away. They are never followed: a read at an uncompacted revision
+ * stops before them.
  */
 public final class VersionChain {
     private static final int FAN = 16;
@@ -49,7 +50,7 @@ public final class VersionChain {
 
     /** Sets depth and anchor of the version that follows a key's newest one, or of a key's first where that is null. */
     void extend(KeyRecord newest, KeyRecord next) {
-        // After the largest number depths begin anew: the way back leads into the old versions all the same.
+        // The depth wraps to 0 on overflow; the links still lead to the older versions.
         next.depth = newest == null ? 0 : Math.max(0, newest.depth + 1);
         next.anchorRevision = 0;
         next.anchorSubRevision = 0;
@@ -69,7 +70,7 @@ public final class VersionChain {
         }
     }
 
-    /** Replaces the anchor by its own anchor; by none where what lies before it is compacted, so nobody asks for it. */
+    /** Replaces the anchor by its own anchor, or by none if that is compacted and can never be read. */
     private void follow(KeyRecord next) {
         long anchor = next.anchorRevision;
         if (anchor == 0) {

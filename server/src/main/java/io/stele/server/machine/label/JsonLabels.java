@@ -28,7 +28,7 @@ final class JsonLabels {
         return follow(scanner.whitespace(0), 0) == text.capacity() && !isWrongType;
     }
 
-    /** Reads the value that the pointer's first {@code level} tokens name, and the whitespace behind it. */
+    /** Reads the value that the pointer's first {@code level} tokens name, and the whitespace after it. */
     private int follow(int at, int level) {
         labels.clear();
         int first = scanner.peek(at);

@@ -9,7 +9,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Validates and skips the parts of an RFC 8259 text, without recursion. Each method takes the offset at which a part
- * begins and returns the offset behind it, or {@link #BAD}; given {@link #BAD}, it returns that. Bytes above 127 in a
+ * begins and returns the offset after it, or {@link #BAD}; given {@link #BAD}, it returns that. Bytes above 127 in a
  * string are taken as they are.
  */
 final class JsonScanner {
@@ -91,7 +91,7 @@ final class JsonScanner {
     }
 
     /**
-     * Any value, which lies within {@code outerDepth} containers, and the whitespace behind it. One pass of the loop
+     * Any value, which lies within {@code outerDepth} containers, and the whitespace after it. One pass of the loop
      * takes one token.
      */
     int value(int from, int outerDepth) {

@@ -2,12 +2,9 @@ package io.stele.server.machine.lease;
 
 import io.stele.server.machine.record.LeaseRecord;
 
-/**
- * Is told what entries do to leases, as they are applied; the leader's timers listen here. What it does must not come
- * back to the state machine.
- */
+/** Receives lease changes as entries are applied, for the leader's timers. Must not affect the state machine. */
 public interface LeaseObserver {
-    /** Nobody is interested. */
+    /** Ignores all changes. */
     LeaseObserver NONE = new LeaseObserver() {};
 
     long SECOND_MS = 1000;
@@ -15,16 +12,16 @@ public interface LeaseObserver {
     /** A new lease. */
     default void onGranted(LeaseRecord lease) {}
 
-    /** It has an epoch and a remaining time that it did not have. */
+    /** A lease checkpoint has set a new epoch and remaining TTL. */
     default void onCheckpointed(LeaseRecord lease) {}
 
-    /** It is gone, and its keys: revoked or expired. */
+    /** The lease was revoked or has expired, and its keys are deleted. */
     default void onEnded(long leaseId) {}
 
-    /** The proposal to end it came too late or is not from who leads now: the lease, if it exists, lives on. */
+    /** An expiry was stale or came from an earlier leader, so the lease, if it exists, stays. */
     default void onExpiryRefused(long leaseId) {}
 
-    /** What a lease has left, as far as is known here: leases are listed in this order, and change nothing by it. */
+    /** The lease's remaining time as known on this member. Used only to order the lease list. */
     default long msLeft(LeaseRecord lease) {
         return SECOND_MS * lease.remaining();
     }

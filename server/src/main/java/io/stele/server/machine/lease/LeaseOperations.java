@@ -24,11 +24,11 @@ import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 
 /**
- * Leases: decoded, done, answered.
+ * Executes lease requests.
  *
- * <p>Two entries are a leader's own. The end of a lease whose time was up holds only in the term of who proposed it and
- * only if nothing was said of the lease since (rule R11). A checkpoint says what a lease has to live; one that leaves
- * it everything means that it was renewed.
+ * <p>Only the leader proposes expiries and checkpoints. An expiry takes effect only in the term in which it was
+ * proposed, and only if the lease has had no checkpoint since. A checkpoint records the remaining TTL; the full TTL
+ * means that the lease was renewed.
  */
 public final class LeaseOperations {
     /** Leases of one checkpoint entry, each of three numbers. */
@@ -116,13 +116,13 @@ public final class LeaseOperations {
         }
     }
 
-    /** It ends at another time. */
+    /** Rejects an expiry, which the leader has to propose again later. */
     public void refuseExpiry(MessageSequence request) {
         expire.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
         observer.onExpiryRefused(expire.leaseId());
     }
 
-    /** All keys in the one revision of the entry. */
+    /** Deletes the lease and all its keys in one revision. */
     private void end(long leaseId) {
         while (leases.collectKeys(leaseId, batch)) {
             leases.detach(leaseId, batch);
@@ -154,8 +154,8 @@ public final class LeaseOperations {
     }
 
     /**
-     * Answers with so many seconds left, if there is such a lease; all that it was granted if negative. Returns how
-     * many keys it has looked at.
+     * Answers with {@code secondsLeft}, or the granted TTL if that is negative, if the lease exists. Returns how many
+     * keys it read.
      */
     public int readTimeToLive(MessageSequence request, long secondsLeft, ReplyEncoder reply) {
         timeToLive.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
@@ -173,11 +173,11 @@ public final class LeaseOperations {
         return keyCount;
     }
 
-    /** All leases; nothing is looked at yet. */
+    /** Opens a scan of all leases, without reading any yet. */
     public SlicedRead readAll(
             MessageSequence request, LongPredicate isPermitted, SortRoom sortRoom, int stepsPerSlice) {
         list.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
-        // Who observes may change before the scan is over: another member leads then.
+        // The observer may change during the scan, when leadership changes.
         return new LeaseScan(
                 leases,
                 lease -> observer.msLeft(lease),

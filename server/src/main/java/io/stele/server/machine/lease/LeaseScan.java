@@ -12,8 +12,8 @@ import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 
 /**
- * All leases, those that end first before the others, as etcd lists them; those that end together in the order of their
- * ids' bits. A lease that is granted or ends while they are being looked at may be among them or not.
+ * Lists all leases by expiry time, as etcd does, with ties in unsigned ID order. A lease that is granted or ends during
+ * the scan may or may not be listed.
  */
 final class LeaseScan implements SlicedRead {
     private enum State {
@@ -74,7 +74,7 @@ final class LeaseScan implements SlicedRead {
 
     private void collect() {
         int count = leases.visit(nextId, stepsPerSlice, this::add);
-        if (count < stepsPerSlice || nextId == 0) { // after the id whose bits are all set comes none
+        if (count < stepsPerSlice || nextId == 0) { // the ID with all bits set is the last
             rows.orderBySortKey();
             state = State.SORTING;
         }

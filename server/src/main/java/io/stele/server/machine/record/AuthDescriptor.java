@@ -38,7 +38,7 @@ public final class AuthDescriptor {
 
     private AuthDescriptor() {}
 
-    /** Returns where the next thing goes. */
+    /** Returns the offset after the text. */
     static int encodeText(MutableDirectBuffer buffer, int at, byte[] text) {
         buffer.putInt(at, text.length, LITTLE_ENDIAN);
         buffer.putBytes(at + Integer.BYTES, text);

@@ -9,11 +9,11 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** What is kept of a user or of a role, taken out of the tree, to be changed and put back. */
+/** Decoded users and roles, to be modified and stored again. */
 public final class AuthRecord {
     private AuthRecord() {}
 
-    /** A user: with which password it is known, and which roles it has. */
+    /** A user's password hash and roles. */
     public static final class User {
         public final boolean hasNoPassword;
         public final List<byte[]> roles = new ArrayList<>();
@@ -103,7 +103,7 @@ public final class AuthRecord {
         }
     }
 
-    /** What may be done with the keys of a range. */
+    /** The permitted access to a key range. */
     @SuppressWarnings("ArrayRecordComponent") // never compared as a whole
     public record Permission(byte type, byte[] key, byte[] rangeEnd) {
         private int compareRange(byte[] otherKey, byte[] otherEnd) {
@@ -112,7 +112,7 @@ public final class AuthRecord {
         }
     }
 
-    /** A role: what it may do. */
+    /** A role's permissions. */
     public static final class Role {
         public final List<Permission> permissions = new ArrayList<>();
 
@@ -144,7 +144,7 @@ public final class AuthRecord {
             return at;
         }
 
-        /** One permission for a range: another type takes the place of the one before. */
+        /** Grants a permission, replacing any that exists for the same range. */
         public void grant(Permission granted) {
             int at = place(granted.key, granted.rangeEnd);
             if (isAt(at, granted.key, granted.rangeEnd)) {

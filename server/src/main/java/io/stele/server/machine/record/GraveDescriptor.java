@@ -8,7 +8,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Entry of the tree of graves: a deleted key whose deletion is not compacted yet, and where its tombstone lies.
+ * An entry of the tombstone index: maps a deleted key to its tombstone until that is compacted.
  *
  * <pre>
  *   key:    the user's bytes

@@ -20,8 +20,7 @@ import org.agrona.MutableDirectBuffer;
  *   |flags| createRevision| modRevision   | anchorRevision|version| depth | valueHash     |[lease]|[modSub | ancSub]|
  *   +-----+---------------+---------------+---------------+-------+-------+---------------+-------+--------+--------+
  *   bit 0 lease 8 bytes, bit 1 modSub and ancSub 4 bytes each
- *
- *   where a number is too large, and in stores of before:
+ *   where a number is too large, and in older stores:
  *   0               8               16              24              32
  *   +---------------+---------------+---------------+---------------+
  *   | createRevision| modRevision   | version       | lease         |
@@ -31,7 +30,7 @@ import org.agrona.MutableDirectBuffer;
  *   32              40      44      48              56      60
  * </pre>
  *
- * <p>Which of both it is, the length says. Depth and anchor: see {@link VersionChain}.
+ * <p>The length distinguishes the two forms. Depth and anchor: see {@link VersionChain}.
  */
 public final class KeyDescriptor {
     public static final int LENGTH_MAX = 60;
@@ -62,7 +61,7 @@ public final class KeyDescriptor {
 
     private KeyDescriptor() {}
 
-    /** The largest user key where the longest key of a tree is as long as this: less with very small blocks. */
+    /** The longest user key for a given tree key limit, which is lower with very small blocks. */
     public static int keyLengthMax(int treeKeyLengthMax) {
         return Math.min(KEY_LENGTH_MAX, treeKeyLengthMax - LeaseDescriptor.PREFIX_LENGTH);
     }

@@ -15,8 +15,8 @@ import org.agrona.MutableDirectBuffer;
  *   an attachment  key: | 2 | id, 8 big endian | user key |   value: empty
  * </pre>
  *
- * <p>Values are little endian. The last two are there once a checkpoint was made of the lease: how many seconds it then
- * had to live, and the log index of it. Before, it has all of them, and its epoch is its grant.
+ * <p>Values are little endian. The last two fields exist once the lease has a checkpoint: its remaining seconds then,
+ * and the checkpoint's log index. Until then the full TTL remains, and the epoch is the index of the grant.
  */
 public final class LeaseDescriptor {
     public static final byte LEASE = 1;

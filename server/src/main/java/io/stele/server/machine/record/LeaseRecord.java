@@ -12,7 +12,7 @@ public final class LeaseRecord {
         return leaseId;
     }
 
-    /** What it was granted for. */
+    /** The granted TTL. */
     public long ttl() {
         return ttl;
     }
@@ -22,17 +22,17 @@ public final class LeaseRecord {
         return grantedIndex;
     }
 
-    /** What a leader that knows nothing else gives it: what the last checkpoint left it, or all that was granted. */
+    /** The TTL that a new leader starts from: that of the last checkpoint, or the granted one. */
     public long remaining() {
         return remaining;
     }
 
-    /** Log index of what was last said of it: its grant or a checkpoint. */
+    /** The log index of the lease's last checkpoint, or of its grant. */
     public long epoch() {
         return epoch;
     }
 
-    /** All of it but the id in one number, for the state's digest. */
+    /** A hash of all fields but the ID, for the state's digest. */
     public long digest() {
         return epoch == grantedIndex ? ttl : (ttl * 31 + remaining) * 0x9E3779B97F4A7C15L + epoch;
     }

@@ -10,7 +10,7 @@ public final class MachineLimits {
     /** etcd's largest lease time to live, in seconds. */
     public static final long LEASE_TTL_MAX = 9_000_000_000L;
 
-    /** Seconds that a shorter lease is raised to: the same on all members, for it takes part in apply. */
+    /** The minimum lease TTL in seconds. Must be the same on all members, because it affects apply. */
     public static final long LEASE_TTL_MIN = 2;
 
     private int requestLengthMax = 1536 * 1024;
@@ -39,15 +39,15 @@ public final class MachineLimits {
         return this;
     }
 
-    /** Client sessions that are remembered. The same on all members, for it takes part in apply. */
+    /** The maximum number of client sessions. Must be the same on all members, because it affects apply. */
     public MachineLimits sessionsMax(int sessions) {
         sessionsMax = sessions;
         return this;
     }
 
     /**
-     * Leases that may be granted: whoever leads keeps 48 bytes of each in memory, or cannot lead. No part of apply:
-     * what is under way comes on top.
+     * The maximum number of leases; the leader needs 48 bytes of memory for each. Checked at admission, not at apply,
+     * so grants in flight may exceed it.
      */
     public MachineLimits leasesMax(long leases) {
         leasesMax = leases;
@@ -67,8 +67,8 @@ public final class MachineLimits {
     }
 
     /**
-     * Rows that all ranges under way in another order than the keys' may have, before their limits are applied; and
-     * those of a transaction, which have room of their own. The same on all members, for it takes part in apply.
+     * Rows that all sorted ranges in progress may hold before their limits are applied. Transactions have a separate
+     * budget of this size. Must be the same on all members, because it affects apply.
      */
     public MachineLimits sortedRowsMax(int rows) {
         sortedRowsMax = rows;
@@ -82,15 +82,14 @@ public final class MachineLimits {
     }
 
     /**
-     * Spreads the keys of a transaction in tables, and is no part of any result: a client that knows it can choose keys
-     * that are all in each other's way.
+     * Seeds the hash tables of a transaction's keys, so that a client cannot choose colliding keys. Affects no result.
      */
     public MachineLimits keySeed(long seed) {
         keySeed = seed;
         return this;
     }
 
-    /** The etcd that all members speak, as major.minor.patch. */
+    /** The cluster's etcd version, as major.minor.patch. */
     public MachineLimits clusterVersion(String version) {
         clusterVersion = version;
         return this;

@@ -8,7 +8,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * What is known of a member beside its vote. In a change a part that is null stays as it is. Little endian:
+ * A member's name and URLs. In an update, a null part is left unchanged. Little endian:
  *
  * <pre>
  *   0            8          12
@@ -38,7 +38,7 @@ public record MemberRecord(long memberId, String name, List<String> peerUrls, Li
                 change.clientUrls == null ? clientUrls : change.clientUrls);
     }
 
-    /** Whether {@link #decode} would take it: what is committed must be, by every member and for ever. */
+    /** Whether {@link #decode} would accept it. Every member must always be able to decode a committed record. */
     public boolean isEncodable() {
         return isPart(name)
                 && isPart(peerUrls == null ? null : String.join(",", peerUrls))

@@ -17,7 +17,6 @@ import org.agrona.MutableDirectBuffer;
  *   +---------------+-------+
  *   | main          | sub   |
  *   +---------------+-------+
- *
  *   value, little endian, numbers of 5, 2, 5, 5 and 4 bytes, then those that are not 0, then key and value
  *   0               5     7     8               13              18      22
  *   +---------------+-----+-----+---------------+---------------+-------+-------+-----------------+-----+-------+
@@ -25,8 +24,7 @@ import org.agrona.MutableDirectBuffer;
  *   +---------------+-----+-----+---------------+---------------+-------+-------+-----------------+-----+-------+
  *   flags: bit 0 lease 8 bytes, bit 1 prvSub and ancSub 4 bytes each, bit 2 tombstone, bit 3 after a tombstone,
  *   bit 7 always set
- *
- *   where a number is too large, and in stores of before: byte 7 is createRevision's highest, which is 0
+ *   where a number is too large, and in older stores: byte 7 is createRevision's highest, which is 0
  *   0               8               16              24              32      36
  *   +---------------+---------------+---------------+---------------+-------+
  *   | createRevision| version       | lease         | previousMain  | prvSub|
@@ -35,7 +33,6 @@ import org.agrona.MutableDirectBuffer;
  *   +---------------+-------+-------+-----+-------+
  *   36              44      48      52
  *   tombstone: keyLen has its highest bit set, after a tombstone: prvSub has its highest bit set
- *
  *   tombstone:           the first three numbers are 0, no value
  *   no previous, anchor: 0
  * </pre>

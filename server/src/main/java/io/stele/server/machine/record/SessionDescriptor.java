@@ -37,7 +37,7 @@ public final class SessionDescriptor {
     public static final int OWNER = 9;
     public static final int FIRST_REPLY = 128;
 
-    /** A put without previous pair: the revision says it all. */
+    /** A put without a previous pair, whose reply can be rebuilt from the revision. */
     public static final int PUT = 0;
     /** The reply has an entry of its own. */
     public static final int KEPT = 1;

@@ -6,8 +6,8 @@ import io.stele.storage.file.UnsupportedVersionException;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * What the state machine knows of itself, in the page store's stamp: saved with the trees or not at all, so that the
- * applied index, the revision and the data never tell different stories.
+ * The state machine's metadata, kept in the page store's stamp. It is saved atomically with the trees, so the applied
+ * index, the revision and the data always agree.
  *
  * <pre>
  *   little endian
@@ -25,7 +25,7 @@ import org.agrona.MutableDirectBuffer;
  *
  * <p>format: six bytes of magic, then the cluster's feature level plus 1, so that a release refuses newer state.
  *
- * <p>installedIndex: the applied index at which this state came from another member, as a whole; 0 if it did not.
+ * <p>installedIndex: the applied index at which this state was installed from a snapshot; 0 if it never was.
  *
  * <p>indexBytes: of all keys and values in the tree of label indexes. indexDropRev: the newest revision when an index
  * was last dropped. Both are 0 at feature level 1.
@@ -61,7 +61,7 @@ public final class Stamp {
 
     private final MutableDirectBuffer buffer;
 
-    /** Takes up the stamp of a store; an empty one becomes that of an empty key space. */
+    /** Wraps the stamp of a store, initializing an empty one for an empty key space. */
     public Stamp(MutableDirectBuffer buffer) {
         this.buffer = buffer;
         long format = at(FORMAT_AT);

@@ -7,9 +7,9 @@ import io.stele.storage.page.Slice;
 import org.agrona.DirectBuffer;
 
 /**
- * A 128 bit sum over all live keys, leases and what sessions remember, kept up to date by adding what comes and
- * subtracting what goes: the same on every member at the same log index, whatever the order of changes was. For finding
- * accidents, not attacks.
+ * A 128-bit sum over all live keys, leases and sessions, maintained incrementally by adding and subtracting hashes. It
+ * is the same on every member at the same log index, whatever the order of changes. It detects accidental corruption,
+ * not attacks.
  */
 public final class StateDigest {
     private static final long SEED_LOW = 0x243F6A8885A308D3L;
@@ -61,7 +61,7 @@ public final class StateDigest {
         plus(leaseSum(SEED_LOW, leaseId, ttl), leaseSum(SEED_HIGH, leaseId, ttl));
     }
 
-    /** For what else belongs to the state: an entry of a tree, under a number that is its kind's alone. */
+    /** Adds any other tree entry of the state. {@code kind} must be unique to its tree. */
     public void addEntry(long kind, DirectBuffer key, int keyLength, DirectBuffer value, int offset, int length) {
         long hash = hash(kind, key, 0, keyLength);
         plus(hash(SEED_LOW ^ hash, value, offset, length), hash(SEED_HIGH ^ hash, value, offset, length));
@@ -76,12 +76,12 @@ public final class StateDigest {
         minus(leaseSum(SEED_LOW, leaseId, ttl), leaseSum(SEED_HIGH, leaseId, ttl));
     }
 
-    /** What a session's slot remembers; sequence 0 stands for the session itself. */
+    /** Adds a session's slot; sequence 0 stands for the session itself. */
     public void addSlot(long sessionId, long sequence, long outcome) {
         plus(slotSum(SEED_LOW, sessionId, sequence, outcome), slotSum(SEED_HIGH, sessionId, sequence, outcome));
     }
 
-    /** What an entry of the sessions' tree stands for; replies stand for nothing, their slots tell of them. */
+    /** Adds an entry of the session tree. Stored replies are not hashed; their slots are. */
     public void addSession(long sessionId, int kind, Slice value) {
         if (kind == SessionDescriptor.HEAD) {
             addSlot(sessionId, 0, SessionDescriptor.index(value.buffer(), value.offset()));
@@ -138,7 +138,7 @@ public final class StateDigest {
         return fold(fold(sum ^ sequence, FACTOR_B) ^ outcome, FACTOR_C);
     }
 
-    /** Of three numbers. */
+    /** Hashes three numbers. */
     public static long hash(long seed, long first, long second, long third) {
         long hash = fold(seed ^ first, FACTOR_A);
         hash = fold(hash ^ second, FACTOR_B);

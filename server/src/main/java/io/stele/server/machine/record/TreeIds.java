@@ -11,11 +11,11 @@ public final class TreeIds {
     public static final int REVISIONS = 1;
     /** Leases and the keys attached to them. {@link LeaseDescriptor}. */
     public static final int LEASES = 2;
-    /** Members, alarms, what else is said of the cluster. {@link MemberTable}, {@link AlarmTable}. */
+    /** Members, alarms, the downgrade target. {@link MemberTable}, {@link AlarmTable}. */
     public static final int SYSTEM = 3;
     /** Deleted keys whose deletion is not compacted yet. {@link GraveDescriptor}. */
     public static final int GRAVES = 4;
-    /** What clients' sessions remember; of each, one entry is counted. {@link SessionDescriptor}. */
+    /** Client sessions; one entry of each is counted. {@link SessionDescriptor}. */
     public static final int SESSIONS = 5;
     /** Users and roles. {@link AuthDescriptor}. */
     public static final int AUTH = 6;
