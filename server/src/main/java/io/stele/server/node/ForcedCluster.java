@@ -14,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member whose others are lost for good goes on as the only one, with all that it has; what {@code
- * --force-new-cluster} does, before the node starts.
+ * Implements {@code --force-new-cluster} before the node starts: after permanent quorum loss, this member continues
+ * alone with all its data.
  *
- * <p>Of the last entries of its log nobody can say whether they were committed. They count, for clients may have been
- * told so. Only after them the others are removed, whatever changes of the members were under way.
+ * <p>Whether the last entries of its log were committed is unknown. They are applied, because clients may have had them
+ * acknowledged. Only then are the other members removed, whatever membership changes were in progress.
  */
 final class ForcedCluster {
     private static final Logger LOG = LoggerFactory.getLogger(ForcedCluster.class);
@@ -64,7 +64,7 @@ final class ForcedCluster {
                             + " start them again",
                     others(membership));
         }
-        store.checkpoint(); // else the log would be given up, which is applied, and what it led to is nowhere
+        store.checkpoint(); // makes the applied state durable before the WAL is released
         forgetPledge();
         LOG.warn("remove --force-new-cluster before the next start: it would remove every member" + " added since");
     }
@@ -83,7 +83,7 @@ final class ForcedCluster {
         }
     }
 
-    /** What this member had acknowledged and lost, the others would have had. */
+    /** Clears the vote floor: the lost entries could only have come from the removed members. */
     private void forgetPledge() {
         if (superblock.pledgeTerm() > 0) {
             LOG.error("the WAL was damaged earlier: acknowledged entries after index {} are lost", wal.lastIndex());

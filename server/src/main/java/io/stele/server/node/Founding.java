@@ -12,21 +12,25 @@ import io.stele.storage.page.PageStoreContext;
 import java.util.List;
 
 /**
- * Data directories for a cluster that begins with a state, instead of an empty one: a state is made in the first
- * member's directory, the others get the same pages. Each then has an identity of its own and an empty log that goes on
- * after the state. Who starts such a directory cannot tell it from one that has received a snapshot.
+ * Bootstraps the data directories of a cluster that starts with imported state. The state is built in the first
+ * member's directory and its pages are copied to the others. Each then gets its own identity and an empty log that
+ * continues after the state, just as if it had installed a snapshot.
  */
 public final class Founding {
     private final ClusterConfig cluster;
     private final long random;
 
-    /** @param random another one for each new cluster */
+    /**
+     * Prepares a cluster.
+     *
+     * @param random must differ for each new cluster
+     */
     public Founding(ClusterConfig cluster, long random) {
         this.cluster = cluster;
         this.random = random;
     }
 
-    /** Who the members are. */
+    /** The initial members. */
     public List<MemberRecord> members() {
         return identity(cluster.members().get(0).name()).founders(cluster);
     }
@@ -40,7 +44,7 @@ public final class Founding {
         return PageStore.open(files, new PageStoreContext());
     }
 
-    /** Makes a directory that holds a finished state a member's. */
+    /** Turns a directory that holds a finished state into a member's data directory. */
     public void complete(FileStore files, String memberName) {
         MemberDirectory.complete(
                 files, identity(memberName), StateFounding.LOG_INDEX, StateFounding.TERM, FeatureLevel.BASE);

@@ -5,10 +5,10 @@ import io.stele.server.node.state.NodeIdentity;
 import java.util.List;
 
 /**
- * What a member that joins a cluster has to be told: it was added there, and knows nothing yet.
+ * What a joining member learns from the cluster to which it was added.
  *
- * @param identity who it is
- * @param members those who are there, itself included
+ * @param identity its cluster ID and member ID
+ * @param members the current members, including itself
  */
 public record Joining(NodeIdentity identity, List<MemberRecord> members) {
     public Joining {

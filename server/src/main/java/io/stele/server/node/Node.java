@@ -35,8 +35,8 @@ import java.util.List;
 import org.agrona.CloseHelper;
 
 /**
- * One node without its threads: opens and recovers what is durable, and puts the agents together. Whoever runs the
- * agents, threads or the simulator, runs the same code.
+ * One node without its threads: recovers the durable state and wires the agents together. Production threads and the
+ * simulator run the same agents.
  */
 public final class Node implements AutoCloseable {
     private final FileStore files;
@@ -150,27 +150,27 @@ public final class Node implements AutoCloseable {
         return state.machine();
     }
 
-    /** The page store; likewise. */
+    /** The page store; for the thread that runs the agents. */
     public PageStore store() {
         return state.inspectPages();
     }
 
-    /** The log; likewise. */
+    /** The WAL; for the thread that runs the agents. */
     public Wal log() {
         return wal;
     }
 
-    /** What it must never forget; likewise. */
+    /** The superblock; for the thread that runs the agents. */
     public Superblock superblock() {
         return superblock;
     }
 
-    /** The consensus core; likewise. */
+    /** The Raft core; for the thread that runs the agents. */
     public Raft raft() {
         return raft;
     }
 
-    /** Asks it to make another member lead, if it does; any thread. */
+    /** Requests a leadership transfer if this member leads; any thread. */
     public void handOver() {
         nodeAgent.transferLeadership();
     }
@@ -180,7 +180,7 @@ public final class Node implements AutoCloseable {
         return nodeAgent.warmUp();
     }
 
-    /** How far it is; any thread. */
+    /** The node's status; any thread. */
     public NodeStatus status() {
         return nodeAgent.status();
     }
@@ -195,27 +195,27 @@ public final class Node implements AutoCloseable {
         return peers.others();
     }
 
-    /** Whether a start would know the members as they are known now. */
+    /** Whether the last checkpoint covers the current member list. */
     public boolean areMembersDurable() {
         return state.durableMemberChanges() == state.machine().members().changeCount();
     }
 
-    /** Whether its state differs from the others', so that it serves nobody until it has another one; any thread. */
+    /** Whether the member is fenced: it serves no requests until it has installed a snapshot. Any thread. */
     public boolean isFenced() {
         return state.isFenced();
     }
 
-    /** How often that has happened in this life; any thread. */
+    /** How often the member was fenced since the process started; any thread. */
     public long fencedCount() {
         return state.integrity().fencedCount();
     }
 
-    /** Whether the members differ and no majority agrees, so that nobody serves; any thread. */
+    /** Whether the members' states differ and no majority agrees, so that none serves requests; any thread. */
     public boolean isClusterCorrupt() {
         return state.isClusterCorrupt();
     }
 
-    /** Whether writes that add data are refused for want of space; any thread. */
+    /** Whether writes that add data are refused because the disk is full; any thread. */
     public boolean isOutOfSpace() {
         return state.isDiskFull();
     }
@@ -234,7 +234,7 @@ public final class Node implements AutoCloseable {
         clean = true;
     }
 
-    /** Gives everything back; the agents have ended, the node's with its {@code onClose}, which closes the link. */
+    /** Closes the storage. The agents must have ended, the node's with {@code onClose}, which closes the links. */
     @Override
     public void close() {
         try {

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.agrona.concurrent.NanoClock;
 
-/** The world of one node: what is behind its ports. All of it must be set; the node closes all of it but the clock. */
+/** A node's environment: its disk, links and clock. All must be set; the node closes all but the clock. */
 public final class NodeContext {
     ServerConfig config;
     FileStore files;
@@ -60,21 +60,21 @@ public final class NodeContext {
         return this;
     }
 
-    /** Makes the key index; called once, possibly beside recovery. */
+    /** Makes the key index; called once, possibly concurrently with recovery. */
     public NodeContext index(Supplier<KeyIndex> value) {
         index = value;
         return this;
     }
 
-    /** Makes the client link, once the node knows who it is. */
+    /** Makes the client link, once the node has its identity. */
     public NodeContext clients(Function<NodeIdentity, ClientLink> value) {
         clients = value;
         return this;
     }
 
     /**
-     * Makes the peer link, once the node knows who it is and holds its directory; the node tells it who its peers are.
-     * A node without one is alone.
+     * Makes the peer link, once the node has its identity and has locked its directory. The node adds the peers. A node
+     * without a peer link is a single member.
      */
     public NodeContext peers(Function<PeerIdentity, PeerLink> value) {
         peers = value;
@@ -98,7 +98,7 @@ public final class NodeContext {
         return this;
     }
 
-    /** Must differ between the lives of a node. */
+    /** The random seed; must differ at each start of a node. */
     public NodeContext seed(long value) {
         seed = value;
         return this;
@@ -110,13 +110,13 @@ public final class NodeContext {
         return this;
     }
 
-    /** Likewise the page store's. */
+    /** Changes the page store's geometry. */
     public NodeContext pages(UnaryOperator<PageStoreContext> change) {
         pages = change;
         return this;
     }
 
-    /** Likewise the state machine's limits, of which some must be the same on all members. */
+    /** Changes the state machine's limits, some of which must be the same on all members. */
     public NodeContext machine(UnaryOperator<MachineLimits> change) {
         machine = change;
         return this;
@@ -140,13 +140,13 @@ public final class NodeContext {
         return this;
     }
 
-    /** How often it is written down what a lease has left; those that are granted for less than that never are. */
+    /** The interval of lease checkpoints. Leases with a shorter TTL get none. */
     public NodeContext leaseCheckpointMs(long value) {
         leaseCheckpointMs = value;
         return this;
     }
 
-    /** Whether the node's thread may force the log itself while one client writes alone; see {@link InlineFsync}. */
+    /** Whether the node's thread may fsync the WAL itself for a single writer; see {@link InlineFsync}. */
     public NodeContext forcesForLoneWriter(boolean value) {
         forcesForLoneWriter = value;
         return this;
@@ -158,25 +158,25 @@ public final class NodeContext {
         return this;
     }
 
-    /** How much watching may take up. */
+    /** The limits for watches. */
     public NodeContext watchLimits(WatchLimits value) {
         watchLimits = value;
         return this;
     }
 
-    /** Who hears of every transition of the consensus core. */
+    /** The observer of every transition of the Raft core. */
     public NodeContext trace(RaftTrace value) {
         trace = value;
         return this;
     }
 
-    /** Who is told that the disk is full, or no longer. */
+    /** The listener that is told when the disk becomes full or has space again. */
     public NodeContext spaceListener(SpaceListener value) {
         spaceListener = value;
         return this;
     }
 
-    /** Bytes kept on the disk for when others have filled it; 0 for none, negative for what follows from the rest. */
+    /** The size of the ballast file; 0 for none, negative to derive it from the configuration. */
     public NodeContext ballastBytes(long value) {
         ballastBytes = value;
         return this;

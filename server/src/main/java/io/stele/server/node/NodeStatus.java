@@ -1,15 +1,15 @@
 package io.stele.server.node;
 
 /**
- * What other threads may know of a node, as of some duty cycle.
+ * A node's status as of some duty cycle, for other threads.
  *
- * @param ready whether it serves: it leads, or knows who does, and has applied everything that it knows to be committed
+ * @param ready whether it serves: it knows a leader and has applied everything that it knows to be committed
  * @param revision newest revision of its key space
  * @param appliedIndex last log entry applied
- * @param led whether it leads, or knows who does
+ * @param led whether it leads or knows the leader
  * @param leads whether it leads a cluster in which another member could, or has not finished its leadership transfer
- * @param removed whether it is no member any more, and has been so long enough to disturb nobody by stopping
- * @param duplicate whether another process is this member: a peer has had its answer from the member's address
+ * @param removed whether it was removed long enough ago that it can stop without affecting the cluster
+ * @param duplicate whether a peer has reported another process with this member's ID at its address
  */
 public record NodeStatus(
         boolean ready,

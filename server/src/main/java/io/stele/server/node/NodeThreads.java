@@ -15,13 +15,13 @@ import org.agrona.concurrent.IdleStrategy;
 
 /** Runs a node's agents on threads of their own, and stops everything when one of them fails. */
 public final class NodeThreads implements AutoCloseable {
-    /** How long an agent stays awake without work: about as long as a force and its wake-up take. */
+    /** How long an agent stays awake without work: about as long as an fsync and its wake-up take. */
     public static final long YIELD_NS = TimeUnit.MICROSECONDS.toNanos(150);
 
     private static final long BACKGROUND_YIELD_NS = 0;
     private static final long SLEEP_NS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** An agent that failed may not run again: what it left half done would go on from there. */
+    /** Keeps a failed agent from running again on half-updated state. */
     private final class Guarded implements Agent {
         private final Agent agent;
         private final Wakeable idle;
@@ -32,7 +32,7 @@ public final class NodeThreads implements AutoCloseable {
             this.idle = idle;
         }
 
-        /** It does nothing any more, and does not sleep either: its thread would only hear of its end when it wakes. */
+        /** Stops the agent's work and keeps it awake, so that its thread notices the shutdown at once. */
         void end() {
             isEnding = true;
             idle.wake();
@@ -67,7 +67,7 @@ public final class NodeThreads implements AutoCloseable {
         }
     }
 
-    /** What ends each of the threads, the one first that was started last. */
+    /** Stops each thread, in reverse order of starting. */
     private final ArrayDeque<AutoCloseable> ends = new ArrayDeque<>();
 
     private final FailStop failStop;
@@ -76,7 +76,7 @@ public final class NodeThreads implements AutoCloseable {
      * Starts the threads.
      *
      * @param nodeIdle how the node's agent waits; it also knows how to be woken
-     * @param dedicated whether the forcing agent has a core to spin on
+     * @param dedicated whether the sync agent has a core to spin on
      */
     public <T extends IdleStrategy & Wakeable> NodeThreads(
             Node node, T nodeIdle, boolean dedicated, FailStop failStop) {
@@ -104,8 +104,8 @@ public final class NodeThreads implements AutoCloseable {
     }
 
     /**
-     * Stops the threads, the node's first, so that nothing new is asked of the others. Waits for each for as long as it
-     * takes: a thread that is interrupted while it forces a file closes that file.
+     * Stops the threads, the node's first, so that the others get no new work. Waits without interrupting them, because
+     * interrupting a thread during an fsync closes the file.
      */
     @Override
     public void close() {

@@ -5,7 +5,7 @@ import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.RaftMessageDecoder;
 import org.agrona.DirectBuffer;
 
-/** Of what peers say, only what the core hears. All other frames are lost, as a network may lose them. */
+/** Passes on only Raft frames. All others are dropped, which the protocol tolerates like network loss. */
 final class RaftFrames implements PeerHandler {
     private final PeerHandler handler;
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();

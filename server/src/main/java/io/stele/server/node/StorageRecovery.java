@@ -214,7 +214,7 @@ final class StorageRecovery implements AutoCloseable {
         return e;
     }
 
-    /** Rule R4: the page store says what it has applied; the log must go on from there without a gap. */
+    /** Checks that the WAL continues from the page store's applied index without a gap; returns the damage, or null. */
     private StorageException gap() {
         long applied = state.machine().appliedIndex();
         if (StateExchange.logStartsOver(state.machine(), wal.lastIndex(), wal.term(applied))) {
@@ -288,7 +288,7 @@ final class StorageRecovery implements AutoCloseable {
                 isEndKnown ? Long.toString(salvage.lastIndex()) : "?");
     }
 
-    /** Durable before anything is thrown away. */
+    /** Persists the vote floor, before any entry is discarded. */
     private void pledge(long logIndex, long logTerm) {
         long term = superblock.pledgeTerm();
         if (logTerm > term || (logTerm == term && logIndex > superblock.pledgeIndex())) {
@@ -296,7 +296,7 @@ final class StorageRecovery implements AutoCloseable {
         }
     }
 
-    /** What the consensus core takes for applied: without a state, all that the log has released, for it was. */
+    /** The applied index for Raft. Without a state it is the last released entry, which had been applied. */
     private long appliedIndex() {
         long applied = state.machine().appliedIndex();
         assert applied >= wal.firstIndex() - 1 || superblock.isStateLost() : applied;

@@ -15,8 +15,8 @@ import org.agrona.MutableDirectBuffer;
 /**
  * Makes frames of the consensus core's messages; see {@code peer-messages.xml}.
  *
- * <p>The entries of an append are read from the log here. Followers that are equally far get equal appends: what was
- * encoded last is kept and not encoded again.
+ * <p>The entries of an append are read from the log here. Followers at the same index get equal appends, so the last
+ * encoding is reused.
  */
 public final class MessageWriter {
     private static final int INITIAL_LENGTH = 16 * 1024;
@@ -63,7 +63,7 @@ public final class MessageWriter {
         length = message.limit();
     }
 
-    /** Encodes an append; false if the log does not hold its entries any more, or others in their place. */
+    /** Encodes an append; false if the log does not hold its entries any more. */
     public boolean writeAppend(PendingAppend append, LogReader log) {
         if (isHeld(append)) {
             return true;

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * <p>The checkpoint's thread calls {@link #restNs}. The other tasks run on the node's thread.
  */
 public final class BackgroundBudget {
-    /** A node that had no foreground work for so long is idle; shorter gaps are waits for the disk or for clients. */
+    /** A node that had no foreground work for this long is idle; shorter gaps are waits for the disk or for clients. */
     private static final long IDLE_AFTER_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
     /** Unused time of this long ago can still be spent, so that short steps need not sleep one by one. */

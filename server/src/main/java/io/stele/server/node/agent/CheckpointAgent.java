@@ -9,11 +9,11 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.OneToOneConcurrentArrayQueue;
 
 /**
- * Writes checkpoints beside the node's thread, one range at a time. Its idle strategy rests between them as the
+ * Writes checkpoints in the background, one range at a time. Its idle strategy rests between them as the
  * {@link BackgroundBudget} requires.
  *
- * <p>One checkpoint is under way at a time. The node's agent hands it over with {@link #submit} and takes it back
- * when it is durable, with {@link #pollDone}.
+ * <p>One checkpoint is under way at a time. The node's agent hands it over with {@link #submit} and takes it back when
+ * it is durable, with {@link #pollDone}.
  */
 public final class CheckpointAgent implements Agent {
     private final Wal wal;
@@ -28,7 +28,7 @@ public final class CheckpointAgent implements Agent {
     private volatile StorageException damage;
     private volatile PageStore incoming;
     private volatile Checkpoint incomingSubmitted;
-    /** Written by this agent: the last one that it is done with, and what went wrong with it. */
+    /** Written by this agent: the last checkpoint of an incoming snapshot that ended, and its failure. */
     private volatile Checkpoint incomingEnded;
 
     private StorageException incomingFailure;
@@ -50,38 +50,38 @@ public final class CheckpointAgent implements Agent {
         self.wake();
     }
 
-    /** Node thread: whether a checkpoint is being written, or what became of it waits to be taken back. */
+    /** Node thread: whether a checkpoint is being written, or its result has not been polled yet. */
     public boolean isBusy() {
         return submitted != null || done != null || damage != null;
     }
 
-    /** Node thread: a store that a snapshot is being received into is extended ahead of need too; null for none. */
+    /** Node thread: sets the store of an incoming snapshot, which this agent grows ahead of need; null for none. */
     public void incoming(PageStore newIncoming) {
         incoming = newIncoming;
     }
 
-    /** Node thread: no snapshot is received any more; the store is given back with {@link #retire}. */
+    /** Node thread: detaches the store of the incoming snapshot, which is then closed with {@link #retire}. */
     public void forgetIncoming() {
         incomingSubmitted = null;
         incoming = null;
     }
 
-    /** Node thread: its checkpoint. Before the last one {@link #incoming} is told that it needs no more space. */
+    /** Node thread: submits a checkpoint of the incoming snapshot. Clear {@link #incoming} before the last one. */
     public void submitIncoming(Checkpoint checkpoint) {
         incomingSubmitted = checkpoint;
     }
 
-    /** Node thread: whether it is durable, or has found no space. */
+    /** Node thread: whether that checkpoint is durable or has failed for lack of space. */
     public boolean hasEnded(Checkpoint ofIncoming) {
         return incomingEnded == ofIncoming;
     }
 
-    /** Node thread: why the one that has ended is not durable, or null. Nothing depends on it: it may be given up. */
+    /** Node thread: why the last incoming checkpoint failed, or null. The snapshot can then simply be discarded. */
     public StorageException incomingFailure() {
         return incomingFailure;
     }
 
-    /** Node thread: does something here that may not be done while this agent is at work on the same. */
+    /** Node thread: queues a task for this agent's thread, so that it cannot overlap with work on the same store. */
     public void retire(Runnable task) {
         if (!retired.offer(task)) {
             throw new IllegalStateException("the queue of discarded snapshots is full");
@@ -100,7 +100,7 @@ public final class CheckpointAgent implements Agent {
         return checkpoint == null ? 1 : checkpoint.progress();
     }
 
-    /** Does what is left to be given back, when no thread runs this agent any more. */
+    /** Runs the queued tasks, after this agent's thread has stopped. */
     public void finishRetired() {
         retired.drain(Runnable::run);
     }
@@ -147,7 +147,7 @@ public final class CheckpointAgent implements Agent {
             if (e.kind() != StorageException.Kind.CORRUPT) {
                 throw e;
             }
-            damage = e; // other members may have the page: the node's to decide
+            damage = e; // the node decides whether peers can repair the page
         }
         submitted = null;
         node.wake();
@@ -172,7 +172,7 @@ public final class CheckpointAgent implements Agent {
             }
             failure = e;
         }
-        incomingFailure = failure; // seen by who sees the next line: after it the store may be closed at any moment
+        incomingFailure = failure; // published by the next write, after which the store may be closed
         incomingEnded = received;
         node.wake();
         return workCount + 1;

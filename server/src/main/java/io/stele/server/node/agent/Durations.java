@@ -7,10 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/**
- * How long something took, in buckets that double, as etcd's histograms have them. Written by one thread, which does
- * not wait for those who read.
- */
+/** A histogram of durations with doubling buckets, like etcd's. One thread writes it, without blocking on readers. */
 public final class Durations implements DurationBuckets {
     private final List<String> bounds;
     private final long firstBoundNs;
@@ -55,13 +52,13 @@ public final class Durations implements DurationBuckets {
         cells.lazySet(sum(), cells.getPlain(sum()) + ns);
     }
 
-    /** Upper bounds in seconds, as they are written; the last one, which has all, is not among them. */
+    /** The upper bounds in seconds, formatted for the metrics page, without the final unbounded bucket. */
     @Override
     public List<String> bounds() {
         return bounds;
     }
 
-    /** How many were at most as long as this bound, but longer than the one before. */
+    /** The number of durations in this bucket; not cumulative. */
     @Override
     public long count(int bucket) {
         return cells.get(bucket);

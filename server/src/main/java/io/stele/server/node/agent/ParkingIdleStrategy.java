@@ -13,15 +13,15 @@ import org.agrona.concurrent.SystemNanoClock;
  * <p>Yielding saves a wake-up only if work comes within the yield time, and otherwise burns that time. So the agent
  * yields only while its recent waits were that short on average. A lightly loaded or idle agent sleeps at once.
  *
- * <p>No wake-up is lost: before sleeping, one more duty cycle runs with {@link #asleep} raised, so whoever enqueues
- * either is seen by that cycle or sees the flag and wakes. Waking an agent that is awake costs a fence and a read.
+ * <p>No wake-up is lost: before sleeping, one more duty cycle runs with {@link #asleep} raised, so a producer either is
+ * seen by that cycle or sees the flag and wakes. Waking an agent that is awake costs a fence and a read.
  */
 @SuppressWarnings("ThreadPriorityCheck") // yielding is what a waiting agent is meant to do
 public final class ParkingIdleStrategy implements IdleStrategy, Wakeable {
-    /** Each wait moves the average by one part in so many. */
+    /** Each wait moves the average by the difference divided by this. */
     private static final int AVERAGE_WEIGHT = 8;
 
-    /** A wait counts as at most so many yield times, so that the average recovers quickly after an idle period. */
+    /** A wait counts as at most this many yield times, so that the average recovers quickly after an idle period. */
     private static final int WAIT_CAP = 4;
 
     private final long yieldNs;
@@ -52,9 +52,9 @@ public final class ParkingIdleStrategy implements IdleStrategy, Wakeable {
     }
 
     /**
-     * Sleeps in its own way.
+     * Sleeps with a custom wait.
      *
-     * @param sleep waits at most so many nanoseconds, and not at all if {@code wakeUp} was called before it
+     * @param sleep waits at most the given nanoseconds, and not at all if {@code wakeUp} was called before it
      * @param wakeUp ends the sleep; called from any thread
      */
     public ParkingIdleStrategy(long yieldNs, long sleepNsMax, LongConsumer sleep, Runnable wakeUp) {
@@ -94,7 +94,7 @@ public final class ParkingIdleStrategy implements IdleStrategy, Wakeable {
         if (asleep) {
             sleep.accept(nextSleepNs);
             nextSleepNs = sleepNsMax;
-            asleep = false; // the wait goes on until a cycle finds work
+            asleep = false; // the wait continues until a cycle finds work
         } else if (nowNs - idleSinceNs < yieldNs && averageWaitNs < yieldNs) {
             Thread.yield();
         } else {

@@ -6,10 +6,9 @@ import io.stele.storage.wal.Wal;
 import org.agrona.concurrent.Agent;
 
 /**
- * Makes room before it is needed, so that the node's thread never waits for zeros to reach the disk: prepares log
- * segments, extends the page file, looks at how much space the disk has left. Not the checkpoint's thread, because a
- * checkpoint takes long, and the busier the node is then the more room it needs. It also saves what the superblock is
- * to remember soon.
+ * Preallocates space, so that the node thread never waits for zeros to reach the disk: prepares WAL segments, extends
+ * the page file and measures the free disk space. It also saves the superblock's staged updates. It has its own thread
+ * because a checkpoint takes long, and a busy node needs space meanwhile.
  */
 public final class SpaceAgent implements Agent {
     private final Superblock superblock;
@@ -39,7 +38,7 @@ public final class SpaceAgent implements Agent {
         self.wake();
     }
 
-    /** Any thread: whether there is something to do now, lest the node's thread must do it itself. */
+    /** Any thread: whether there is work that the node thread would otherwise have to do itself. */
     public boolean isWanted() {
         return wal.wantsWork() || store.wantsBackgroundWork() || superblock.hasNotes();
     }
@@ -49,12 +48,12 @@ public final class SpaceAgent implements Agent {
         holdWanted = wanted;
     }
 
-    /** Node thread: whether the store is about to be exchanged. */
+    /** Node thread: whether the store is about to be replaced by a snapshot. */
     public boolean isHoldWanted() {
         return holdWanted;
     }
 
-    /** Node thread: whether this agent does not touch the store. */
+    /** Node thread: whether this agent has stopped using the store. */
     public boolean isHeld() {
         return held;
     }

@@ -3,13 +3,13 @@ package io.stele.server.node.agent;
 import io.stele.storage.file.BallastedFileStore;
 
 /**
- * Watches the free space of the disk, so that writes are refused, with a clear answer, before an append fails: deletes,
- * compactions and reads go on, and writes do so by themselves when there is space again (rule R1, fault D6).
+ * Watches the free disk space, so that writes are rejected with a clear error before an append fails. Deletes,
+ * compactions and reads continue, and writes resume automatically when there is space again.
  *
- * <p>Where others fill the disk faster than this looks, the ballast gives the space for what is under way; the node
- * that has dropped it refuses writes until it has been able to take it up again.
+ * <p>If another process fills the disk between two measurements, the ballast provides space for the writes in flight.
+ * The node then rejects writes until it has recreated the ballast.
  *
- * <p>{@link #measure} runs on the checkpoint thread; the node's thread reads two flags.
+ * <p>{@link #measure} runs on the space agent's thread; the node thread reads two flags.
  */
 public final class SpaceGuard {
     private final BallastedFileStore files;
@@ -21,7 +21,7 @@ public final class SpaceGuard {
     private volatile long indexBytes;
     private boolean reported;
 
-    /** {@code reserveBytes} must stay free: room for the log and the next checkpoint of what is not refused. */
+    /** {@code reserveBytes} must stay free, for the WAL and the next checkpoint of requests that are still accepted. */
     public SpaceGuard(BallastedFileStore files, long reserveBytes, boolean hasBallast, SpaceListener listener) {
         this.files = files;
         this.reserveBytes = reserveBytes;
@@ -46,18 +46,18 @@ public final class SpaceGuard {
         return exhausted || files.isDropped();
     }
 
-    /** Whether the disk is full, and would be less so with what somebody holds back. */
+    /** Whether the disk is full and releasing {@code heldBytes} would help significantly. */
     public boolean misses(long heldBytes) {
         return isExhausted() && heldBytes > reserveBytes / 4;
     }
 
-    /** Looks at the disk, and takes the ballast up where it can; returns whether the answer has changed. */
+    /** Measures the free space and recreates the ballast if possible; returns whether the disk-full state changed. */
     boolean measure() {
         if (hasBallast) {
             files.takeUp();
         }
         freeBytes = files.freeBytes();
-        // Once refused, writes wait for a little more: a log segment comes and goes with each checkpoint.
+        // Hysteresis: free space varies by a WAL segment with each checkpoint.
         exhausted = freeBytes - indexBytes < (exhausted ? reserveBytes + reserveBytes / 2 : reserveBytes);
         boolean now = isExhausted();
         if (now == reported) {

@@ -7,11 +7,11 @@ import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Forces the write-ahead log. Everything appended before a force begins rides on it (group commit).
+ * Syncs the write-ahead log. One fsync covers everything appended before it began (group commit).
  *
- * <p>One number each way: how far the log was appended, and how far it is durable. The durable index travels together
- * with the log epoch at the force's beginning, in one word, so that a truncation between them cannot vouch for an entry
- * that was never forced:
+ * <p>The node thread publishes the appended position, and this agent the durable index. That index shares one word with
+ * the log epoch at the start of the fsync, so that after a truncation it cannot be applied to an entry that was never
+ * synced:
  *
  * <pre>
  *    63        48 47                              0
@@ -20,12 +20,12 @@ import org.agrona.concurrent.NanoClock;
  *   +------------+--------------------------------+
  * </pre>
  *
- * A failed force leaves the durable index where it was and stops the node; it is never retried (rule R2).
+ * <p>A failed fsync leaves the durable index where it was and stops the node; it is never retried.
  *
  * <p>For an inline fsync the node's thread does the same work in the agent's place.
  */
 public final class SyncAgent implements Agent {
-    /** {@link #forceHere}: the agent itself forces just now. */
+    /** Returned by {@link #forceHere} when the agent is already syncing. */
     public static final long AT_IT_ALREADY = -1;
 
     private static final int EPOCH_SHIFT = 48;
@@ -39,7 +39,7 @@ public final class SyncAgent implements Agent {
     private volatile long requestedPosition;
     private volatile long durable;
 
-    /** Held by whoever forces, which is nearly always the agent; it guards the position and the count below. */
+    /** Held by the thread that syncs, nearly always the agent's; guards the position and the count below. */
     private final ReentrantLock turn = new ReentrantLock();
 
     private long syncedPosition;
@@ -67,7 +67,9 @@ public final class SyncAgent implements Agent {
         self.wake();
     }
 
-    /** Node thread: the log was appended up to {@code position} in {@code epoch}; returns whether that is news. */
+    /**
+     * Node thread: the log was appended up to {@code position} in {@code epoch}; returns whether the position is new.
+     */
     public boolean request(long position, long epoch) {
         if (position == requestedPosition) {
             return false;
@@ -92,7 +94,7 @@ public final class SyncAgent implements Agent {
         return currentEpoch - age;
     }
 
-    /** How long they took. */
+    /** The durations of the fsyncs. */
     public Durations durations() {
         return durations;
     }
@@ -121,7 +123,7 @@ public final class SyncAgent implements Agent {
         }
     }
 
-    /** Node thread: forces what it has requested, here and now; nanoseconds taken, or {@link #AT_IT_ALREADY}. */
+    /** Node thread: syncs inline. Returns the nanoseconds taken, or {@link #AT_IT_ALREADY}. */
     public long forceHere() {
         if (!turn.tryLock()) {
             return AT_IT_ALREADY;

@@ -1,6 +1,6 @@
 package io.stele.server.node.agent;
 
-/** Something that may be asleep; called by whoever has just enqueued work for it, from any thread. */
+/** An agent that may be asleep. Any thread that has enqueued work for it calls this. */
 @FunctionalInterface
 public interface Wakeable {
     /** For agents that never sleep. */
@@ -8,6 +8,6 @@ public interface Wakeable {
 
     void wake();
 
-    /** Called by the sleeper itself: if it falls asleep next, it wakes after so long, though nobody woke it. */
+    /** Called by the agent itself to limit the duration of its next sleep. */
     default void sleepAtMost(long ns) {}
 }

@@ -80,7 +80,7 @@ public final class PeerMonitor {
         return raft.isLeader() ? raft.lastIndex() - Math.max(0, raft.matchIndex(memberId)) : -1;
     }
 
-    /** This member did not run for so long, which is not its peers' fault. */
+    /** Discounts a pause of this member, which must not count as silence of its peers. */
     void onPause(long pauseNs) {
         for (Peer peer : tracked.values()) {
             peer.heardNs += pauseNs;

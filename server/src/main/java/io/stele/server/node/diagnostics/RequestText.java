@@ -17,7 +17,9 @@ import java.util.HexFormat;
 import java.util.Locale;
 import org.agrona.DirectBuffer;
 
-/** Describes requests for people. Keys are quoted and escaped; values and credentials never appear. */
+/**
+ * Describes requests for logs and the status page. Keys are quoted and escaped; values and credentials never appear.
+ */
 final class RequestText {
     private static final int KEY_LENGTH_MAX = 96;
 

@@ -16,21 +16,20 @@ import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.LongArrayList;
 
 /**
- * The client link, and beside it, for requests that other members have forwarded, connections that exist only as
- * numbers:
+ * The client link, extended by a virtual connection for each request that another member has forwarded:
  *
  * <pre>
  *    63  62        48 47                              0
  *   +---+------------+--------------------------------+
- *   | 1 | life's no. |  the forwarding peer's id of   |
+ *   | 1 | boot index |  the forwarding peer's id of   |
  *   |   |            |  the request (2^48 is enough)  |
  *   +---+------------+--------------------------------+
  * </pre>
  *
- * <p>So whatever answers a request need not know where it came from.
+ * <p>A handler therefore need not know where a request came from.
  */
 public final class PeerConnections implements ClientLink {
-    /** For requests of this member itself: what is replied to it is dropped. */
+    /** The connection of this member's own requests, whose replies are dropped. */
     public static final long INTERNAL = Long.MAX_VALUE;
 
     // Outcomes of a ForwardedReply.
@@ -48,14 +47,14 @@ public final class PeerConnections implements ClientLink {
     private final Peers peers;
     private final LongArrayList members = new LongArrayList();
 
-    /** Beside {@link #members}: which life of the member it is, for request ids start over in each. */
+    /** Parallel to {@link #members}: the member's boot ID, because request IDs restart with each boot. */
     private final LongArrayList lives = new LongArrayList();
 
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(4096);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final ForwardedReplyEncoder reply = new ForwardedReplyEncoder();
 
-    /** For replies in several frames that are not over: how many were sent. */
+    /** The number of frames sent so far, for each unfinished multi-frame reply. */
     private final Long2LongHashMap sentPieces = new Long2LongHashMap(0);
 
     public PeerConnections(ClientLink clients, Peers peers) {
@@ -78,7 +77,7 @@ public final class PeerConnections implements ClientLink {
         return clients.receivedNs();
     }
 
-    /** The connection of a request that a life of a member has forwarded. */
+    /** The connection ID for a request that a member has forwarded under this boot ID. */
     public long open(long memberId, long bootId, long requestId) {
         int number = members.size() - 1;
         while (number >= 0 && (members.getLong(number) != memberId || lives.getLong(number) != bootId)) {

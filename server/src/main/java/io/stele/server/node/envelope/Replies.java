@@ -14,11 +14,11 @@ import org.agrona.collections.Long2ObjectHashMap;
  * <p>Normally a reply goes straight into the link. When the link refuses it because the client reads too slowly, it
  * waits here, in order, with everything after it on that connection. A connection that lets more than
  * {@link #WAITING_BYTES_MAX} pile up is closed; when more than {@link #ALL_WAITING_BYTES_MAX} wait for all of them, the
- * one with the most is, so that memory stays bounded whatever clients do and those who read are served. Long lists
- * never wait here: they ask whether it {@link #hasRoom} before they read their next slice.
+ * one with the most is closed, which bounds memory and keeps serving the clients that read. Long lists never wait here:
+ * they check {@link #hasRoom} before reading their next slice.
  *
- * <p>A connection may be many callers': all those of a gateway's thread share one. So a reply that is long itself must
- * not be what closes it, and is sent only if it {@link #hasPlaceFor} it.
+ * <p>Many callers may share a connection, such as all those of one gateway thread. A long reply must therefore not
+ * cause it to be closed, and is sent only if {@link #hasPlaceFor} allows.
  */
 public final class Replies {
     /** With long replies, no more than this is kept for one connection; the rest is for short ones. */
@@ -30,10 +30,10 @@ public final class Replies {
     /** A frame with one very long value is off the heap and counts as no more than this, or it could never wait. */
     static final int COUNTED_LENGTH_MAX = 9 * 1024 * 1024;
 
-    /** What is longer is long. */
+    /** A reply longer than this counts as long. */
     private static final int SHORT_REPLY_LENGTH = 1024;
 
-    /** Replies kept for all of them. */
+    /** Bytes of replies kept for all connections together. */
     static final int ALL_WAITING_BYTES_MAX = 64 * 1024 * 1024;
 
     private final ClientLink link;
@@ -51,7 +51,7 @@ public final class Replies {
         if (queue == null) {
             int result = link.send(connectionId, buffer, offset, length);
             if (result != SendResult.BACK_PRESSURED) {
-                return; // queued, or the client is gone and nobody wants it
+                return; // sent, or the client is gone
             }
             queue = new Waiting();
             waiting.put(connectionId, queue);
@@ -84,7 +84,7 @@ public final class Replies {
         close(largestId, largest);
     }
 
-    /** What is still to come for the connection, until it is known to be gone, is thrown away. */
+    /** Closes a slow client's connection, and discards further replies until the link reports the disconnect. */
     private void close(long connectionId, Waiting queue) {
         drop(queue);
         queue.isClosed = true;
@@ -98,7 +98,7 @@ public final class Replies {
         queue.frames.clear();
     }
 
-    /** Whether a reply of this length may be sent, however little of what was sent before has been taken. */
+    /** Whether a reply of this length may be queued even if the client reads nothing. */
     boolean hasPlaceFor(long connectionId, int length) {
         if (length <= SHORT_REPLY_LENGTH) {
             return true;
@@ -107,14 +107,14 @@ public final class Replies {
         return (queue == null ? 0 : queue.bytes) + length <= LONG_WAITING_BYTES_MAX;
     }
 
-    /** Whether the connection would rather not be sent anything now. */
+    /** Whether replies are already queued for the connection. */
     public boolean isBackPressured(long connectionId) {
         return !waiting.isEmpty() && waiting.containsKey(connectionId);
     }
 
     /**
-     * Whether no more than so many bytes are on their way to the connection. If there are more, the node is woken once
-     * some have left.
+     * Whether at most {@code unsentBytesMax} are unsent on the connection. If not, the node is woken when some have
+     * been sent.
      */
     public boolean hasRoom(long connectionId, long unsentBytesMax) {
         if (isBackPressured(connectionId)) {
@@ -123,7 +123,7 @@ public final class Replies {
         if (link.queuedBytes(connectionId) <= unsentBytesMax) {
             return true;
         }
-        // 1. Wish to be woken. 2. Look again: it may have been taken in between, and then nothing would wake.
+        // Request the wake-up, then check again: if the queue drained in between, no wake-up would come.
         link.wakeWhenTaken(connectionId);
         return link.queuedBytes(connectionId) <= unsentBytesMax;
     }

@@ -5,7 +5,7 @@ import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;
 
-/** Hears the final reply of one request. It may be called in the middle of an apply, so it must submit nothing. */
+/** Receives the final reply of one request. It may be called in the middle of an apply, so it must submit nothing. */
 @FunctionalInterface
 public interface ReplyListener {
     /** The arguments are valid during the call only. {@code reply} is null if the request ended without one. */

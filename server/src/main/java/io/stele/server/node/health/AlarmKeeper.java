@@ -14,22 +14,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raises this member's alarms, and lifts those that pass by themselves. An alarm is an entry of the log like any
- * client's request, so that all members refuse the same from it on.
+ * Raises this member's alarms, and clears those that end automatically. An alarm is a log entry, so all members reject
+ * the same requests from that index on.
  *
  * <pre>
- *   alarm     raised                                            lifted
+ *   alarm     raised                                            cleared
  *   NOSPACE   by a member whose data is beyond its quota        by an operator
  *   CORRUPT   by a leader: no majority of members has one state by a leader, once a majority has
  * </pre>
  *
- * <p>A member that differs from a majority raises none: it is fenced, and gets another state by itself. Neither does
- * one whose disk is nearly full: the others can do without it, and it says so in its status.
+ * <p>A member that differs from a majority raises no alarm: it is fenced and repaired from a snapshot. Nor does one
+ * whose disk is nearly full: the cluster can continue without it, and its status reports the problem.
  */
 public final class AlarmKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(AlarmKeeper.class);
 
-    /** What was asked of the log may be lost there: asked again after this time. */
+    /** A request may be lost, so it is repeated after this time. */
     private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final short RAISE = 1;
@@ -49,7 +49,7 @@ public final class AlarmKeeper {
     private boolean hasAsked;
     private long askedNs;
 
-    /** {@code requests}: takes what this member asks of the cluster. */
+    /** {@code requests}: submits this member's alarm requests. */
     public AlarmKeeper(
             RaftStatus raft, StateView state, StateIntegrity integrity, QuotaGuard quota, InternalRequests requests) {
         this.raft = raft;
@@ -110,7 +110,7 @@ public final class AlarmKeeper {
         return false;
     }
 
-    /** The leader takes it up itself, another member passes it on. */
+    /** Submits an alarm request; a follower forwards it to the leader. */
     private boolean ask(short action, int alarm, long memberId, int cause, long nowNs) {
         encoder.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(0)

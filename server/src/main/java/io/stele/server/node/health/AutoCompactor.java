@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Gives up history by itself, as etcd does: what is older than some time, or beyond so many revisions.
+ * Compacts history automatically, as etcd does: by age or by number of revisions.
  *
  * <pre>
  *   PERIODIC   the newest revision is noted every tenth of the retention (at most of an hour); compacts to the one that
@@ -19,8 +19,8 @@ import org.agrona.ExpandableArrayBuffer;
  *   REVISION   compacts to the newest less the retention, every five minutes
  * </pre>
  *
- * <p>Every member notes revisions, for it may lead one day; only the leader proposes. A compaction is an entry like any
- * client's: readers lose the history at once, the space is freed in slices in the background.
+ * <p>Every member records revisions, because it may become the leader; only the leader proposes. A compaction is an
+ * entry like any client's: readers lose the history at once, the space is freed in slices in the background.
  */
 public final class AutoCompactor {
     private static final long INTERVAL_NS_MAX = TimeUnit.HOURS.toNanos(1);
@@ -73,7 +73,7 @@ public final class AutoCompactor {
         return 1;
     }
 
-    /** What is to become the oldest revision. */
+    /** The revision to compact at. */
     private long revision() {
         return config.mode() == AutoCompaction.Mode.PERIODIC
                 ? noted.peek()
@@ -89,7 +89,7 @@ public final class AutoCompactor {
         }
     }
 
-    /** True if it is on its way, or done already. */
+    /** True if the compaction was proposed or is already done. */
     private boolean propose(long revision) {
         if (revision <= state.machine().compactRevision()) {
             return true;

@@ -111,7 +111,7 @@ public final class CorruptionCheck {
         agreedIndex = NEVER;
     }
 
-    /** Rounds of questions that have come to an end; for tests. */
+    /** The number of completed rounds; for tests. */
     public long roundCount() {
         return roundCount;
     }
@@ -121,7 +121,7 @@ public final class CorruptionCheck {
     private int ask(long nowNs) {
         Membership membership = raft.membership();
         if (!membership.contains(raft.memberId())) {
-            round.close(); // it has removed itself, and leads until another does
+            round.close(); // removed, but leading until the transfer ends
             return 0;
         }
         if (round.isOpen() && !round.isOf(membership, raft.term())) {
@@ -268,7 +268,7 @@ public final class CorruptionCheck {
         }
         integrity.corruptCluster(probe.corrupt() == 1, probe.logIndex());
         if (state.isFenced()) {
-            return; // what it says of its state is known to be wrong
+            return; // a fenced member's digest is known to be wrong
         }
         dispute = probe.corrupt() == 1 ? differenceFrom(memberId) : null;
         askedIndex = probe.logIndex();
@@ -282,7 +282,7 @@ public final class CorruptionCheck {
         boolean isKnown = digests.find(probe.logIndex());
         boolean differs = isKnown && (digests.low() != probe.digestLow() || digests.high() != probe.digestHigh());
         if (!differs) {
-            return dispute; // not there yet, or it is about others
+            return dispute; // not applied yet, or the difference is between other members
         }
         DigestRound difference = new DigestRound();
         difference.open(raft.membership(), probe.term(), probe.logIndex());

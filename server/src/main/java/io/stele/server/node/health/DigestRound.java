@@ -3,7 +3,7 @@ package io.stele.server.node.health;
 import io.stele.consensus.membership.Membership;
 import java.util.function.IntPredicate;
 
-/** What the members have answered to one question of the leader: the digest of their state as of one entry. */
+/** One round of the corruption check: the members' state digests at one log index. */
 final class DigestRound {
     private static final int NOBODY = -1;
 
@@ -44,8 +44,8 @@ final class DigestRound {
         return isOpen;
     }
 
-    /** Whether the question still has a meaning. */
-    @SuppressWarnings("ReferenceEquality") // a membership is immutable: another one is another object
+    /** Whether the membership and the term are still those of this round. */
+    @SuppressWarnings("ReferenceEquality") // a membership is immutable, so a change creates a new object
     boolean isOf(Membership present, long presentTerm) {
         return membership == present && term == presentTerm;
     }
@@ -54,7 +54,7 @@ final class DigestRound {
         return logIndex;
     }
 
-    /** False if it says nothing new. */
+    /** Records a member's digest; false if it is a duplicate or from a non-member. */
     boolean answer(long memberId, long low, long high) {
         for (int i = 0; i < members.length; i++) {
             if (members[i] == memberId && !answered[i]) {
@@ -92,12 +92,12 @@ final class DigestRound {
         return highs[place];
     }
 
-    /** Whether two have answered differently, two voters if those alone are asked for. */
+    /** Whether any two digests differ, optionally among voters only. */
     boolean hasDifference(boolean amongVoters) {
         return differ(i -> votes[i] || !amongVoters);
     }
 
-    /** Whether, of voters who have answered differently, those who are left agree: the others were removed. */
+    /** Whether the voters that remain in the membership agree, after those that differed were removed. */
     boolean isSettled(Membership present) {
         return !differ(i -> votes[i] && present.isVoter(members[i]));
     }
@@ -116,7 +116,7 @@ final class DigestRound {
         return false;
     }
 
-    /** One of those with whom a majority of the voters agrees; negative if there is none, yet or at all. */
+    /** The position of a member whose digest a majority of the voters shares; negative if there is none so far. */
     int majority() {
         for (int i = 0; i < members.length; i++) {
             int agreeing = 0;

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * On the leader, proposes the slices that build new label indexes and remove dropped ones, one at a time. The progress
- * is replicated state, so a new leader or a restarted member goes on where the last slice ended.
+ * is replicated state, so a new leader or a restarted member resumes where the last slice ended.
  */
 public final class IndexBuilder {
     private static final Logger LOG = LoggerFactory.getLogger(IndexBuilder.class);

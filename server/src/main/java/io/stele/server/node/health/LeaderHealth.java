@@ -26,10 +26,10 @@ public final class LeaderHealth {
     static final int STALLS_MAX = 3;
     static final long STALLS_WITHIN_NS = TimeUnit.SECONDS.toNanos(30);
 
-    /** A disk of which nothing is asked any more is forgiven after this time. */
+    /** An idle disk stops counting as slow after this time. */
     private static final long CALM_NS = TimeUnit.SECONDS.toNanos(10);
 
-    /** A process that has just begun stands still for its own reasons: code is loaded and compiled. */
+    /** Pauses soon after start-up are ignored: they come from class loading and compilation. */
     static final long WARM_UP_NS = TimeUnit.SECONDS.toNanos(15);
 
     /** Long entries stall every member alike, and so do the replies and watch events that follow them. */
@@ -109,7 +109,7 @@ public final class LeaderHealth {
             return Fitness.UNFIT;
         }
         if (state.isFenced()) {
-            // It may be the only one within reach whose log has all: then it leads until another one has that too.
+            // It may be the only reachable member with a complete log; it then leads until another catches up.
             return nowNs - ledNs < leaderlessMaxNs ? Fitness.UNFIT : Fitness.RELUCTANT;
         }
         return reason() == null && !isStopping && !isWarmingUp ? Fitness.FIT : Fitness.RELUCTANT;
@@ -155,7 +155,7 @@ public final class LeaderHealth {
         }
     }
 
-    /** Why it should not lead; null if it is fit. */
+    /** Why this member should not lead; null if it is healthy. */
     String reason() {
         if (slowSinceNs != NEVER && lastSlowNs - slowSinceNs >= SLOW_FOR_NS) {
             return "the leader's WAL fsyncs have taken over 500 ms for 3 s";

@@ -75,7 +75,7 @@ public final class LeadershipTransfer {
         return (hasHandedOver && !peers.isConnected(raft.leaderId())) || nowNs - lingerUntilNs < 0;
     }
 
-    /** Times that it has handed over for its health. */
+    /** The number of leadership transfers for slowness. */
     public long handOverCount() {
         return handOverCount;
     }

@@ -18,9 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a member does whose state is lost: it lets go of everything that reads the state, and asks the leader for a
- * snapshot until one comes. Meanwhile it votes, and takes and acknowledges entries, for its log is as good as before;
- * it applies none.
+ * Repairs a fenced member: aborts everything that reads the state, and requests a snapshot from the leader until one
+ * arrives. Meanwhile the member votes and acknowledges entries, since its log is intact, but applies none.
  */
 public final class StateRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(StateRecovery.class);
@@ -83,12 +82,12 @@ public final class StateRecovery {
         return 1;
     }
 
-    /** A chunk has come: there is no need to ask. */
+    /** A snapshot chunk has arrived, so the request need not be repeated yet. */
     public void onChunk(long nowNs) {
         nextAskNs = nowNs + ASK_INTERVAL_NS;
     }
 
-    /** A member has lost its state. */
+    /** Handles a fenced member's request for a snapshot. */
     public void onRequest(long memberId, DirectBuffer source, int offset, int length) {
         header.wrap(source, offset);
         if (length < MessageHeaderDecoder.ENCODED_LENGTH + StateRequestDecoder.BLOCK_LENGTH

@@ -14,11 +14,10 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.LongArrayList;
 
 /**
- * What is written down of leases between their grant and their end: how long old ones have left, many in one entry, and
- * that such a one was renewed.
+ * Proposes lease checkpoints: the remaining TTL of long leases, many per entry, and renewals of such leases.
  *
- * <p>Leases of up to five minutes (the simulator has less) are never written down, longer ones every five minutes, very
- * long ones every sixteenth of their time: a change of the leader gives a lease that much more at most.
+ * <p>Leases of up to five minutes (less in the simulator) get no checkpoint, longer ones get one every five minutes,
+ * and very long ones every sixteenth of their TTL. A leader change extends a lease by at most that interval.
  */
 final class LeaseCheckpoints {
     private static final int INTERVALS_PER_TTL = 16;
@@ -51,7 +50,7 @@ final class LeaseCheckpoints {
         renewals.clear();
     }
 
-    /** When a lease that begins anew is to be written down. */
+    /** When a lease that was just granted or renewed is due for a checkpoint. */
     long nextMs(long nowMs, long ttl) {
         long ttlMs = TimeUnit.SECONDS.toMillis(ttl);
         return ttlMs <= config.leaseCheckpointMs()
@@ -59,7 +58,7 @@ final class LeaseCheckpoints {
                 : nowMs + Math.max(config.leaseCheckpointMs(), ttlMs / INTERVALS_PER_TTL);
     }
 
-    /** What a lease has left; written down with others within a second. */
+    /** Queues a lease's remaining time, to be proposed with others within a second. */
     void add(long leaseId, long leftMs, long nowMs) {
         if (length == ITEMS_MAX * ITEM_LENGTH) {
             flush();
@@ -70,14 +69,14 @@ final class LeaseCheckpoints {
         put(leaseId, (leftMs + 999) / 1000);
     }
 
-    /** False if too many are under way. */
+    /** Queues a renewal; false if too many are queued. */
     boolean addRenewal(long leaseId) {
         return renewals.size() < ITEMS_MAX && renewals.add(leaseId);
     }
 
     int propose(long nowMs) {
         if (length > 0 && (!renewals.isEmpty() || nowMs - oldestMs >= WAIT_MS_MAX)) {
-            flush(); // a renewal must stand behind what it undoes
+            flush(); // a renewal must follow the checkpoint that it undoes
         }
         if (renewals.isEmpty()) {
             return 0;

@@ -3,13 +3,13 @@ package io.stele.server.node.lease;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The time by which a leader ends leases. It is monotonic time less the pauses of the process: while nobody here could
- * hear of renewals, no lease grows older.
+ * The clock by which the leader expires leases: monotonic time minus process pauses, so that no lease ages while
+ * renewals cannot be received.
  *
- * <p>It is looked at when clients were heard; what begins in between begins by {@link #nowMs(long)}.
+ * <p>It advances whenever clients are polled; a TTL that starts in between uses {@link #nowMs(long)}.
  *
- * <p>After a pause nothing ends (and nothing is renewed: another may have led meanwhile) until leadership has been
- * confirmed by a quorum anew, and nothing ends for a little longer, so that renewals which came in the pause are heard.
+ * <p>After a pause, no lease expires or is renewed until a quorum has confirmed the leadership, since another member
+ * may have led meanwhile. Expiry waits a little longer, so that renewals sent during the pause are processed.
  */
 public final class LeaseClock {
     private final long gapNs;
@@ -22,14 +22,14 @@ public final class LeaseClock {
     /**
      * Starts at 0.
      *
-     * @param gapNs a longer gap between two looks at the clock is a pause
+     * @param gapNs a longer gap between two readings of the clock is a pause
      */
     public LeaseClock(long gapNs, long nowNs) {
         this.gapNs = gapNs;
         lastNs = nowNs;
     }
 
-    /** Says what time it is; true if there was a pause. */
+    /** Advances the clock; true if there was a pause. */
     public boolean advance(long nowNs) {
         long sinceNs = nowNs - lastNs;
         lastNs = nowNs;
@@ -45,17 +45,17 @@ public final class LeaseClock {
         return TimeUnit.NANOSECONDS.toMillis(ranNs);
     }
 
-    /** The same, and what has gone by since it was last looked at; all of that counts, unless it turns out a pause. */
+    /** The clock plus the time since it last advanced, which counts unless it turns out to be a pause. */
     public long nowMs(long nowNs) {
         return TimeUnit.NANOSECONDS.toMillis(ranNs + Math.max(nowNs - lastNs, 0));
     }
 
-    /** Names the last pause, for {@link #confirm}. */
+    /** Identifies the last pause, for {@link #confirm}. */
     public long pauseCount() {
         return pauseCount;
     }
 
-    /** A quorum has answered what was asked after a pause. */
+    /** A quorum has confirmed the leadership after this pause. */
     public void confirm(long pause) {
         if (pause == pauseCount && confirmedCount != pause) {
             confirmedCount = pause;

@@ -15,30 +15,30 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The leader's side of leases: it alone knows their time, and proposes their end.
+ * The leader's lease timers. Only the leader tracks lease deadlines and proposes expiry.
  *
  * <pre>
- *   begins to lead          all leases are taken up from the state, in slices: each has what the last checkpoint left
- *                           it (all of it, mostly), and an election timeout more: longer than before, never shorter
- *   a grant is applied      its time begins
- *   a keep-alive comes      its time begins anew (see {@link LeaseRequests})
- *   its time is up          its end is proposed; it is over when that is applied, for which the term must still be the
- *                           same (rule R11). What is renewed before it is proposed is not; what comes after that waits
- *   a long one grows old    what it has left is proposed to be written down, so that a later leader does not begin anew
- *   leads no more           everything here is forgotten
+ *   becomes leader       all leases are loaded from the state, in slices. Each gets its checkpointed TTL (usually the
+ *                        full one) plus an election timeout, so a leader change never shortens a lease
+ *   grant applied        the TTL starts
+ *   keep-alive           the TTL restarts (see {@link LeaseRequests})
+ *   deadline reached     the expiry is proposed, and takes effect if applied in the same term. A renewal before the
+ *                        proposal cancels it; a later one waits for the outcome
+ *   long lease ages      a checkpoint is proposed, so that a later leader does not restart the full TTL
+ *   loses leadership     all timers are dropped
  * </pre>
  */
 public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
-    /** Leases taken up, or timers looked at, in one duty cycle. */
+    /** Leases loaded, or timers processed, in one duty cycle. */
     private static final int STEPS_PER_CYCLE = 512;
 
-    /** Ends proposed and not applied: a million leases that end together must not stand in the way of everything. */
+    /** Expiries in flight, so that a million leases that expire together do not block other writes. */
     private static final int EXPIRING_MAX = 256;
 
-    /** One lease whose keys need more space to go than there is does not hold up those behind it. */
+    /** Rejected expiries to skip, so that a lease whose deletion needs too much disk space does not block others. */
     private static final int REFUSED_MAX = 8;
 
-    /** What waits for an outcome that does not come is looked at again. */
+    /** A proposal without an outcome is retried after this time. */
     private static final long RETRY_MS = 1000;
 
     private final NodeConfig config;
@@ -72,13 +72,13 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         checkpoints = new LeaseCheckpoints(config, raft, state, requests);
     }
 
-    /** Whether this member leads, has applied all that was before, and so knows all leases. */
-    @SuppressWarnings("ReferenceEquality") // a state that was healed is another one
+    /** Whether this member leads and has applied all earlier terms, and so knows all leases. */
+    @SuppressWarnings("ReferenceEquality") // a snapshot install replaces the state machine
     public boolean isActive() {
         return timers != null && leads() && term == raft.term() && machine == state.machine();
     }
 
-    /** By a state that can be read: its damaged pages are not to be met again in each cycle. */
+    /** Whether this member leads and is not fenced; otherwise every cycle would hit the damaged pages again. */
     private boolean leads() {
         return raft.isLeader() && !state.isFenced();
     }
@@ -91,7 +91,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         return clock;
     }
 
-    /** Grows whenever something is decided that a keep-alive may wait for. */
+    /** Increases with each outcome that a keep-alive may be waiting for. */
     public long outcomeCount() {
         return outcomeCount;
     }
@@ -103,7 +103,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         return paused;
     }
 
-    /** Leadership could not be confirmed, and is not lost for sure. */
+    /** Requests another confirmation of the leadership, after one has failed. */
     public void askAgain() {
         hasPaused = true;
     }
@@ -120,7 +120,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
             begin(polledNs);
         }
         if (state.serves()) {
-            hasPaused |= clock.advance(polledNs); // else renewals are not heard: that makes it a pause
+            hasPaused |= clock.advance(polledNs); // else renewals are rejected, which counts as a pause
         }
         int workCount = load();
         workCount += timers.poll(clock.nowMs(), STEPS_PER_CYCLE, this);
@@ -150,7 +150,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         outcomeCount++;
     }
 
-    /** Takes up some of the leases that were there before. */
+    /** Loads the next slice of existing leases. */
     private int load() {
         if (isLoaded) {
             return 0;
@@ -174,7 +174,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         return slot;
     }
 
-    /** The slot of a lease, which may not have been taken up yet; {@link LeaseTimers#NONE} if there is none. */
+    /** The slot of a lease, loading it if necessary; {@link LeaseTimers#NONE} if it does not exist. */
     public int find(long leaseId) {
         int slot = timers.find(leaseId);
         return slot == LeaseTimers.NONE && !isLoaded && state.machine().findLease(leaseId, record)
@@ -182,14 +182,14 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
                 : slot;
     }
 
-    /** Its time begins anew. */
+    /** Restarts the lease's TTL. */
     public void renew(int slot) {
         long nowMs = clock.nowMs(cycleTime.nanoTime());
         long ttl = timers.ttl(slot);
         timers.renew(slot, nowMs + TimeUnit.SECONDS.toMillis(ttl), checkpoints.nextMs(nowMs, ttl));
     }
 
-    /** A later leader would not know of a renewal, and give it less: the log must say it first. */
+    /** Renews a checkpointed lease through the log, or a later leader would use the shorter, checkpointed TTL. */
     public boolean renewThroughLog(int slot) {
         if (!checkpoints.addRenewal(timers.leaseId(slot))) {
             return false;
@@ -242,7 +242,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         return count;
     }
 
-    /** Nothing ends by a state that may be wrong. */
+    /** No lease expires while the state may be corrupt. */
     private boolean mayExpire() {
         return clock.mayExpire() && state.serves();
     }

@@ -6,8 +6,8 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Records of fixed length off the heap, told apart by small numbers that are used again. Grows by chunks, so that a
- * million leases are never copied.
+ * Records of fixed length off the heap, addressed by reusable slot numbers. Grows by chunks, so that a million leases
+ * are never copied.
  *
  * <pre>
  *   0          8          16           24               32       36           40         44     46      47      48
@@ -100,7 +100,7 @@ final class LeaseSlab {
         chunk(slot).putLong(at(slot) + CHECKPOINT_MS, value);
     }
 
-    /** When something is to be done about it. */
+    /** The earlier of the lease's deadline and its next checkpoint. */
     long timerMs(int slot) {
         return Math.min(deadlineMs(slot), checkpointMs(slot));
     }

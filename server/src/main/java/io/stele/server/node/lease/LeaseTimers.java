@@ -1,11 +1,11 @@
 package io.stele.server.node.lease;
 
 /**
- * The leases of a leader, each with the time when it ends and the time when what it has left is to be written down.
+ * The leader's leases, each with its deadline and the time of its next checkpoint.
  *
- * <p>A renewal only moves the deadline in the record. The timer stays where it is; when it goes off too early it is set
- * anew. So a lease that is kept alive costs its timer once per time to live, and a renewal costs one look-up. Times are
- * in milliseconds of {@link LeaseClock}.
+ * <p>A renewal only moves the deadline in the record. The timer stays where it is; if it fires early it is rescheduled.
+ * So a lease that is kept alive costs its timer once per time to live, and a renewal costs one look-up. Times are in
+ * milliseconds of {@link LeaseClock}.
  */
 public final class LeaseTimers {
     /** No lease. */
@@ -14,13 +14,13 @@ public final class LeaseTimers {
     /** No checkpoint. */
     public static final long NEVER = Long.MAX_VALUE;
 
-    /** Where a lease stands between the clock and the log. */
+    /** Whether a log entry for the lease is pending. */
     public enum State {
-        /** Its time runs. */
+        /** No entry is pending; the TTL is running. */
         LIVE(0),
-        /** Its renewal is on its way through the log; it does not end before that is known. */
+        /** A renewal is proposed; the lease does not expire before its outcome. */
         RENEWING(1),
-        /** Its end is on its way through the log. */
+        /** An expiry is proposed. */
         EXPIRING(2);
 
         private static final State[] BY_CODE = values();
@@ -32,7 +32,7 @@ public final class LeaseTimers {
         }
     }
 
-    /** Sees leases whose timer went off. It schedules each one anew, or makes it due. */
+    /** Receives leases whose timer has fired, and must reschedule each one or make it due. */
     public interface Handler {
         void onTimer(int slot);
     }
@@ -47,12 +47,12 @@ public final class LeaseTimers {
         return slab.count();
     }
 
-    /** The lease's slot, good until it is removed; or {@link #NONE}. */
+    /** The lease's slot, valid until it is removed; or {@link #NONE}. */
     public int find(long leaseId) {
         return index.find(leaseId);
     }
 
-    /** Takes up a lease that is not there yet. */
+    /** Adds a lease that is not tracked yet. */
     public int add(long leaseId, long ttl, long deadlineMs, long checkpointMs) {
         assert find(leaseId) == NONE : "a lease is known once";
         int slot = slab.allocate();
@@ -100,7 +100,7 @@ public final class LeaseTimers {
         slab.state(slot, state.code);
     }
 
-    /** Whether the log says, or is about to say, that it has less than all of its time left. */
+    /** Whether an applied or pending checkpoint gives the lease less than its full TTL. */
     public boolean isCheckpointed(int slot) {
         return (slab.flags(slot) & CHECKPOINTED) != 0;
     }
@@ -109,7 +109,7 @@ public final class LeaseTimers {
         slab.flags(slot, value ? CHECKPOINTED : 0);
     }
 
-    /** Moves both times, later; the end of a lease that is due is called off. */
+    /** Postpones the deadline and the checkpoint, cancelling the expiry of a lease that is due. */
     public void renew(int slot, long deadlineMs, long checkpointMs) {
         slab.deadlineMs(slot, Math.max(deadlineMs, slab.deadlineMs(slot)));
         slab.checkpointMs(slot, checkpointMs);
@@ -128,7 +128,7 @@ public final class LeaseTimers {
         wheel.schedule(slot, timeMs);
     }
 
-    /** Queues a lease whose time is up behind the others. */
+    /** Queues an expired lease after those already due. */
     public void makeDue(int slot) {
         wheel.makeDue(slot);
     }
@@ -143,7 +143,7 @@ public final class LeaseTimers {
         wheel.remove(slot);
     }
 
-    /** Lets timers go off; touches at most so many leases, and returns how many. */
+    /** Fires due timers; touches at most {@code limit} leases, and returns how many. */
     public int poll(long nowMs, int limit, Handler handler) {
         return wheel.poll(nowMs, limit, handler);
     }

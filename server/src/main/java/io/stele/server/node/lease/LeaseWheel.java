@@ -9,13 +9,12 @@ import java.util.Arrays;
  * <pre>
  *   level 4      level 3      level 2      level 1      level 0
  *   [256]        [256]        [256]        [256]        [256]      a tick of 64 ms each
- *
  *   A timer is on the level of the highest 8 bits in which its tick differs from the present one, in the bucket that
  *   these bits name. When the present one reaches that bucket, its timers move to the levels below.
  * </pre>
  *
- * <p>Never early: a timer is due in the first tick that begins at its time or after. Work is cut where the caller wants
- * it: a bucket with a million timers is emptied over many calls, meanwhile time stands still for those behind it.
+ * <p>Never early: a timer is due in the first tick that begins at its time or after. Work is bounded per call: a bucket
+ * with a million timers is emptied over many calls, and later buckets wait for it.
  */
 final class LeaseWheel {
     private static final int TICK_SHIFT = 6;
@@ -24,7 +23,7 @@ final class LeaseWheel {
     private static final int LEVEL_COUNT = 5;
     private static final long TICK_MAX = (1L << (LEVEL_COUNT * LEVEL_SHIFT)) - 1;
 
-    /** Beside the buckets: timers that went off, in the order in which they did. */
+    /** The list after the buckets: timers that have fired, in firing order. */
     private static final int DUE_LIST = LEVEL_COUNT << LEVEL_SHIFT;
 
     private final LeaseSlab slab;
@@ -40,7 +39,7 @@ final class LeaseWheel {
         Arrays.fill(tails, LeaseSlab.NONE);
     }
 
-    /** Sets the timer of a record, instead of any other that it has; the record says for when, or did until now. */
+    /** Sets a record's timer, replacing any that it has. */
     void schedule(int slot, long timeMs) {
         remove(slot);
         long earliest = isEmptying ? tick + 1 : tick;
@@ -87,7 +86,7 @@ final class LeaseWheel {
         slab.list(slot, LeaseSlab.NONE);
     }
 
-    /** Hands over timers that are due, and moves others; so many in all. Returns how many. */
+    /** Fires due timers and cascades others, at most {@code limit} in all. Returns how many. */
     int poll(long nowMs, int limit, LeaseTimers.Handler handler) {
         long last = nowMs >> TICK_SHIFT;
         budget = limit;
@@ -115,7 +114,7 @@ final class LeaseWheel {
         return true;
     }
 
-    /** Lets the timers of this tick go off; false if that is not all done. */
+    /** Fires the timers of this tick; false if some remain. */
     private boolean empty(LeaseTimers.Handler handler) {
         int list = bucket(0, tick);
         isEmptying = true;

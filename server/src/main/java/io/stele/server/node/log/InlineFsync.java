@@ -50,7 +50,7 @@ public final class InlineFsync {
         isDue = false;
         long takenNs = sync.forceHere();
         if (takenNs == SyncAgent.AT_IT_ALREADY) {
-            sync.wake(); // it may have looked before the entry was there
+            sync.wake(); // it may have started before the entry was written
             return;
         }
         if (takenNs > FSYNC_NS_MAX) {
@@ -58,7 +58,7 @@ public final class InlineFsync {
         }
     }
 
-    /** So many requests have come during the fsync. */
+    /** Reports the number of requests that arrived during the fsync. */
     public void onRequestsMeanwhile(int count) {
         if (count > 0) {
             writesApart = WRITES_APART;

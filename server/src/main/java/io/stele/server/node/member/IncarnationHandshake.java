@@ -42,7 +42,7 @@ public final class IncarnationHandshake {
     private static final long ASK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long REPEAT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
-    /** An image that was taken of the running machine is known as such if it is older than this when it is started. */
+    /** The incarnation number rises at this interval, so a restored VM image that is older than this is detected. */
     private static final long LIFE_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long TAKEN_FOR_ANOTHER_NS = TimeUnit.SECONDS.toNanos(8);
@@ -243,7 +243,7 @@ public final class IncarnationHandshake {
     private void recordPeer(long memberId, long life, long bootId) {
         long known = superblock.peerLife(memberId);
         if (life > known && bootId == superblock.peerBoot(memberId)) {
-            superblock.notePeer(memberId, life, bootId); // the same process: it is known, and can wait
+            superblock.notePeer(memberId, life, bootId); // the same process, so the save can wait
         } else if (life > known) {
             superblock.savePeer(memberId, life, bootId);
         } else if (bootId != superblock.peerBoot(memberId) && bootId != lastDoubtedBootId) {

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class PeerRegistry implements Peers, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerRegistry.class);
 
-    /** A removed member may still hold the vote that its successors need, see the core's decisions. */
+    /** A removed member's vote may still be needed by voters that have not learned of the removal. */
     private static final long REMOVED_LONG_NS = TimeUnit.SECONDS.toNanos(3);
 
     /** How long a removed member stays connected. */
@@ -162,12 +162,12 @@ public final class PeerRegistry implements Peers, AutoCloseable {
             addPeer(memberId, peerUrls);
         } catch (ConfigException | IllegalStateException e) {
             if (seen == null) {
-                throw e; // at the start, where the operator sees it
+                throw e; // at start-up, where the operator sees it
             }
             LOG.error("cannot connect to member {}: {}", describe(memberId), e.getMessage());
             if (e instanceof ConfigException) {
                 return;
-            } // else the link knows it now, and tries again by itself
+            } // otherwise the link has the peer and retries by itself
         }
         if (!connected.containsLong(memberId)) {
             connected.addLong(memberId);

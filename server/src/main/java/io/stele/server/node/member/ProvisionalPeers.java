@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class ProvisionalPeers {
     private static final Logger LOG = LoggerFactory.getLogger(ProvisionalPeers.class);
 
-    /** Listened to at once. */
+    /** The maximum number of provisional peers. */
     private static final int NEWCOMERS_MAX = 16;
 
     private static final int URL_LENGTH_MAX = 1024;
@@ -59,7 +59,7 @@ public final class ProvisionalPeers {
         this.peers = peers;
     }
 
-    /** A member has told how far it is. */
+    /** Sends the member list to a peer that has applied less and has another membership. */
     void onState(long memberId, long appliedIndex, long memberDigest) {
         if (appliedIndex >= state.machine().appliedIndex()
                 || memberDigest == state.machine().members().digestLow()
@@ -88,7 +88,7 @@ public final class ProvisionalPeers {
         peers.send(to, PeerLane.URGENT, buffer, 0, encoder.limit());
     }
 
-    /** A member speaks for another one. */
+    /** Handles a known member's report of another member. */
     public void onNewcomer(long from, DirectBuffer source, int offset, int length) {
         Newcomer newcomer = decode(source, offset, length);
         long memberId = newcomer.memberId;

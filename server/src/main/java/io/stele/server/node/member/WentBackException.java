@@ -1,8 +1,8 @@
 package io.stele.server.node.member;
 
 /**
- * The process has gone back in time, with the machine that it runs on: what it remembers is older than what others know
- * of it. Nothing is damaged, and its next life knows what to do about it.
+ * A rollback of the running process was detected, as after restoring a VM image: its state is older than its peers
+ * remember. Nothing is damaged, and a restart recovers.
  */
 public final class WentBackException extends IllegalStateException {
     private static final long serialVersionUID = 1L;

@@ -105,7 +105,7 @@ final class AccessControl implements AutoCloseable {
         }
     }
 
-    /** True if the request may go on; otherwise it has been failed or parked. */
+    /** True if the request may proceed; otherwise it has been failed or parked. */
     boolean admit(Envelope request, long nowNs) {
         try {
             return switch (request.origin()) {
@@ -121,7 +121,7 @@ final class AccessControl implements AutoCloseable {
         }
     }
 
-    /** Authorizes a request that has its principal. True if it may go on; otherwise it has been failed. */
+    /** Authorizes a request that has its principal. True if it may proceed; otherwise it has been failed. */
     boolean confirm(Envelope request) {
         return passOrFail(request, denial(state, request));
     }

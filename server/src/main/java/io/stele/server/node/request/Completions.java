@@ -9,7 +9,7 @@ import io.stele.server.node.state.NodeCounters;
 import io.stele.storage.wal.EntryView;
 import io.stele.transport.ApiError;
 
-/** Completes proposed requests when the log has decided their fate, or when it can no longer be learned. */
+/** Completes proposed requests when the log has decided their outcome, or when it can no longer be learned. */
 public final class Completions {
     private final RaftStatus raft;
     private final PendingProposals pending;

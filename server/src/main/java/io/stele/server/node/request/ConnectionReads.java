@@ -4,11 +4,11 @@ import io.stele.server.machine.kv.SlicedRead;
 import io.stele.server.node.envelope.Envelope;
 import java.util.ArrayDeque;
 
-/** The reads of one connection that could not be answered at once: those not begun, and those of which more follows. */
+/** The unfinished reads of one connection: those not started, and scans with more slices to send. */
 final class ConnectionReads {
     final long connectionId;
 
-    /** When there was room for it for the last time. */
+    /** When the connection last had capacity. */
     long servedNs;
 
     private final ArrayDeque<Envelope> waiting = new ArrayDeque<>();

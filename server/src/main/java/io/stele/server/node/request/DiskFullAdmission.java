@@ -5,16 +5,16 @@ import io.stele.server.node.state.StateView;
 import org.agrona.DirectBuffer;
 
 /**
- * What may still be proposed on a full disk. What adds data may not. Removals may, they are what makes room: but a
- * removal writes before it frees, so that those on their way must find room in the log and in the pages to be had.
+ * Admission control on a full disk. Requests that add data are rejected. Removals are admitted because they free space,
+ * but a removal writes before it frees, so those in flight must fit into the WAL and the obtainable pages.
  *
- * <p>How much a removal writes is estimated: a few pages copied at each place where it begins, little for each key. A
- * wrong guess costs a stop for want of space.
+ * <p>A removal's writes are estimated: a few copied pages wherever it starts, and a little for each key. If the
+ * estimate is too low, the member stops with a full disk.
  */
 final class DiskFullAdmission {
     private static final long BYTES_PER_REQUEST = 192 * 1024;
 
-    /** Two versions and a tombstone in the history, a lease, but for keys longer than most. */
+    /** Covers two versions, a tombstone and a lease attachment, except for unusually long keys. */
     private static final long BYTES_PER_KEY = 1024;
 
     private final ReplicatedLog log;
@@ -34,7 +34,7 @@ final class DiskFullAdmission {
             return false;
         }
         if (state.machine().appliedIndex() >= newerFrom) {
-            // All that was let through before the newer ones has been applied.
+            // Everything admitted before the newer batch has been applied.
             olderBytes = newerBytes;
             newerBytes = 0;
             newerFrom = log.status().lastIndex() + 1;

@@ -88,7 +88,7 @@ final class FairShare implements ReplyMeter {
         contention.onCycle(nowNs);
     }
 
-    /** True if the authorized request may go on now; otherwise it waits here or has been failed. */
+    /** True if the authorized request may proceed now; otherwise it waits here or has been failed. */
     boolean admit(Envelope request, long nowNs) {
         if (!Billing.isBilled(request) || !request.markScheduled()) {
             return true;

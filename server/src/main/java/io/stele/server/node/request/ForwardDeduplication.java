@@ -3,19 +3,18 @@ package io.stele.server.node.request;
 import java.util.ArrayDeque;
 
 /**
- * Which requests one member has forwarded here, so that a frame that the network repeats does nothing: the peer port
- * does not promise that it never does.
+ * Records which requests one member has forwarded here, so that a duplicated frame has no effect. The peer link does
+ * not rule out duplicates.
  *
  * <pre>
  *     ids:   ... forgotten: refused | ......... WINDOW ids, a bit each ......... | not seen yet: taken
  *                                                                       newest ^
  * </pre>
  *
- * <p>A member counts its requests up and has fewer under way than the window is wide, so one from behind the window is
- * a repetition, or so late that its sender has given it up.
+ * <p>A member's request IDs ascend, and it has fewer requests in flight than the window holds. An ID below the window
+ * is therefore a duplicate, or so late that its sender has abandoned it.
  *
- * <p>Each of a member's last lives has a window of its own: frames of a dead one may still be on their way, and be
- * repeated, when the next one speaks.
+ * <p>Each of a member's recent boot IDs has its own window, because frames from before a restart may still arrive.
  */
 final class ForwardDeduplication {
     static final int WINDOW = 4 * ForwardedRequests.UNDER_WAY_MAX;
@@ -47,7 +46,7 @@ final class ForwardDeduplication {
             return isFirst;
         }
 
-        /** The places of those between the newest and this one belonged to others, a window earlier. */
+        /** Clears the bits between the newest ID and this one, which belonged to IDs one window earlier. */
         private void forget(long upTo) {
             long from = Math.max(newest, upTo - WINDOW);
             for (long id = from + 1; id <= upTo; id++) {

@@ -139,7 +139,7 @@ final class ForwardedRequests {
     ApiError forward(Envelope envelope, int featureLevel, long nowNs) {
         long leaderId = raft.leaderId();
         if (!peers.hasAcknowledged(leaderId) || !peers.isHeard(leaderId)) {
-            return ApiError.NO_LEADER; // or it takes this life for a clone as yet, or has no way for the answer
+            return ApiError.NO_LEADER; // it has not accepted this boot ID yet, or cannot reply
         }
         if (waiting.size() >= UNDER_WAY_MAX
                 || (raft.term() == pausedTerm && nowNs - resumeNs < 0)
@@ -238,7 +238,7 @@ final class ForwardedRequests {
         return workCount;
     }
 
-    /** Another member has a request for the leader, which it takes this one to be. */
+    /** Handles a request from a member that believes this one to be the leader. */
     void onRequest(long memberId, DirectBuffer source, int offset, int length, long nowNs) {
         header.wrap(source, offset);
         int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;
@@ -248,7 +248,7 @@ final class ForwardedRequests {
         request.wrap(source, blockAt, header.blockLength(), header.version());
         if (!taken.computeIfAbsent(memberId, id -> new ForwardDeduplication())
                 .isFirst(request.bootId(), request.requestId())) {
-            return; // not even refused: the first one may have been carried out
+            return; // no reply to a duplicate: the original may have been applied
         }
         boolean isForThisLeader = raft.isLeader() && request.term() == raft.term();
         if (!isForThisLeader && request.term() < firstLedTerm) {
@@ -292,7 +292,7 @@ final class ForwardedRequests {
         }
         Waiting answered = reply.bootId() == config.bootId() ? waiting.get(reply.requestId()) : null;
         if (answered == null || reply.piece() < answered.nextPiece) {
-            return; // too late, once more, or for an earlier life
+            return; // late, duplicate, or from before a restart
         }
         boolean isWhole = reply.piece() == answered.nextPiece;
         answered.nextPiece++;

@@ -84,7 +84,7 @@ final class HistoryHashes {
         responder.send(connectionId, buffer, 0, reply.limit());
     }
 
-    /** False if there is none of that number. */
+    /** Cancels a hash request; false if there is none with these IDs. */
     boolean cancel(long connectionId, long correlationId) {
         for (Asked each : asked) {
             if (each.connectionId == connectionId && each.correlationId == correlationId) {
@@ -104,7 +104,7 @@ final class HistoryHashes {
         }
     }
 
-    /** The state that they are of goes away. */
+    /** Fails all requests, because the state is being replaced. */
     void failAll() {
         while (!asked.isEmpty()) {
             Asked first = asked.get(0);

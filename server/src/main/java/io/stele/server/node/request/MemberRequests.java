@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ExpandableArrayBuffer;
 
-/** Who the members are: lists them, checks and proposes changes as etcd does, and hands leadership over. */
+/** Handles membership requests: lists members, checks and proposes changes as etcd does, and transfers leadership. */
 public final class MemberRequests {
     public static final int ADD = 1;
     public static final int ADD_LEARNER = 2;
@@ -44,7 +44,7 @@ public final class MemberRequests {
 
     private static final long PUBLISH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
-    /** A change that is applied here and could still be forgotten. */
+    /** A change that is applied but not yet covered by a checkpoint. */
     private record Unsettled(Envelope envelope, long memberId, long change, long deadlineNs) {}
 
     private final NodeConfig config;
@@ -115,7 +115,7 @@ public final class MemberRequests {
         responder.complete(envelope, buffer, 0, at);
     }
 
-    /** On the leader. False if it has to wait, for this leader or another one: nothing is done yet. */
+    /** Proposes a change on the leader. False, with no effect, if it has to wait for this or another leader. */
     boolean change(Envelope envelope, long nowNs) {
         if (!raft.hasCommittedInTerm() || awaitsAuthState()) {
             return false;
@@ -164,8 +164,8 @@ public final class MemberRequests {
     }
 
     /**
-     * A leader that is one of two voters does not remove itself: who is left has to know for good that it is alone
-     * before anybody is told, and only a leader can say that of itself.
+     * A leader that is one of two voters transfers leadership instead of removing itself. The remaining member must
+     * durably know that it is alone before the client gets a reply, and it can ensure that only as the leader.
      */
     private boolean handsOverFirst(long memberId) {
         Membership membership = raft.membership();
@@ -181,8 +181,8 @@ public final class MemberRequests {
     }
 
     /**
-     * On a follower: whether it has to lead before it can be done, for it will be alone then. A leader that only handed
-     * over when it is asked would leave this member's client without an answer.
+     * On a follower: whether it must become the leader first, because the change leaves it alone. If the leader
+     * transferred leadership only on receiving the request, this member's client would get no reply.
      */
     boolean takesOverFirst(Envelope envelope, long nowNs) {
         MemberChangeRequestDecoder request = new MemberChangeRequestDecoder();
@@ -224,7 +224,7 @@ public final class MemberRequests {
         };
     }
 
-    /** Differs from all ids there were, also from that of a member that was at the same address. */
+    /** A new member ID, which differs even from that of an earlier member at the same address. */
     private long newMemberId() {
         long id = (config.bootId() ^ ++addedCount) * 0x9E3779B97F4A7C15L ^ raft.lastIndex();
         return id == 0 ? 1 : id;
@@ -269,8 +269,8 @@ public final class MemberRequests {
     }
 
     /**
-     * A change that was asked for here has been carried out. If this member is alone from now on then the answer waits
-     * for a checkpoint: before that a start would ask for the vote of the one that is said to be gone.
+     * Replies to an applied change. If this member is now the sole voter, the reply waits for a checkpoint, because a
+     * restart before it would need the removed member's vote.
      */
     void onApplied(Envelope envelope, EntryView entry, long nowNs) {
         MembershipChange change = MembershipChange.decode(entry.buffer(), entry.offset(), entry.length());
@@ -352,7 +352,7 @@ public final class MemberRequests {
         return 0;
     }
 
-    /** Makes this member's name and client URLs known, again and again until they are. */
+    /** Publishes this member's name and client URLs, retrying until they are in the member list. */
     private int publish(InternalRequests requests, long nowNs) {
         if (nowNs - nextPublishNs < 0 || raft.leaderId() == 0) {
             return 0;

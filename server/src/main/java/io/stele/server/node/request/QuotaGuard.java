@@ -10,14 +10,14 @@ import io.stele.transport.codec.PutRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * Holds the data, live and history, to {@code --quota-backend-bytes}. Measured is what the pages in use take: not the
- * file, which may be longer, and shrinks by itself once history is given up.
+ * Enforces {@code --quota-backend-bytes} on live data and history. It measures the pages in use, not the file, which
+ * may be longer and shrinks by itself after compaction.
  *
- * <p>What would go beyond is refused before it is proposed, at the cost that etcd gives it; what was on its way by then
- * may end up a little beyond. Either way there is an alarm then, see {@link AlarmKeeper}.
+ * <p>A request that would exceed the quota, at etcd's cost for it, is rejected before it is proposed; requests already
+ * in flight may exceed it slightly. Either case raises an alarm, see {@link AlarmKeeper}.
  */
 public final class QuotaGuard {
-    /** etcd's costs: of a pair beside its bytes, and of a lease. */
+    /** The cost of a pair in addition to its bytes, and of a lease, as in etcd. */
     private static final int PAIR_COST = 256;
 
     private static final int LEASE_COST = 64;
@@ -49,7 +49,7 @@ public final class QuotaGuard {
         }
         long left = quotaBytes - state.spaceUsed();
         if (left > (long) length * PAIR_COST) {
-            return false; // whatever it is
+            return false; // no request of this length can cost that much
         }
         long cost = cost(request, offset, length);
         boolean refused = cost > 0 && cost > left;
@@ -68,7 +68,7 @@ public final class QuotaGuard {
         return exceeded;
     }
 
-    /** Of both branches of a transaction together, where etcd takes the dearer one. */
+    /** A request's cost. Both branches of a transaction count, whereas etcd takes the more expensive one. */
     private long cost(DirectBuffer request, int offset, int length) {
         parts.wrap(request, offset, length);
         long cost = 0;

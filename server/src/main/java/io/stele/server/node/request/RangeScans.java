@@ -15,13 +15,13 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Reads that are being served, long ranges a slice at a time.
+ * Serves reads, long ranges one slice at a time.
  *
- * <p>The first slice is sent at once, so that a short range is one reply. What is longer goes on here, between the
- * node's other work, one slice of each connection in turn, and only when the connection has room: a long list delays no
- * put, and what of it is in memory is what the socket has not yet taken. A read that comes while its connection has no
- * room is not even begun: it waits as a request, and is then read as of a later moment, which is as linearizable. A
- * list that its client does not go on taking is given up: it holds back the removal of what is compacted.
+ * <p>The first slice is sent at once, so a short range takes one reply. Longer ones continue between the node's other
+ * work, one slice per connection in turn, and only while the connection has capacity. A long list therefore delays no
+ * put, and only its unsent slices are in memory. A read that arrives while its connection is full is deferred and reads
+ * a later state, which is still linearizable. A list that its client stops reading is aborted, because it blocks the
+ * removal of compacted versions.
  */
 final class RangeScans {
     /** Bytes of one slice, roughly: a slice ends with the pair that reaches it. */
@@ -33,7 +33,7 @@ final class RangeScans {
     /** Shared by all connections with reads, so that other replies never queue behind a crowd of lists. */
     static final long ALL_QUEUED_BYTES = 4 * 1024 * 1024;
 
-    /** Scans open at once; what is compacted is not removed before those that read it are through. */
+    /** Scans open at once; each delays the removal of the compacted versions that it reads. */
     static final int SCANS_MAX = 1024;
 
     /** Heap bytes of the deferred reads of all connections. */
@@ -42,7 +42,7 @@ final class RangeScans {
     /** Slices sent in one duty cycle: puts come in between. */
     private static final int SLICES_PER_CYCLE = 16;
 
-    /** For so long reads are begun, and gone on with, in one cycle: some look at thousands of keys first. */
+    /** The time for starting and continuing reads in one cycle; some read thousands of keys before replying. */
     private static final long CYCLE_NS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(60);
@@ -58,7 +58,7 @@ final class RangeScans {
     private final NanoClock clock;
     private final Long2ObjectHashMap<ConnectionReads> byConnection = new Long2ObjectHashMap<>();
 
-    /** In the order of their turns: whoever asks again comes behind those that have waited. */
+    /** Connections in round-robin order; one that is served again goes to the back. */
     private final ArrayDeque<ConnectionReads> all = new ArrayDeque<>();
 
     private final ArrayDeque<ConnectionReads> resting = new ArrayDeque<>();
@@ -87,7 +87,7 @@ final class RangeScans {
         }
     }
 
-    /** When the first read of this cycle came, whatever else was done before it. */
+    /** When the first read of this cycle started. */
     private long beganInCycle(long nowNs) {
         if (cycleNs != nowNs) {
             cycleNs = nowNs;
@@ -155,7 +155,7 @@ final class RangeScans {
         return reads;
     }
 
-    /** Goes on with the reads of each connection that has room: begins those that wait, then sends slices in turn. */
+    /** Serves each connection that has capacity: starts its deferred reads, then sends slices in turn. */
     int doWork(long nowNs) {
         try {
             return takeTurns(nowNs);
@@ -179,7 +179,7 @@ final class RangeScans {
             all.add(reads);
             if (hasRoom(reads.connectionId)) {
                 workCount++;
-                sliceCount += reads.hasWaiting() ? 0 : 1; // those that wait are short for the most part
+                sliceCount += reads.hasWaiting() ? 0 : 1; // deferred reads are mostly short
                 reads.servedNs = nowNs;
                 goOn(reads, beganNs, nowNs);
             } else if (reads.hasScans() && nowNs - reads.servedNs >= GIVE_UP_NS) {
@@ -190,7 +190,7 @@ final class RangeScans {
         return workCount;
     }
 
-    /** Begins those that wait, for there may be many short ones; or sends one slice. */
+    /** Starts the deferred reads, as there may be many short ones, or else sends one slice. */
     private void goOn(ConnectionReads reads, long beganNs, long nowNs) {
         if (reads.hasWaiting()) {
             do {
@@ -271,7 +271,7 @@ final class RangeScans {
         }
     }
 
-    /** The state that they read goes away. */
+    /** Fails all reads, because the state is being replaced. */
     void failAll() {
         for (ConnectionReads reads : all) {
             drop(reads, request -> responder.fail(request, ApiError.LEADER_CHANGED));
@@ -291,7 +291,7 @@ final class RangeScans {
         }
     }
 
-    /** Lists that are not over. */
+    /** The number of unfinished scans. */
     int openCount() {
         return openCount;
     }

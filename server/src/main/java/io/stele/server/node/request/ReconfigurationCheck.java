@@ -10,8 +10,8 @@ import io.stele.transport.ApiError;
 import java.util.List;
 
 /**
- * Whether a cluster would stay able to decide after a change: etcd's strict reconfiguration check. A null answer is
- * yes.
+ * Checks that the cluster keeps its quorum after a change, like etcd's strict reconfiguration check. A null result
+ * allows the change.
  */
 final class ReconfigurationCheck {
     private static final int READY_PERCENT = 90;
@@ -72,7 +72,7 @@ final class ReconfigurationCheck {
             return ApiError.MEMBER_NOT_LEARNER;
         }
         long match = raft.matchIndex(memberId);
-        // One that is gone would be needed for a quorum from then on.
+        // An unreachable learner would count towards the quorum once promoted.
         if (match < raft.commitIndex() * READY_PERCENT / 100 || !peers.isConnected(memberId)) {
             return ApiError.LEARNER_NOT_READY;
         }
@@ -101,7 +101,7 @@ final class ReconfigurationCheck {
         return isDown || connectedVoters(memberId) >= remaining / 2 + 1 ? null : ApiError.UNHEALTHY;
     }
 
-    /** Whether somebody else can lead. Of members that have all lost their states none could, nor get another one. */
+    /** Whether another voter can lead. If all remaining members were fenced, none could lead or get a snapshot. */
     private boolean hasSuccessor() {
         for (long voter : membership.voters()) {
             if (voter != raft.memberId() && raft.isFit(voter)) {

@@ -20,9 +20,8 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * Watching, as a part of the node: requests in, events out. Events go out in the cycle that applies them, or a moment
- * later with others; what is read from history for those who are behind waits until everything else of the cycle is
- * done, and takes a bounded share.
+ * Connects the watch hub to the node. Events are sent in the cycle that applies them, or batched shortly after.
+ * Unsynced watchers read history after all other work of the cycle, within a bounded share.
  */
 final class WatchRequests implements WatchOutput {
     private final NodeConfig config;
@@ -108,7 +107,7 @@ final class WatchRequests implements WatchOutput {
     void progress(long connectionId, DirectBuffer buffer, int offset, long nowNs) {
         progress.wrapAndApplyHeader(buffer, offset, header);
         if (state.serves()) {
-            hub.handOut(nowNs); // who asks wants to hear that all is there, not that some is being gathered
+            hub.handOut(nowNs); // flush batched events, so that the progress is current
         }
         int count = progress.watchIdsLength() / Long.BYTES;
         if (count == 0) {
@@ -127,12 +126,12 @@ final class WatchRequests implements WatchOutput {
         hub.onDisconnected(connectionId);
     }
 
-    /** A snapshot's state has taken the place of the one before. */
+    /** A snapshot has replaced the state. */
     void onStateReplaced() {
         hub.machine(state.machine());
     }
 
-    /** Hands out what was applied. */
+    /** Delivers the events that were applied. */
     int deliver(long nowNs) {
         restingNs = 0;
         if (!state.serves()) {
@@ -154,12 +153,12 @@ final class WatchRequests implements WatchOutput {
         return workCount;
     }
 
-    /** For how long events are held back, if any are. */
+    /** How long batched events will still be delayed, if there are any. */
     long restingNs() {
         return restingNs;
     }
 
-    /** Does something for those who are behind. */
+    /** Serves unsynced watchers. */
     int catchUp(boolean isBusy, long nowNs) {
         if (hub.sessionsBehind() == 0 || !state.serves()) {
             return 0;

@@ -33,13 +33,13 @@ final class CatchUpRetention {
         this.raft = raft;
     }
 
-    /** The member has the state as of this entry. */
+    /** Retains the WAL for a member that has installed a snapshot at this index. */
     void add(long memberId, long logIndex, long nowNs) {
         followers.removeIf(follower -> follower.memberId == memberId);
         followers.add(new Follower(memberId, logIndex, nowNs));
     }
 
-    /** The log behind this entry is wanted, when all up to {@code coveredIndex} could be released. */
+    /** The index after which the WAL must be retained, given a checkpoint up to {@code coveredIndex}. */
     long oldestIndex(long coveredIndex, long nowNs) {
         long oldest = Long.MAX_VALUE;
         for (int i = followers.size() - 1; i >= 0; i--) {

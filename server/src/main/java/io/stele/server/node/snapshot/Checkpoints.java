@@ -9,20 +9,20 @@ import io.stele.server.node.state.StateStore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When the page store is made durable: after so many bytes of log, or when changes or freed space have waited for a
- * while, so that a restart replays little and the file shrinks soon. The log that a checkpoint covers is released.
+ * Schedules checkpoints: after a configured amount of WAL, or when changes or freed space have waited for a while, so
+ * that a restart replays little and the file shrinks soon. The log that a checkpoint covers is released.
  *
  * <p>A checkpoint of a large store can take longer than the log takes to grow by that much. It then runs without rests,
  * and a leader admits writes in step with its progress, so that the log to replay stays within about three intervals.
  *
- * <p>A change of the members is made durable at once. After a start only others can tell whether the last entries of
- * the log are committed, and who was removed may have been the only other one.
+ * <p>A membership change is checkpointed at once. After a restart, only other members can confirm that the last entries
+ * are committed, and the removed member may have been the only other one.
  */
 public final class Checkpoints {
     /** Changes are checkpointed at the latest after this time. */
     static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Likewise while the disk is full: what a checkpoint frees is all that there is. */
+    /** The interval on a full disk, where checkpoints are the only source of free space. */
     private static final long SCARCE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** However slow a checkpoint is, the log may grow by one interval in this time, so that writes never stop. */
@@ -91,8 +91,8 @@ public final class Checkpoints {
     }
 
     /**
-     * A state that is lost gets no checkpoints. Of the log that the last one covers, only a leader keeps any: followers
-     * may need it, while a member that lost its state gets a new one from whoever leads.
+     * Releases WAL on the full disk of a fenced member, which writes no checkpoints. Only a leader retains covered
+     * entries, for its followers; a fenced follower will get a snapshot.
      */
     private int makeRoom(long nowNs) {
         boolean isDue = nowNs - lastBeginNs >= SCARCE_INTERVAL_NS && !state.isCheckpointing();
@@ -104,7 +104,7 @@ public final class Checkpoints {
         return 1;
     }
 
-    /** Log is kept for others only while there are any: who joins later gets a snapshot, which holds its own log. */
+    /** WAL is retained only while there are other members; one that joins later gets a snapshot, which pins the WAL. */
     private long retainedBytes() {
         Membership membership = raft.membership();
         boolean isAlone = membership.isSoleVoter(raft.memberId()) && membership.learners().length == 0;

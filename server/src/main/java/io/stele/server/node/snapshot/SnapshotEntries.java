@@ -55,7 +55,7 @@ final class SnapshotEntries {
         return target;
     }
 
-    /** Of the entry that a cursor is at. */
+    /** The encoded length of the entry that a cursor is at. */
     static int length(Cursor cursor) {
         return KEY_OFFSET + cursor.key().length() + cursor.value().length();
     }

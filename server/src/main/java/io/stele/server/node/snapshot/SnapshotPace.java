@@ -25,7 +25,7 @@ final class SnapshotPace {
     /** Nothing wakes the node's thread when the next chunk is due, so credit accrues for about its longest sleep. */
     private static final long CREDIT_NS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** A limit that is so many times the rate that was reached is lifted. */
+    /** A limit that is this many times the rate that was reached is lifted. */
     private static final int UNUSED_FACTOR = 4;
 
     private long rate = UNLIMITED;

@@ -30,41 +30,43 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a snapshot while the node goes on with what it has: chunks fill a page store of their own, beside the node's.
+ * Receives a snapshot into a separate page store while the node keeps running on its current state.
  *
  * <ol>
- *   <li>RECEIVING: chunks are put into a file of their own, which the checkpoint agent makes durable part by part.
- *   <li>SYNCING: all are there, and are what the stamp says ({@link ReceivedState}); it makes the rest durable.
- *   <li>INSTALLING: the space agent lets go of the node's store, no checkpoint is under way; then the core is told, and
- *       {@link StateExchange} puts the new file in the place of the old one when the core says so.
+ *   <li>RECEIVING: chunks are written to a new file, which the checkpoint agent syncs part by part.
+ *   <li>SYNCING: all chunks have arrived and are verified ({@link ReceivedState}); the agent syncs the rest.
+ *   <li>INSTALLING: once the space agent has released the node's store and no checkpoint is running, the snapshot is
+ *       offered to Raft. If Raft accepts it, {@link StateExchange} renames the new file over the old one.
  * </ol>
  *
- * A crash before the file is renamed leaves the old state; what was received is thrown away at the next start.
+ * <p>A crash before the rename leaves the old state; the received file is deleted at the next start.
  *
- * <p>A disk without room for both states costs this member nothing but the new one: what has come is thrown away, the
- * leader is told, and {@link SnapshotRoom} says when it is worth another try. The new file never takes the ballast, and
- * what is left below the reserve belongs to the log.
+ * <p>If the disk cannot hold both states, the member discards the snapshot and tells the leader, and
+ * {@link SnapshotRoom} decides when to retry. The new file never uses the ballast or the reserve, which belongs to the
+ * WAL.
  *
- * <p>What is not the state that its stamp tells of is never installed: it is thrown away, and the leader is told.
+ * <p>A snapshot that fails verification is discarded too, and the leader is told.
  */
 public final class SnapshotReceiver {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
     private static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(30);
-    /** So much is made durable at a time: a file written as a whole in the end would keep the disk from others. */
+    /** Bytes synced at a time; syncing the whole file at the end would monopolize the disk. */
     private static final long SAVED_AT_ONCE_BYTES = 16L * 1024 * 1024;
 
-    /** With so much unsynced, acknowledgements slow down to one per {@link #SLOW_ACK_NS} until the disk catches up. */
+    /**
+     * With this much unsynced, acknowledgements slow down to one per {@link #SLOW_ACK_NS} until the disk catches up.
+     */
     private static final long UNSAVED_BYTES_MAX = 256L * 1024 * 1024;
 
     private static final long SLOW_ACK_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long BYTES_PER_MB = 1_000_000;
     private static final int LENGTH_LENGTH = Integer.BYTES;
-    // What it answers, as on the wire.
+    // The result codes of an acknowledgement, as on the wire.
     static final int GO_ON = 0;
     static final int DONE = 1;
     static final int NO_ROOM = 2;
-    /** A leader of before takes it for the one above, and offers it again from time to time too. */
+    /** Verification failed. An older leader treats this like the code above, and also retries periodically. */
     static final int NOT_BELIEVED = 3;
 
     private enum Phase {
@@ -140,13 +142,13 @@ public final class SnapshotReceiver {
         }
         boolean isLost = state.isFenced();
         if (chunk.logIndex() < raft.appliedIndex() || (chunk.logIndex() <= raft.commitIndex() && !isLost)) {
-            acknowledge(from, chunk.transferId(), chunk.sequence(), DONE); // it has got as far by itself
+            acknowledge(from, chunk.transferId(), chunk.sequence(), DONE); // this member has already caught up
             return;
         }
         if (chunk.transferId() != transferId || phase == Phase.IDLE) {
             if (chunk.sequence() != 0 || phase == Phase.SYNCING || phase == Phase.INSTALLING) {
                 if (chunk.transferId() == refusedId) {
-                    acknowledge(from, refusedId, chunk.sequence(), refusal); // it has not heard of it
+                    acknowledge(from, refusedId, chunk.sequence(), refusal); // the leader has missed the refusal
                 }
                 return;
             }
@@ -230,7 +232,7 @@ public final class SnapshotReceiver {
         phase = Phase.SYNCING;
     }
 
-    /** Makes durable what has come, beside the node's thread. */
+    /** Syncs the received data in the background. */
     private void save() {
         saving = incoming.begin();
         unsavedBytes = 0;
@@ -241,7 +243,7 @@ public final class SnapshotReceiver {
     public int doWork(long nowNs) {
         if (ackWanted && (unsavedBytes < UNSAVED_BYTES_MAX || nowNs - acknowledgedNs >= SLOW_ACK_NS)) {
             acknowledgedNs = nowNs;
-            ackWanted = false; // once a cycle, for all that has come in it
+            ackWanted = false; // one acknowledgement for all chunks of a cycle
             acknowledge(sender, transferId, wanted, GO_ON);
         }
         switch (phase) {
@@ -269,7 +271,7 @@ public final class SnapshotReceiver {
         return 0;
     }
 
-    /** Whether a part has become durable now; or there was no space for it, and the whole is given up. */
+    /** Whether a part has just become durable, or has failed for lack of space and aborted the snapshot. */
     private boolean hasSaved(long nowNs) {
         if (saving == null || !checkpointAgent.hasEnded(saving)) {
             return false;
@@ -295,7 +297,7 @@ public final class SnapshotReceiver {
             saveLast(nowNs);
             return 1;
         }
-        if (spaceAgent.isHeld()) { // it has not noticed yet that the exchange before this one is over
+        if (spaceAgent.isHeld()) { // the agent has not yet noticed that the previous install ended
             spaceAgent.wake();
             return 0;
         }
@@ -367,7 +369,7 @@ public final class SnapshotReceiver {
         peers.send(to, PeerLane.URGENT, buffer, 0, length);
     }
 
-    /** Goes on without the snapshot if all that is wrong is that it does not fit. */
+    /** Rejects the snapshot if the disk is full; rethrows any other failure. */
     private void refuseIfNoSpace(StorageException e, long nowNs) {
         if (e.kind() != StorageException.Kind.NO_SPACE) {
             throw e;
@@ -413,7 +415,7 @@ public final class SnapshotReceiver {
         phase = Phase.IDLE;
     }
 
-    /** The checkpoint agent may be at work on what has come: it gives that back, or the node does when it is closed. */
+    /** Discards the snapshot. The checkpoint agent, which may be using it, closes it; or the node does on close. */
     public void close() {
         discard();
     }

@@ -18,11 +18,11 @@ import java.security.SecureRandom;
 import java.util.stream.Stream;
 
 /**
- * Makes the data directory of a member of a new cluster, which begins with the state of a snapshot. Each member makes
- * its own from the same file: the same state, for it depends on nothing else than the file and what the cluster is.
+ * Creates the data directory of a member of a new cluster from a snapshot. Each member restores the same file and gets
+ * the same state, which depends only on the file and the cluster's configuration.
  *
- * <p>The directory itself is filled, for it may be a mount point, and nothing can be put in the place of one. What is
- * cut off in the middle has no superblock, and is no member's.
+ * <p>The directory is filled in place, because a mount point cannot be replaced by a rename. An interrupted restore has
+ * no superblock, so it cannot be started as a member.
  */
 public final class SnapshotRestore {
     private final RestoreSource snapshot;
@@ -32,9 +32,10 @@ public final class SnapshotRestore {
     private final boolean marksCompacted;
 
     /**
-     * @param revisionBump how much later than the snapshot's the new cluster's newest revision is: so that it is later
-     *     than any that clients may have seen of the old one
-     * @param marksCompacted whether nothing before that revision is readable, so that watchers start anew
+     * Restores from any source.
+     *
+     * @param revisionBump added to the snapshot's revision, so that it exceeds any that clients saw in the old cluster
+     * @param marksCompacted whether to mark earlier revisions as compacted, so that watchers resynchronize
      */
     public SnapshotRestore(
             RestoreSource snapshot, ClusterConfig cluster, String name, long revisionBump, boolean marksCompacted) {
@@ -93,7 +94,7 @@ public final class SnapshotRestore {
         }
     }
 
-    /** Leaves the directory as it was, which is not there or empty. */
+    /** Returns the directory to its previous state: missing or empty. */
     private static void empty(Path directory, boolean isNew, RuntimeException cause) {
         try (Stream<Path> entries = Files.list(directory)) {
             for (Path file : entries.filter(Files::isRegularFile).toList()) {

@@ -3,22 +3,21 @@ package io.stele.server.node.snapshot;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Whether a snapshot that is offered is taken. One that did not fit is tried again as soon as there is more space than
- * it had in the end, and otherwise now and then, for the leader's state may have become smaller: each try fills the
- * disk anew.
+ * Decides whether there is disk space to accept a snapshot. After one did not fit, the next is accepted as soon as
+ * there is more free space. Otherwise it is retried only occasionally, in case the leader's state has shrunk, because
+ * each attempt fills the disk.
  */
 final class SnapshotRoom {
     private static final long RETRY_NS = TimeUnit.MINUTES.toNanos(5);
 
     /**
-     * Where this much was free when there was no space, it was not the disk's that ran out: a quota, perhaps, and
-     * nothing here can see how it changes.
+     * If this much was free at the failure, the limit was not the disk but perhaps a quota, which cannot be observed.
      */
     private static final long PLENTY_BYTES = 1L << 30;
 
     private static final long RETRY_UNSEEN_NS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Space that comes and goes by itself, such as a log segment, is no reason to try again: a share of what was. */
+    /** Free space must grow by this fraction before a retry, so that a released WAL segment does not trigger one. */
     private static final int NOTICEABLE_SHARE = 16;
 
     private long freeAtBegin;
@@ -37,11 +36,11 @@ final class SnapshotRoom {
     }
 
     /**
-     * What was begun has not found the space. There may have been more of it at the beginning, which others have taken
-     * since: when they give it back, that is reason enough.
+     * Records that a snapshot did not fit. Other files may have taken space since it began; their release is then
+     * enough for a retry.
      *
-     * @param leftBytes free when it ended
-     * @param freeBytes free once all of it is thrown away
+     * @param leftBytes free bytes at the failure
+     * @param freeBytes free bytes once the snapshot is discarded
      */
     void onRefused(long leftBytes, long freeBytes, long nowNs) {
         isShort = true;

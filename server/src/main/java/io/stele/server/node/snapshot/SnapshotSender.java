@@ -28,7 +28,7 @@ final class SnapshotSender {
     private static final int CHUNK_BYTES_MIN = 16 * 1024;
     private static final int CHUNK_BYTES_MAX = 128 * 1024;
 
-    /** An entry costs both sides at least as much time as so many bytes. */
+    /** An entry costs both sides at least as much time as this many bytes. */
     private static final int ENTRY_COST_BYTES = 256;
 
     /** Bounds how long requests wait for the node's thread. */
@@ -40,15 +40,15 @@ final class SnapshotSender {
     private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(30);
 
-    /** What has become of a transfer. */
+    /** The outcome of a transfer. */
     enum Outcome {
         UNDER_WAY,
         INSTALLED,
-        /** The member has no room for it. */
+        /** The receiver has no disk space for it. */
         REFUSED,
-        /** What the member got is not the state that the stamp tells of. */
+        /** The snapshot failed the receiver's verification. */
         NOT_BELIEVED,
-        /** The disk here is full, and what has become free since it began cannot be used while it goes on. */
+        /** This member's disk is full, and the transfer's pinned view keeps freed space from being reused. */
         IN_THE_WAY,
         FAILED
     }
@@ -81,7 +81,7 @@ final class SnapshotSender {
     private final SnapshotWindow window = new SnapshotWindow();
     private final SnapshotTransfers.Transfer progress;
 
-    /** Chunks that were made and not acknowledged, by sequence modulo length; used again and again. */
+    /** A ring of reusable chunks that are not acknowledged yet, by sequence modulo length. */
     private final Chunk[] chunks = new Chunk[UNACKNOWLEDGED_MAX];
 
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -253,7 +253,7 @@ final class SnapshotSender {
         }
         heardNs = nowNs;
         if (sequence == firstUnacknowledged && nowNs - sentNs > REPEAT_NS / 10) {
-            nextToSend = sequence; // it has asked for a lost one
+            nextToSend = sequence; // the receiver has requested a lost chunk
         }
         while (firstUnacknowledged < sequence) {
             Chunk chunk = chunk(firstUnacknowledged++);

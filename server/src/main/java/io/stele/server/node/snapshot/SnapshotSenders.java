@@ -24,7 +24,7 @@ public final class SnapshotSenders {
     private static final long REST_NS_MIN = TimeUnit.SECONDS.toNanos(1);
     private static final long REST_NS_MAX = TimeUnit.SECONDS.toNanos(30);
 
-    /** A member that has refused: it is left alone for a while, for twice as long each time. */
+    /** A member that has rejected a snapshot. Retries back off exponentially. */
     private static final class Refusal {
         private final long memberId;
         private long restNs;
@@ -68,7 +68,7 @@ public final class SnapshotSenders {
         retention = new CatchUpRetention(raft);
     }
 
-    /** The core says that a member needs one: in the midst of an entry perhaps, when there is no state to send. */
+    /** Queues a snapshot for a member. Raft may ask during an apply, when the state cannot be pinned. */
     public void start(long memberId) {
         if (!wanted.containsLong(memberId)) {
             wanted.addLong(memberId);
@@ -99,14 +99,14 @@ public final class SnapshotSenders {
                 (sender.progress().bytesMax() >> 20) + 1);
     }
 
-    /** Likewise while it is left alone after it has refused one. */
+    /** Whether a snapshot for the member is queued, in progress or backing off. */
     public boolean isSendingTo(long memberId) {
         Refusal refusal = refusal(memberId);
         return wanted.containsLong(memberId) || sender(memberId) != null || (refusal != null && refusal.rests);
     }
 
     public int doWork(long nowNs) {
-        if (!state.serves()) { // of states that differ, none is to win by being copied
+        if (!state.serves()) { // a possibly corrupt state must not be copied
             return giveUpAll();
         }
         int workCount = offerAgain(nowNs) + wanted.size();
@@ -200,14 +200,14 @@ public final class SnapshotSenders {
                 refusals.remove(i);
             } else if (refusal.rests && nowNs - refusal.untilNs >= 0) {
                 refusal.rests = false;
-                log.onSnapshotDone(refusal.memberId, false); // the core asks for another one
+                log.onSnapshotDone(refusal.memberId, false); // Raft requests another one
                 workCount++;
             }
         }
         return workCount;
     }
 
-    /** A damaged page may have left a cursor anywhere: what went on from there would lack entries, or have others. */
+    /** Aborts all transfers. A damaged page may have misplaced a cursor, which would then send wrong entries. */
     private int giveUpAll() {
         int workCount = senders.size() + wanted.size();
         for (int i = 0; i < wanted.size(); i++) {
@@ -234,7 +234,7 @@ public final class SnapshotSenders {
         }
     }
 
-    /** What the member had received of a snapshot is gone. */
+    /** Aborts the transfer to a restarted member, which has lost what it had received. */
     public void onPeerRestarted(long memberId) {
         SnapshotSender sender = sender(memberId);
         if (sender != null) {
@@ -246,8 +246,8 @@ public final class SnapshotSenders {
     }
 
     /**
-     * The log behind this entry is wanted by those that are receiving a snapshot or have just got one, when all up to
-     * {@code coveredIndex} could be released. On a full disk nobody is waited for.
+     * The index after which the WAL must be retained for members that are receiving or have just installed a snapshot,
+     * given a checkpoint up to {@code coveredIndex}. Nothing is retained on a full disk.
      */
     long oldestIndex(long coveredIndex, long nowNs) {
         if (state.isDiskFull()) {

@@ -15,8 +15,8 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * One snapshot on its way to a client: the state is pinned when it is asked for, and read piece by piece, whenever the
- * connection has room. One piece is in memory, whatever the state's size.
+ * Streams one snapshot to a client. The state is pinned at the request and read piece by piece as the connection has
+ * capacity, so only one piece is in memory.
  */
 final class SnapshotStream {
     /** Bytes of a reply, and of a piece unless a single entry is longer. */

@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The snapshots that clients are taking of this member. While one is under way, space that is freed is not used again:
- * so there are few at once, and one that its client does not go on taking is given up.
+ * The snapshots that are being streamed to clients. Each keeps freed space from being reused, so their number is
+ * limited, and one that its client stops reading is aborted.
  */
 public final class SnapshotStreams {
     private static final int STREAMS_MAX = 4;
     private static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(60);
 
-    /** More than that on its way to a client is no room. */
+    /** A connection with more unsent bytes than this gets no further piece. */
     private static final int QUEUED_BYTES_MAX = 512 * 1024;
 
     private final NodeIdentity identity;
@@ -56,7 +56,7 @@ public final class SnapshotStreams {
         return workCount;
     }
 
-    /** False if there is none of that number. */
+    /** Cancels a snapshot; false if there is none with these IDs. */
     public boolean cancel(long connectionId, long correlationId) {
         for (SnapshotStream stream : streams) {
             if (stream.connectionId == connectionId && stream.correlationId == correlationId) {
@@ -76,7 +76,7 @@ public final class SnapshotStreams {
         }
     }
 
-    /** The state that they read goes away. */
+    /** Fails all snapshots, because the state is being replaced. */
     public void failAll() {
         while (!streams.isEmpty()) {
             SnapshotStream stream = streams.get(0);

@@ -3,15 +3,15 @@ package io.stele.server.node.state;
 import java.util.Arrays;
 
 /**
- * The state's digest after each of the last entries applied, so that members can compare theirs at the same entry
- * although each has got to another one by now.
+ * The state's digest after each of the last entries applied, so that members can compare theirs at the same entry even
+ * though their applied indexes differ.
  *
  * <pre>
  *   slot of an entry: logIndex modulo count     | logIndex | low | high |
  * </pre>
  */
 public final class DigestHistory {
-    /** More than are applied while a question is on its way. */
+    /** More entries than are applied during one round trip of the corruption check. */
     static final int ENTRY_COUNT = 4096;
 
     private static final int SLOT_LENGTH = 3;
@@ -35,7 +35,7 @@ public final class DigestHistory {
         slots[slot + 2] = high;
     }
 
-    /** Whether the digest after an entry is known; {@link #low()} and {@link #high()} are it then. */
+    /** Whether the digest after an entry is known; {@link #low()} and {@link #high()} then return it. */
     public boolean find(long logIndex) {
         found = slot(logIndex);
         return slots[found] == logIndex;

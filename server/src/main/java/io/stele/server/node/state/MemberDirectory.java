@@ -11,8 +11,8 @@ public final class MemberDirectory {
     private MemberDirectory() {}
 
     /**
-     * Makes a directory that holds a finished state a member's: with an empty log that goes on after the state's last
-     * entry. The superblock comes last: without it nobody takes the directory for a member's.
+     * Turns a directory that holds a finished state into a member's data directory, with an empty log that continues
+     * after the state. The superblock is written last, so that an incomplete directory cannot be started.
      */
     public static void complete(FileStore files, NodeIdentity identity, long logIndex, long logTerm, int featureLevel) {
         try (Wal wal = Wal.open(files, new WalContext().salt(new SecureRandom().nextLong()))) {

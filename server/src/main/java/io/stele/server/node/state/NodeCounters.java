@@ -110,7 +110,7 @@ public final class NodeCounters {
         return appliedCount;
     }
 
-    /** From taken up to applied, for the writes of this node's clients. */
+    /** The time from admission to apply, for the writes of this node's clients. */
     public Histogram proposals() {
         return proposals;
     }

@@ -11,7 +11,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Who a node is, made once when its data directory is, and kept in the superblock.
+ * A node's cluster ID and member ID, created with its data directory and kept in the superblock.
  *
  * @param clusterId the same for all members of a cluster
  * @param memberId unique within it
@@ -21,11 +21,11 @@ public record NodeIdentity(long clusterId, long memberId) {
     private static final long FNV_PRIME = 0x100000001b3L;
 
     /**
-     * The identity that a member has in a new cluster. Members that found one together all get the same ids from the
-     * same flags. One that is alone draws its own: it may be joined by others, lose its disk and be started again with
-     * its old flags, and must not tell them then that it is their cluster and they are not in it.
+     * A member's identity in a new cluster. Members that bootstrap together derive the same IDs from the same flags. A
+     * single member draws random IDs: if others join it and it later restarts with an empty disk and its old flags, it
+     * must not claim to be their cluster and report them as removed.
      *
-     * @param random another one for each new data directory
+     * @param random must differ for each new data directory
      */
     public static NodeIdentity of(ClusterConfig cluster, String memberName, long random) {
         if (!cluster.hasPeers()) {
@@ -36,16 +36,16 @@ public record NodeIdentity(long clusterId, long memberId) {
     }
 
     /**
-     * The same member in a cluster that begins from a snapshot: another one than that of the same flags. Who was away
-     * when it was made, and comes back from the old one, must not be taken for a member of it.
+     * The identity in a cluster restored from a snapshot. The cluster ID differs from that of the same flags, so that a
+     * returning member of the old cluster is not accepted.
      *
-     * @param fingerprint the snapshot's: all members are restored from the same
+     * @param fingerprint that of the snapshot, from which all members are restored
      */
     public NodeIdentity restoredFrom(String fingerprint) {
         return new NodeIdentity(nonZero(hash(clusterId + "/restored/" + fingerprint)), memberId);
     }
 
-    /** Who the members of a new cluster are, of which this is one: those that the flags name. */
+    /** The initial members of a new cluster, as the flags name them. */
     public List<MemberRecord> founders(ClusterConfig cluster) {
         List<MemberRecord> founders = new ArrayList<>();
         for (InitialMember member : cluster.members()) {
@@ -57,7 +57,7 @@ public record NodeIdentity(long clusterId, long memberId) {
         return founders;
     }
 
-    /** The id of a member that is there from the beginning: by its addresses, so that two members never share one. */
+    /** The ID of an initial member, derived from its peer URLs so that two members never share one. */
     public static long memberId(String clusterToken, InitialMember member) {
         StringBuilder text = new StringBuilder(clusterToken).append("/member");
         member.peerUrls().stream()
@@ -80,7 +80,7 @@ public record NodeIdentity(long clusterId, long memberId) {
         return value == 0 ? 1 : value;
     }
 
-    /** FNV-1a with a final mix: stable for ever, which is all that is asked of it. */
+    /** FNV-1a with a final mix. It must never change, because IDs derive from it. */
     private static long hash(String text) {
         DirectBuffer bytes = new UnsafeBuffer(text.getBytes(StandardCharsets.UTF_8));
         long hash = FNV_OFFSET;

@@ -6,14 +6,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * How long the leader's heartbeats take to each member and back. Each belongs to a round that all members get and say
- * again in their replies; so only the leader knows, and nothing is sent for it.
+ * Measures the round-trip time of the leader's heartbeats to each member. Replies echo the heartbeat's round, so this
+ * needs no extra messages and works only on the leader.
  */
 public final class RoundTrips {
     /** Rounds that a reply can still be matched with; more are not under way unless a member is very slow. */
     private static final int ROUNDS = 64;
 
-    /** Of one member, in nanoseconds. */
+    /** One member's round-trip times, in nanoseconds. */
     public record Member(long memberId, Durations durations) {}
 
     private final long[] rounds = new long[ROUNDS];
@@ -42,7 +42,7 @@ public final class RoundTrips {
         }
     }
 
-    /** Those that have answered since this member started, also if they are members no more. */
+    /** The members that have replied since this one started, including removed ones. */
     public List<Member> members() {
         return members;
     }

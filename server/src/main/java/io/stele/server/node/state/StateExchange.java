@@ -12,11 +12,11 @@ import java.util.function.UnaryOperator;
 import org.agrona.CloseHelper;
 
 /**
- * Puts the state of a snapshot in the place of the node's own.
+ * Installs a snapshot's state in place of the node's own.
  *
- * <p>The order makes a crash harmless: the new file is durable, with a mark that says which entry it was installed at,
- * before it is renamed over the old one, atomically; the log starts over after that. A start that finds the mark and a
- * log from before it lets the log start over ({@link #logStartsOver}).
+ * <p>The order is crash-safe: the new file is made durable, marked with the index at which it is installed, and renamed
+ * atomically over the old one. Only then is the WAL reset. A start that finds the mark and an older WAL completes the
+ * reset ({@link #logStartsOver}).
  */
 public final class StateExchange {
     private static final String PREFIX = "incoming";
@@ -31,7 +31,7 @@ public final class StateExchange {
     private String pendingName;
     private String placeholderName;
 
-    /** {@code bareFiles} are the same without the ballast: it is not there for states that are on their way. */
+    /** {@code bareFiles} is the same store without the ballast, which incoming snapshots must not consume. */
     public StateExchange(
             FileStore files,
             FileStore bareFiles,
@@ -45,7 +45,7 @@ public final class StateExchange {
         this.limits = limits;
     }
 
-    /** Removes what earlier lives have received and not installed. */
+    /** Deletes the snapshots that earlier runs received but did not install. */
     public static void clean(FileStore files) {
         for (String name : files.list()) {
             if (name.startsWith(PREFIX)) {
@@ -70,7 +70,7 @@ public final class StateExchange {
         }
     }
 
-    /** An empty store for a member whose own cannot be opened, until another state comes. */
+    /** An empty store for a member whose own cannot be opened, until a snapshot arrives. */
     public OpenState openPlaceholder() {
         placeholderName = PREFIX + openedCount;
         return open(pages.apply(new PageStoreContext()).fileName(placeholderName));
@@ -80,7 +80,7 @@ public final class StateExchange {
         return bareFiles.freeBytes();
     }
 
-    /** Fails without leaving anything behind where there is no space. */
+    /** Creates the store for an incoming snapshot. On a full disk it fails and leaves no file behind. */
     public PageStore openIncoming() {
         openedName = PREFIX + ++openedCount;
         try {
@@ -95,7 +95,7 @@ public final class StateExchange {
         }
     }
 
-    /** For the checkpoint agent, which may be at work on it. */
+    /** A task that closes and deletes the incoming store, for the checkpoint agent, which may be using it. */
     public Runnable discarding(PageStore incoming) {
         String name = openedName;
         return () -> {
@@ -126,7 +126,7 @@ public final class StateExchange {
         return open();
     }
 
-    /** Whether a crash has come between the exchange of the state and that of the log. */
+    /** Whether a crash occurred between installing the state and resetting the WAL. */
     public static boolean logStartsOver(StateMachine machine, long logLastIndex, long logTermThere) {
         return machine.appliedIndex() > 0
                 && machine.installedIndex() == machine.appliedIndex()

@@ -31,7 +31,7 @@ public final class StateIntegrity {
         }
     }
 
-    /** Any thread: whether another state is needed. */
+    /** Any thread: whether the member needs a snapshot before it can serve. */
     public boolean isFenced() {
         return fenced;
     }
@@ -65,7 +65,7 @@ public final class StateIntegrity {
         superblock.saveStateLost(true);
     }
 
-    /** Another state has taken the place of the present one, durably. */
+    /** Ends the fencing, after a snapshot has durably replaced the state. */
     void unfence(long logIndex) {
         if (fenced) {
             superblock.saveStateLost(false);

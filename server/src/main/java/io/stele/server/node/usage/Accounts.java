@@ -16,7 +16,7 @@ public final class Accounts {
     /** Of each kind, not counting those that have watches. Beyond it the lighter half is forgotten. */
     static final int ACCOUNTS_MAX = 4096;
 
-    /** The heaviest so many by each of the three measures are reported. */
+    /** The number of top rows reported for each of the three measures. */
     private static final int ROWS_MAX = 20;
 
     private static final List<Comparator<Usage.Row>> ORDERS = List.of(

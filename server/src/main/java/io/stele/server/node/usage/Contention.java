@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Contention {
     private static final long EPOCH_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** For so long after its last request an account is protected from heavy ones. */
+    /** For this long after its last request an account is protected from heavy ones. */
     private static final long ACTIVE_NS = TimeUnit.MILLISECONDS.toNanos(1100);
 
     private static final long HEAVY_LOAD_MIN = EPOCH_NS / 20;

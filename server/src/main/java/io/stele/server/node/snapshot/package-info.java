@@ -1,0 +1,2 @@
+/** Checkpoints, snapshot transfers to followers and clients, and restores. */
+package io.stele.server.node.snapshot;
