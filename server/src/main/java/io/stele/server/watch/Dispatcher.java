@@ -4,15 +4,15 @@ import io.stele.server.machine.kv.HistoryReader;
 import java.util.ArrayList;
 
 /**
- * Hands events to watchers: reads a batch from where a pass stands, finds who wants each event, and sends every
- * connection what it is to get, in frames. A watcher whose connection has no room is left behind, at the first event
- * that it did not get: it costs nothing until there is room, and then reads on from there.
+ * Delivers events to watchers: reads a batch at a pass's position, matches each event, and sends each connection its
+ * frames. A watcher whose connection is full becomes unsynced at its first undelivered event. It costs nothing until
+ * the connection has capacity, and then resumes from there.
  */
 final class Dispatcher implements MatchHandler {
-    /** Matches after which a step ends; bounds its time, and what the lanes of all sessions take up. */
+    /** Matches after which a step ends; bounds its time, and the memory of all sessions' match lists. */
     private static final int MATCHES_MAX = 16 * 1024;
 
-    /** Parsing so many bytes for selector watches counts as one match. */
+    /** Parsing this many bytes for selector watches counts as one match. */
     private static final int PARSED_BYTES_PER_MATCH = 64;
 
     private static final int KEY_FIRST_LENGTH = 256;
@@ -47,14 +47,14 @@ final class Dispatcher implements MatchHandler {
         writer = new FrameWriter(output, limits.frameBytes);
     }
 
-    /** The state in which pairs from before changes are looked up. */
+    /** Sets the history in which previous values are looked up. */
     void history(HistoryReader history) {
         batch.history(history);
     }
 
     /**
-     * Hands out about so many bytes of the events before {@code (untilMain, untilSub)}, where the pass does not stand
-     * yet. Returns the bytes that were looked at.
+     * Delivers about {@code bytesMax} of the events from the pass's position up to {@code (untilMain, untilSub)}, which
+     * must be ahead of it. Returns the bytes examined.
      */
     int step(Pass pass, long untilMain, int untilSub, int bytesMax, long cycleNs) {
         assert pass.isBefore(untilMain, untilSub);
@@ -77,7 +77,7 @@ final class Dispatcher implements MatchHandler {
             flush(pass, count);
         } finally {
             forgetMatches();
-            // Not before: a pass that is still on its way must not be given watchers, or be sent back.
+            // Only now: a pass must not gain watchers or move back in the middle of a step.
             for (int i = 0; i < leftBehind.size(); i++) {
                 catchUp.join(leftBehind.get(i));
             }
@@ -98,7 +98,7 @@ final class Dispatcher implements MatchHandler {
         return count;
     }
 
-    /** Those that are left when a pair from before a change could not be read: the next step has another batch. */
+    /** Discards the matches left by a failed read of a previous value, since the next step has another batch. */
     private void forgetMatches() {
         for (int i = 0; i < touched.size(); i++) {
             touched.get(i).plain.clear();
@@ -151,7 +151,7 @@ final class Dispatcher implements MatchHandler {
         }
     }
 
-    /** Writes what was matched, and moves the pass behind it. */
+    /** Writes what was matched, and moves the pass past it. */
     private void flush(Pass pass, int endEvent) {
         servedCount += touched.size();
         isRefused = !touched.isEmpty();
@@ -185,7 +185,7 @@ final class Dispatcher implements MatchHandler {
 
     private void leaveBehind(Pass pass, Watcher watcher, int firstUnsent) {
         if (watcher.pass != pass) {
-            return; // left behind at an earlier event
+            return; // unsynced since an earlier event
         }
         pass.remove(watcher);
         watcher.startMain = batch.main(firstUnsent);
@@ -193,7 +193,7 @@ final class Dispatcher implements MatchHandler {
         leftBehind.add(watcher);
     }
 
-    /** Ends the revisions that are over, for those who do not know it. Who cannot be told now is told later. */
+    /** Tells watchers with an open revision that it is complete. Those on a full connection are told later. */
     void closeOpen(Pass pass) {
         ArrayList<Watcher> open = pass.open;
         int kept = 0;

@@ -11,8 +11,8 @@ import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Some events in a row, where they lie, to be handed to those who watch. The pairs from before the changes are looked
- * up and encoded when the first watcher asks for them, once for all.
+ * A view of consecutive events to deliver. Previous values are looked up and encoded once, when the first watcher needs
+ * them.
  */
 final class EventBatch {
     private static final int NOT_ASKED = -1;
@@ -20,7 +20,7 @@ final class EventBatch {
     private static final int PAIR_OVERHEAD =
             MessageHeaderEncoder.ENCODED_LENGTH + KeyValueEncoder.BLOCK_LENGTH + 2 * Integer.BYTES;
 
-    /** One short event may be the end of a long value, and each watcher may want another one's. */
+    /** Bounds the previous values: a short event may replace a long value, and watchers may need different ones. */
     private static final int PREVIOUS_BYTES_MAX = 8 * 1024 * 1024;
 
     private final int eventsMax;
@@ -57,7 +57,7 @@ final class EventBatch {
         bytesMax = Math.min(value, bytesLimit);
     }
 
-    /** Empties it; the events to come lie in this buffer. */
+    /** Empties the batch; the next events are in this buffer. */
     void begin(DirectBuffer events) {
         buffer = events;
         count = 0;
@@ -85,7 +85,7 @@ final class EventBatch {
         return count;
     }
 
-    /** Bytes of the events, with what the server keeps beside them. */
+    /** Bytes of the events, including their headers. */
     int bytes() {
         return bytes;
     }
@@ -148,7 +148,7 @@ final class EventBatch {
     /** Length of the pair from before the change, a KeyValue message in {@link #previousBuffer}; 0: there is none. */
     int previousLength(int event) {
         if (previousOffsets[event] == NOT_ASKED) {
-            if (previousEnd > PREVIOUS_BYTES_MAX) { // each is copied as soon as it was asked for
+            if (previousEnd > PREVIOUS_BYTES_MAX) { // safe: each value is copied right after its lookup
                 Arrays.fill(previousOffsets, 0, count, NOT_ASKED);
                 previousEnd = 0;
             }

@@ -9,8 +9,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The newest events, in the order of their revisions: a ring of bytes off heap. Each is written once, when it is
- * applied, in the form in which clients get it, however many watch. When the ring is full the oldest revisions go, as
- * wholes: whoever is further behind reads history from the page store.
+ * applied, in the form in which clients get it, however many watch. When the ring is full the oldest whole revisions
+ * are dropped; watchers further behind read history from the page store.
  *
  * <pre>
  *        tail                                   head
@@ -20,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *         firstRevision              endRevision is 10
  * </pre>
  *
- * <p>It takes up nothing, memory neither, while nobody watches.
+ * <p>It records nothing while there are no watches, and allocates its memory at the first one.
  */
 final class EventLog implements ChangeListener {
     private static final Cleaner MEMORY = Cleaner.create();
@@ -39,7 +39,7 @@ final class EventLog implements ChangeListener {
     private long endRevision;
     private int lastOffset;
     private boolean isOn;
-    /** The revision being written does not fit: the log goes on after it. */
+    /** The current revision does not fit; the log resumes after it. */
     private boolean isSkipping;
 
     /** Both are powers of two. */
@@ -66,8 +66,8 @@ final class EventLog implements ChangeListener {
     }
 
     /**
-     * Memory that nobody has touched yet, and which is not cleared: its pages come one by one, with the events. All of
-     * them at once would take a tenth of a second, on the node's thread, when somebody watches for the first time.
+     * Allocates without clearing, so that pages are faulted in as events arrive. Touching them all at the first watch
+     * would block the node thread for a tenth of a second.
      */
     private UnsafeBuffer allocate() {
         long address = UnsafeApi.allocateMemory(capacity);
@@ -138,7 +138,7 @@ final class EventLog implements ChangeListener {
         }
     }
 
-    /** Makes room for so many bytes; false when the revision being written takes up all there is. */
+    /** Frees {@code length} bytes; false if the current revision alone fills the ring. */
     private boolean free(long main, int length) {
         while (head + length - tail > capacity) {
             if (firstRevision >= main) {
@@ -160,7 +160,7 @@ final class EventLog implements ChangeListener {
         return begin >= tail && begin < head ? begin : head;
     }
 
-    /** Adds the events from a place in the log on, up to another one, to a batch, until that is full. */
+    /** Adds the events from one position up to another to a batch, until the batch is full. */
     void fill(EventBatch batch, long main, int sub, long untilMain, int untilSub) {
         assert has(main);
         long position = positions[(int) main & positionMask];

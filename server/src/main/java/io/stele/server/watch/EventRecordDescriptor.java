@@ -46,7 +46,7 @@ final class EventRecordDescriptor {
 
     private static final int FIXED_LENGTH = KEY_OFFSET + WatchEventEncoder.valueHeaderLength();
 
-    /** Where a message's flags stand, from its own start. */
+    /** The offset of the flags within a message. */
     static final int WIRE_FLAGS = MessageHeaderEncoder.ENCODED_LENGTH + WatchEventEncoder.flagsEncodingOffset();
 
     private EventRecordDescriptor() {}

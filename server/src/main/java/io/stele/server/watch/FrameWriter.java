@@ -10,16 +10,16 @@ import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Makes frames of a lane: events in a row that the same watchers want share one, whatever their revisions.
+ * Encodes a match list as frames. Consecutive events for the same watchers share a frame, across revisions.
  *
  * <pre>
  *   lane:    e1 A  e1 B  e2 A  e2 B  e3 B
  *   frames:  WatchEvents{A, B} e1 e2      WatchEvents{B} e3
  * </pre>
  *
- * <p>A frame that ends within a revision of which one of its watchers is still to get something is flagged as a
- * fragment; then its watchers are open until they get a frame without the flag, or a later revision. A frame that
- * begins with the rest of a revision ends with it: else it could end within the next one, and so on without end.
+ * <p>A frame is flagged as a fragment if one of its watchers has further events in its last revision. That revision
+ * stays open for its watchers until they get an unflagged frame or a later revision. A frame that starts with the rest
+ * of a revision ends with that revision; otherwise every frame could be a fragment.
  */
 final class FrameWriter {
     /** Every event of the lane was sent. */
@@ -93,7 +93,7 @@ final class FrameWriter {
         return runEvents == 0 || endRun(session, nowNs) ? ALL_SENT : runFrom;
     }
 
-    /** Tells a watcher that nothing more comes of its open revision; false if there is no room for that. */
+    /** Tells a watcher that its open revision is complete; false if the connection is full. */
     boolean close(Watcher watcher) {
         begin(1);
         putId(0, watcher.watchId);

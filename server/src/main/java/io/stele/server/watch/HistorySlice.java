@@ -46,7 +46,7 @@ final class HistorySlice implements ChangeListener {
                 && Position.isBefore(main, sub, toMain, toSub);
     }
 
-    /** Reads from this place on; there is at least one event there. */
+    /** Reads from this position on; there is at least one event there. */
     void load(HistoryReader history, long main, int sub) {
         if (buffer == null || buffer.capacity() > 2 * bytesMax) {
             buffer = new ExpandableDirectByteBuffer(bytesMax);
@@ -83,7 +83,7 @@ final class HistorySlice implements ChangeListener {
         EventRecordDescriptor.markLast(buffer, offsets[count - 1]);
     }
 
-    /** Adds the events from a place in it on, up to another one, to a batch, until that is full. */
+    /** Adds the events from one position up to another to a batch, until the batch is full. */
     void fill(EventBatch batch, long main, int sub, long untilMain, int untilSub) {
         batch.begin(buffer);
         for (int i = find(main, sub); i < count; i++) {

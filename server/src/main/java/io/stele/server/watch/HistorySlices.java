@@ -2,7 +2,7 @@ package io.stele.server.watch;
 
 import io.stele.server.machine.kv.HistoryReader;
 
-/** The slices of history read last: whoever catches up at about the same place shares the reading and the encoding. */
+/** A cache of recently read history slices, so that watchers at nearby positions share the reading and encoding. */
 final class HistorySlices {
     private final HistorySlice[] slices;
     private HistoryReader history;
@@ -24,7 +24,7 @@ final class HistorySlices {
         }
     }
 
-    /** The slice that holds this place, which is not compacted and not in the future. */
+    /** The slice that holds this position, which is not compacted and not in the future. */
     HistorySlice at(long main, int sub) {
         HistorySlice oldest = slices[0];
         for (HistorySlice slice : slices) {

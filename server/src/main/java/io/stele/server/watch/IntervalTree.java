@@ -3,11 +3,11 @@ package io.stele.server.watch;
 import java.util.Arrays;
 
 /**
- * Watchers of ranges: which of them include a key is found by a search that looks at little more than those that do.
+ * Finds the range watchers that include a key, visiting few others.
  *
  * <p>A treap ordered by the ranges' begin, then end; each node knows the furthest end below it, so that whole subtrees
- * that end before the key are passed by. Equal ranges share a node. The priorities come from a seed: nobody can choose
- * ranges that make it deep, and the same watches in the same order make the same tree.
+ * that end before the key are skipped. Equal ranges share a node. The priorities come from a seed: a client cannot
+ * choose ranges that make it deep, and the same watches in the same order make the same tree.
  */
 final class IntervalTree {
     private static final class Node {
@@ -70,7 +70,7 @@ final class IntervalTree {
         while (node != null && isBeforeEnd(key, length, node.furthestEnd)) {
             match(node.left, key, length, handler);
             if (Arrays.compareUnsigned(node.begin, 0, node.begin.length, key, 0, length) > 0) {
-                return; // what is right of it begins later still
+                return; // the right subtree starts even later
             }
             if (isBeforeEnd(key, length, node.end)) {
                 handler.onMatch(node.watchers);
@@ -169,7 +169,7 @@ final class IntervalTree {
         return order != 0 ? order : compareEnds(end, node.end);
     }
 
-    /** No end is beyond any. */
+    /** Compares range ends; an empty end is unbounded and sorts last. */
     private static int compareEnds(byte[] a, byte[] b) {
         if (a.length == 0 || b.length == 0) {
             return Boolean.compare(a.length == 0, b.length == 0);

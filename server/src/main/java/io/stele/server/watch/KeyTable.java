@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/** Watchers of single keys, by key: a hash table whose hash nobody outside can predict. */
+/** Watchers of single keys, by key: a hash table with a seeded hash that clients cannot predict. */
 final class KeyTable {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final int FIRST_LENGTH = 16;

@@ -2,7 +2,7 @@ package io.stele.server.watch;
 
 import java.util.Arrays;
 
-/** Which watchers of a connection want which events of a batch: in the order of the events. */
+/** A connection's match list: which of its watchers want which events of a batch, in event order. */
 final class Lane {
     private static final int FIRST_LENGTH = 8;
     private static final int KEPT_LENGTH = 1024;
@@ -51,7 +51,7 @@ final class Lane {
         return i;
     }
 
-    /** Whether two stretches are the same watchers. */
+    /** Whether two ranges of the list have the same watchers. */
     boolean isSame(int from, int to, int otherFrom, int otherTo) {
         return Arrays.equals(watchers, from, to, watchers, otherFrom, otherTo);
     }

@@ -1,6 +1,6 @@
 package io.stele.server.watch;
 
-/** Takes those whose keys include the one that was looked up. */
+/** Receives the watchers whose key or range includes the key that was looked up. */
 interface MatchHandler {
     void onMatch(WatcherList watchers);
 }

@@ -3,14 +3,13 @@ package io.stele.server.watch;
 import java.util.ArrayList;
 
 /**
- * A walk along the events, and the watchers that it is for. One pass, the live one, is for all that are up to date. A
- * connection whose watchers are not has passes of its own: they read further back, at their own speed, until they meet
- * the live one.
+ * A group of watchers with a shared cursor into the events. The live pass holds all synced watchers. A connection with
+ * unsynced watchers has passes of its own, which read older events at their own speed until they reach the live pass.
  *
- * <p>An event is looked up in the pass's index of watchers: the work for it grows with those that want it only.
+ * <p>Each event is looked up in the pass's watcher index, so its cost depends only on the watchers that match.
  */
 final class Pass {
-    /** Whose it is; null for the live one. */
+    /** The session that owns this pass; null for the live one. */
     final WatchSession session;
 
     /** The next event to read. */
@@ -18,10 +17,10 @@ final class Pass {
 
     int sub;
 
-    /** Watchers that have got a part of a revision and not its end; some that have left may still be in it. */
+    /** Watchers that have received only part of a revision. May still list some that have left the pass. */
     final ArrayList<Watcher> open = new ArrayList<>();
 
-    /** Whether members may have got more than they have noted. */
+    /** Whether the pass has advanced beyond the start positions stored in its watchers. */
     private boolean hasMoved;
 
     private int selectorCount;
@@ -89,7 +88,7 @@ final class Pass {
         hasMoved = true;
     }
 
-    /** Moves so many of its watchers, or all, to another pass that stands where it does; returns how many. */
+    /** Moves at most {@code atMost} watchers to another pass at the same position; returns how many. */
     int mergeInto(Pass other, int atMost) {
         assert other.isAt(main, sub);
         int count = Math.min(atMost, members.size());
@@ -102,16 +101,16 @@ final class Pass {
         return count;
     }
 
-    /** Goes back, so that it serves one more; what its members have got already is kept in mind. */
+    /** Rewinds the pass for a new watcher. Its members first record their positions, so they get no duplicates. */
     void goBackTo(long newMain, int newSub) {
         for (int i = 0; hasMoved && i < members.size(); i++) {
             note(members.get(i));
         }
         moveTo(newMain, newSub);
-        hasMoved = false; // nobody is ahead of what it has noted
+        hasMoved = false; // every watcher's start position is current
     }
 
-    /** Keeps in the watcher how far it is, which is otherwise this pass's business. */
+    /** Stores the pass's position in the watcher, unless the watcher starts later. */
     private void note(Watcher watcher) {
         if (Position.isBefore(watcher.startMain, watcher.startSub, main, sub)) {
             watcher.startMain = main;

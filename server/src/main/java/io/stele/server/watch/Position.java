@@ -1,6 +1,6 @@
 package io.stele.server.watch;
 
-/** A place among the events: revision and number within it. */
+/** Compares event positions: a revision and a sub-revision. */
 final class Position {
     private Position() {}
 

@@ -4,17 +4,17 @@ import java.util.ArrayList;
 import java.util.function.Consumer;
 
 /**
- * The sessions that have watchers behind, served in turn: a step for each pass of each session that has room, until the
- * cycle's share of work is done. A session whose reader has stopped is passed by.
+ * Serves the sessions that have unsynced watchers in turn: one step for each pass of each session with capacity, until
+ * the cycle's budget is spent. A session whose client has stopped reading is skipped.
  */
 final class WatchCatchUp {
     /** Sessions asked in one round whether they have room; the next round asks the next ones. */
     private static final int SESSIONS_PER_ROUND = 64;
 
-    /** Watchers that join another pass in one step; the others follow, for each has its place in an index. */
+    /** Watchers that move to another pass in one step, since each move updates an index. */
     private static final int MERGED_AT_ONCE = 1024;
 
-    /** What moving one counts for in the cycle's share of work. */
+    /** The cost of moving one watcher, in bytes of the cycle's budget. */
     private static final int WATCHER_BYTES = 64;
 
     private final ArrayList<WatchSession> sessions = new ArrayList<>();
@@ -24,7 +24,7 @@ final class WatchCatchUp {
     private int next;
     private boolean hasServed;
 
-    /** Sessions asked since somebody was served. */
+    /** Sessions polled since one was last served. */
     private int askedInVain;
 
     /** {@code beforeStep} ends the watches of a pass whose events are gone. */
@@ -34,7 +34,7 @@ final class WatchCatchUp {
         this.beforeStep = beforeStep;
     }
 
-    /** Takes up a watcher that is behind. */
+    /** Adds an unsynced watcher. */
     void join(Watcher watcher) {
         WatchSession session = watcher.session;
         session.join(watcher);
@@ -59,7 +59,7 @@ final class WatchCatchUp {
         return sessions.get(i);
     }
 
-    /** Reads about so many bytes of events for those behind; returns how many, 0 when nobody can be served. */
+    /** Reads about {@code bytesMax} of events for unsynced watchers; returns how many, or 0 if none can be served. */
     int doWork(Dispatcher dispatcher, int bytesMax, long nowNs) {
         hasServed = false;
         int bytes = 0;
@@ -82,7 +82,7 @@ final class WatchCatchUp {
             askedInVain = 0;
             return bytes;
         }
-        // Somebody behind those who do not read may have room: all are asked before the node may sleep.
+        // A later session may have capacity, so poll all of them before the node may sleep.
         boolean mayOthers = askedInVain < sessions.size();
         askedInVain = mayOthers ? askedInVain : 0;
         return mayOthers ? 1 : 0;
@@ -98,7 +98,7 @@ final class WatchCatchUp {
         Pass ahead = session.next(pass);
         Pass goal = ahead != null && ahead.isBefore(live.main, live.sub) ? ahead : live;
         int bytes = 1;
-        boolean isRefused = false; // others may have taken up the room: the connection wakes the node when it can go on
+        boolean isRefused = false; // if other replies fill the connection, it wakes the node once it drains
         if (pass.isBefore(goal.main, goal.sub)) {
             bytes += dispatcher.step(pass, goal.main, goal.sub, bytesMax, nowNs);
             isRefused = dispatcher.isRefused();

@@ -21,13 +21,12 @@ import org.agrona.collections.Long2ObjectHashMap;
  *             HistorySlices <-- page store     <-- a connection's own passes --> frames for what it has missed
  * </pre>
  *
- * <p>What it promises are etcd's guarantees. Ordered, unique, reliable: a pass only moves forward, from each event to
- * the next, and a watcher is in exactly one pass, or changes to one that stands at or before the first event it has not
- * got. Atomic: see {@link FrameWriter}. Resumable: any revision that is not compacted is a place to start at.
- * Bookmarkable: progress is where the passes stand. A watcher whose next event is compacted away is told so, and ended:
- * never a gap.
+ * <p>It gives etcd's watch guarantees. Ordered, unique, reliable: a pass only moves forward, from each event to the
+ * next, and a watcher is in exactly one pass, and moves only to one at or before its first undelivered event. Atomic:
+ * see {@link FrameWriter}. Resumable: a watch can start at any uncompacted revision. Bookmarkable: progress is the
+ * position of the passes. A watcher whose next event is compacted is cancelled, so it never sees a gap.
  *
- * <p>Belongs to the node's thread. No clock: time comes in.
+ * <p>Belongs to the node's thread. The caller passes the time in.
  */
 public final class WatchHub {
     private static final String RANGE_EMPTY = "mvcc: watcher range is empty";
@@ -70,12 +69,12 @@ public final class WatchHub {
     /** The index catalog's change count at which all selector watches last had their index. */
     private long indexedAt;
 
-    /** When new events were handed out for the last time, and for how long others are gathered since. */
+    /** When events were last delivered, and how long the next ones are batched. */
     private long handedOutNs;
 
     private long restNs;
 
-    /** The seed keeps others from guessing where keys lie in tables. */
+    /** The seed keeps clients from choosing keys that collide in the watcher tables. */
     public WatchHub(StateMachine machine, WatchLimits limits, WatchOutput output, long seed) {
         this.limits = limits;
         this.output = output;
@@ -89,13 +88,13 @@ public final class WatchHub {
         machine(machine);
     }
 
-    /** Another state has taken the place of the one before: what lies between them is read from its history. */
+    /** Switches to the state of a snapshot. The events between the two states are read from its history. */
     public void machine(StateMachine value) {
         machine = value;
         authorizedAt = -1;
         indexedAt = -1;
         machine.listener(log);
-        // Those who are up to date hear of everything, as if it were told at once; it is soon.
+        // Retain history for synced watchers, so that a compaction cannot cancel them while events are batched.
         machine.historyHold(() -> live.count() == 0 || live.main > value.revision() ? Long.MAX_VALUE : oldestNeeded());
         history = machine.history();
         slices.history(history);
@@ -114,7 +113,7 @@ public final class WatchHub {
         return selectorWatchCount;
     }
 
-    /** Watches there are. */
+    /** The number of open watches. */
     public int watchCount() {
         return watchCount;
     }
@@ -124,7 +123,7 @@ public final class WatchHub {
         return sessions.size();
     }
 
-    /** Connections that have watches which are behind. */
+    /** Connections that have unsynced watchers. */
     public int sessionsBehind() {
         return catchUp.sessionCount();
     }
@@ -261,7 +260,7 @@ public final class WatchHub {
         return WatchLimits.WATCH_BYTES + selectorBytes + key.length + (end == null ? 0 : end.length);
     }
 
-    /** Ends a watch, and says so whether there was one or not. */
+    /** Cancels a watch, and confirms that even if it did not exist. */
     public void cancel(long connectionId, long correlationId, long watchId) {
         WatchSession session = sessions.get(connectionId);
         Watcher watcher = session == null ? null : session.find(watchId);
@@ -272,7 +271,7 @@ public final class WatchHub {
         replies.canceled(connectionId, correlationId, machine.revision(), watchId, 0, "");
     }
 
-    /** Says up to where all watches of a connection have got everything. */
+    /** Reports the revision up to which all watches of a connection have received their events. */
     public void progress(long connectionId, long correlationId) {
         WatchSession session = sessions.get(connectionId);
         long delivered = Math.min(live.main - 1, machine.revision());
@@ -290,7 +289,7 @@ public final class WatchHub {
         replies.progress(connectionId, correlationId, delivered, WatchReplies.NO_WATCH, isSynced);
     }
 
-    /** What a revision is short of that some of its watchers do not know to be over. */
+    /** Lowers the progress revision below any revision that is still open for one of the session's watchers. */
     private static long beforeOpen(Pass pass, WatchSession session, long delivered) {
         long before = delivered;
         for (int i = 0; i < pass.open.size(); i++) {
@@ -302,7 +301,7 @@ public final class WatchHub {
         return before;
     }
 
-    /** The same for some of them. */
+    /** Reports the progress of some watches of a connection. */
     public void progress(long connectionId, long correlationId, long[] watchIds) {
         WatchSession session = sessions.get(connectionId);
         long delivered = machine.revision();
@@ -384,7 +383,7 @@ public final class WatchHub {
         return watcher.end.length == 0 ? FIRST_KEY : watcher.end;
     }
 
-    /** Ends the watches that want a leader, for there is none. */
+    /** Cancels the watches that require a leader, because there is none. */
     public void endLeaderless() {
         endAll(true, ApiError.NO_LEADER.text());
     }
@@ -407,8 +406,8 @@ public final class WatchHub {
     // ---- the duty cycle
 
     /**
-     * Hands out what was applied, to those who are up to date. What comes right after something was handed out is
-     * gathered for a while, which {@link #restingNs} tells: a send costs more than many events in one.
+     * Delivers applied events to synced watchers. Events that closely follow a delivery are batched for
+     * {@link #restingNs}, because a send costs more than many events in one frame.
      */
     public int deliver(long nowNs) {
         endUnauthorized();
@@ -421,17 +420,17 @@ public final class WatchHub {
         return steps + notifyProgress(nowNs);
     }
 
-    /** For how long still events that there are will be held back; 0 if there are none. */
+    /** How long pending events will still be batched; 0 if there are none. */
     public long restingNs(long nowNs) {
         return live.main == machine.revision() + 1 ? 0 : Math.max(0, restNs - (nowNs - handedOutNs));
     }
 
-    /** {@link #deliver} without gathering anything first. */
+    /** Like {@link #deliver}, without batching. */
     public int handOut(long nowNs) {
         endUnauthorized();
         long end = machine.revision() + 1;
         int steps = 0;
-        dispatcher.takeServedCount(); // of those who are behind: they have their share of the cycle
+        dispatcher.takeServedCount(); // discard the count of unsynced watchers, which have their own budget
         while (live.main < end && steps < LIVE_STEPS_MAX) {
             leaveCompacted(live);
             if (live.count() == 0) {
@@ -453,16 +452,16 @@ public final class WatchHub {
         return steps;
     }
 
-    /** Does some of what those need who are behind, about so many bytes; returns 0 when nobody can be served now. */
+    /** Serves unsynced watchers with about {@code bytesMax} of events; returns 0 if none can be served now. */
     public int catchUp(int bytesMax, long nowNs) {
         endUnauthorized();
         return catchUp.doWork(dispatcher, bytesMax, nowNs);
     }
 
-    /** Watches that were quiet for long hear how far they are; those that are behind have not been quiet. */
+    /** Sends progress notifications to idle synced watches. */
     private int notifyProgress(long nowNs) {
         if (live.main <= machine.revision()) {
-            return 0; // nobody is up to date while events are gathered: who is due keeps its turn
+            return 0; // events are being batched, so due notifications wait
         }
         int workCount = 0;
         while (!awaitingProgress.isEmpty()
@@ -486,8 +485,8 @@ public final class WatchHub {
     }
 
     /**
-     * Takes a pass to where it can go on, when its next events are neither in the log nor, being compacted, in history;
-     * ends those of its watches that wanted them.
+     * Advances a pass whose next events are compacted and no longer in the event log, cancelling the watches that
+     * needed them.
      */
     private void leaveCompacted(Pass pass) {
         if (pass.hasSelectors() && pass.main <= machine.historyBegin()) {

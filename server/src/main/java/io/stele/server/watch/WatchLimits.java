@@ -1,11 +1,11 @@
 package io.stele.server.watch;
 
-/** How much watching may take up, and how much of it is done at a time. */
+/** Limits on the memory of watches and on the work done for them in one step. */
 public final class WatchLimits {
     /** Bytes of a history slice or of a batch, unless one event has more. */
     private static final int STEP_BYTES = 256 * 1024;
 
-    /** What a watch takes up beside its key: it was 255 bytes as measured, on a gRPC stream some 60 more. */
+    /** The heap bytes of a watch besides its key: measured as 255, and about 60 more on a gRPC stream. */
     static final int WATCH_BYTES = 320;
 
     int logBytes = 16 * 1024 * 1024;
@@ -38,7 +38,7 @@ public final class WatchLimits {
         return this;
     }
 
-    /** What is read from history at once, and kept for others who are at about the same place. */
+    /** The size of the history cache, which watchers at nearby positions share. */
     public WatchLimits slices(int count, int bytes, int events) {
         sliceCount = count;
         sliceBytes = bytes;
@@ -65,27 +65,27 @@ public final class WatchLimits {
         return this;
     }
 
-    /** What all watches may take up on the heap, with their keys: others need it, too. */
+    /** The heap bytes that all watches may use, including their keys. */
     public WatchLimits heapBytesMax(long value) {
         heapBytesMax = value;
         return this;
     }
 
-    /** After so long without an event a watch that wants to know is told how far it is. */
+    /** The interval between progress notifications on idle watches that request them. */
     public WatchLimits progressIntervalNs(long value) {
         progressIntervalNs = value;
         return this;
     }
 
-    /** A connection with more than this unsent gets no further events: what a stopped reader takes up. */
+    /** A connection with more unsent bytes gets no further events, which bounds the cost of a stalled client. */
     public WatchLimits unsentBytesMax(long value) {
         unsentBytesMax = value;
         return this;
     }
 
     /**
-     * How long new events are gathered after some were handed out: so long for each connection that got some, and no
-     * longer than the maximum. Without it every put that comes by itself costs a send to each of them.
+     * How long events are batched after a delivery: a time per connection served, up to a maximum. Without batching,
+     * every single put would cost a send to each connection.
      */
     public WatchLimits restNs(long perConnection, long max) {
         restNsPerConnection = perConnection;
@@ -93,7 +93,7 @@ public final class WatchLimits {
         return this;
     }
 
-    /** Bytes of events looked at in one cycle for those who are behind, beside other work and without it. */
+    /** Bytes of events read for unsynced watchers in one cycle, on a busy and on an idle node. */
     public WatchLimits catchUpBytes(int beside, int without) {
         busyBytes = beside;
         idleBytes = without;

@@ -3,13 +3,13 @@ package io.stele.server.watch;
 import io.stele.transport.codec.WatchFlagsDecoder;
 
 /**
- * How a watch is to be.
+ * The options of a watch.
  *
- * @param previous each event with the pair from before it
- * @param progressNotify told from time to time how far it is
- * @param noPut without puts
- * @param noDelete without deletions
- * @param requireLeader ended when the member has no leader
+ * @param previous whether each event includes the previous key-value pair
+ * @param progressNotify whether to send periodic progress notifications
+ * @param noPut whether to filter out puts
+ * @param noDelete whether to filter out deletions
+ * @param requireLeader whether to cancel the watch when the member has no leader
  */
 record WatchOptions(boolean previous, boolean progressNotify, boolean noPut, boolean noDelete, boolean requireLeader) {
     static WatchOptions of(WatchFlagsDecoder flags) {

@@ -2,7 +2,7 @@ package io.stele.server.watch;
 
 import org.agrona.DirectBuffer;
 
-/** The way out to the connections. */
+/** Sends watch frames to client connections. */
 public interface WatchOutput {
 
     /** Whether the connection can be sent events: what was sent before has mostly been taken. */

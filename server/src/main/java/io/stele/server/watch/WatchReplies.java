@@ -8,9 +8,9 @@ import io.stele.transport.codec.WatchCreatedReplyEncoder;
 import io.stele.transport.codec.WatchProgressReplyEncoder;
 import org.agrona.ExpandableDirectByteBuffer;
 
-/** Everything that watching says beside the events. */
+/** Encodes the watch replies other than events: created, cancelled and progress. */
 final class WatchReplies {
-    /** Correlation id of what nobody asked for. */
+    /** The correlation ID of an unsolicited reply. */
     static final long PUSHED = 0;
 
     /** In place of a watch's id. */

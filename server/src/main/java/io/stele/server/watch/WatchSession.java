@@ -6,15 +6,15 @@ import org.agrona.collections.Long2ObjectHashMap;
 
 /** What one connection watches. */
 final class WatchSession {
-    /** Watchers at different places in history are read for separately, up to so many places. */
+    /** The maximum number of passes, and so of separate history positions, for one connection. */
     static final int PASSES_MAX = 8;
 
-    /** A watcher may wait for a pass that has so many revisions to go to where it is. */
+    /** A watcher may join a pass that is at most this many revisions behind it. */
     private static final int WAIT_REVISIONS_MAX = 1024;
 
     final long connectionId;
 
-    /** Matches of the batch that is being handed out: those without and those with the pairs from before. */
+    /** The matches of the current batch: this list without previous values, the next with them. */
     final Lane plain = new Lane();
 
     final Lane withPrevious = new Lane();
@@ -64,7 +64,7 @@ final class WatchSession {
         return startRevisionMax > revision;
     }
 
-    /** All of them, in a list of its own. */
+    /** A copy of the list of watchers. */
     List<Watcher> all() {
         return new ArrayList<>(watchers.values());
     }
@@ -77,7 +77,7 @@ final class WatchSession {
         return nextId++;
     }
 
-    /** Gives a watcher that is behind to a pass. */
+    /** Assigns an unsynced watcher to a pass. */
     void join(Watcher watcher) {
         Pass nearest = null;
         Pass furthestBack = null;

@@ -3,7 +3,7 @@ package io.stele.server.watch;
 import io.stele.server.machine.auth.Principal;
 import io.stele.server.machine.index.Selection;
 
-/** One watch: what it is for, and where it stands. It has no queue: what it has not got is in the log or in history. */
+/** One watch: its range and its position. It has no queue: undelivered events stay in the event log or history. */
 final class Watcher {
     /** Range end of one that has no end. */
     static final byte[] UNBOUNDED = new byte[0];
@@ -23,7 +23,7 @@ final class Watcher {
 
     WatchQuota quota;
 
-    /** Every event at or after this place that matches is still to be delivered, unless its pass has gone beyond. */
+    /** Every event at or after this position that matches is still to be delivered, unless its pass has gone beyond. */
     long startMain;
 
     int startSub;
@@ -39,7 +39,7 @@ final class Watcher {
     /** Its place among the pass's members. */
     int memberSlot;
 
-    /** Revision of which it has got events and does not know yet that there are no more; 0: none. */
+    /** A revision that it has received in part, without its end; 0 for none. */
     long openRevision;
 
     /** Used while frames are made: its events of one revision that are still to be written. */
@@ -48,7 +48,7 @@ final class Watcher {
     /** When something was sent to it last. */
     long sentNs;
 
-    /** When it was last seen to whether it is to be told how far it is. */
+    /** When it was last checked for a progress notification. */
     long progressNs;
 
     Watcher(WatchSession session, long watchId, byte[] key, byte[] end, WatchOptions options) {

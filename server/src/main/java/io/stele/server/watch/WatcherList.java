@@ -18,7 +18,7 @@ final class WatcherList {
         watcher.slot = count++;
     }
 
-    /** The last one takes its place. */
+    /** Removes a watcher by moving the last one into its slot. */
     void remove(Watcher watcher) {
         assert watcher.list == this && watchers[watcher.slot] == watcher;
         Watcher last = watchers[--count];
