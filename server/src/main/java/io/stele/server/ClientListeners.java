@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class ClientListeners implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientListeners.class);
 
-    /** Memory for partly received native requests: so many bytes, or so many of the longest if that is more. */
+    /** Minimum memory for partly received native requests; raised to hold several of the longest requests. */
     private static final long PARTIAL_BYTES_MIN = DirectMemory.budget(64 * 1024 * 1024);
 
     private static final long QUEUED_BYTES_MAX = DirectMemory.budget(64 * 1024 * 1024);
@@ -94,7 +94,7 @@ final class ClientListeners implements AutoCloseable {
         faces.forEach(ClientFace::awaitReady);
     }
 
-    /** With the ports that were really taken, like the two below. */
+    /** The client URLs with the ports actually bound. The next two methods do the same. */
     List<ListenUrl> clientUrls() {
         return bound(clientUse());
     }

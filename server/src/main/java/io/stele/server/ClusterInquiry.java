@@ -14,13 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Asks the members that are there which cluster they are, and who the one is that is about to join. Done once, before
- * anything else runs; it may block.
+ * Asks the running members for their cluster's identity and for the ID of the member that is joining. Runs once at
+ * start-up, and may block.
  */
 final class ClusterInquiry {
     private static final int TIMEOUT_MS = 5_000;
 
-    /** For an answer with a quorum behind it. There is none where a lone member waits for this one to be the second. */
+    /** Timeout of a linearizable request, which cannot succeed while a two-member cluster waits for this member. */
     private static final int QUORUM_TIMEOUT_MS = 1_500;
 
     private final ClusterConfig cluster;
@@ -34,13 +34,13 @@ final class ClusterInquiry {
     }
 
     /**
-     * Who is behind may take this member for one that was at its address before: so first whoever knows for sure. It
-     * throws with one clear line if nobody answers, or what does not fit.
+     * Tries a linearizable request first, because a lagging member may confuse this member with an earlier one at the
+     * same address. Throws with a one-line message if no member answers or the answer does not match.
      */
     Joining ask() {
         try {
             return ask(true, QUORUM_TIMEOUT_MS);
-        } catch (IllegalStateException e) { // nobody knows for sure; that it is no member would be an answer
+        } catch (IllegalStateException e) { // no quorum; "not a member" is a ConfigException
             return ask(false, TIMEOUT_MS);
         }
     }
@@ -56,7 +56,7 @@ final class ClusterInquiry {
                 MemberInquiry.Answer answer = MemberInquiry.ask(dialer, member.peerUrls(), linearizable, timeoutMs);
                 return new Joining(new NodeIdentity(answer.clusterId(), ownId(answer.members())), answer.members());
             } catch (ConfigException e) {
-                unknown = e; // it may be behind: another one may know
+                unknown = e; // this member may lag: try the next
             } catch (IOException e) {
                 failures.add(member.name() + " at " + e.getMessage());
             }

@@ -24,7 +24,7 @@ final class DataDirectory {
 
     private DataDirectory() {}
 
-    /** Opens it, making it where it is not there. */
+    /** Opens the directory, creating it if necessary. */
     static DiskFileStore open(Path directory) {
         if (Files.isDirectory(directory) && !Files.exists(directory.resolve(Superblock.NAME))) {
             checkOtherFiles(directory);
@@ -86,7 +86,7 @@ final class DataDirectory {
         }
     }
 
-    /** What an interrupted first start leaves, what file systems put there, and what the node itself judges. */
+    /** Leftovers of an interrupted first start, file system entries, and files that the node validates itself. */
     private static boolean isExpected(String name) {
         return name.equals("lock")
                 || name.startsWith(WalDirectory.LINK)

@@ -12,8 +12,8 @@ import java.util.Scanner;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports of the loopback interface that nobody uses, below those that the system gives to whoever asks for any: so a
- * server that is killed finds its port free when it is started again.
+ * Finds unused loopback ports below the system's ephemeral range, so that a killed server's port is still free when it
+ * restarts.
  */
 public final class FreePorts {
     private static final Path GIVEN_BY_THE_SYSTEM = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
@@ -23,7 +23,7 @@ public final class FreePorts {
 
     private FreePorts() {}
 
-    /** So many different ones, each free for TCP and for UDP. */
+    /** Finds {@code count} distinct ports, each free for TCP and for UDP. */
     public static int[] find(int count) {
         int[] ports = ThreadLocalRandom.current()
                 .ints(ATTEMPTS, LOWEST, aboveHighest())

@@ -33,7 +33,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class MemberInquiry {
     private static final int FRAME_LENGTH_MAX = 16 * 1024 * 1024;
 
-    /** @param voterCount how many of the members are no learners */
+    /**
+     * A member list.
+     *
+     * @param voterCount how many of the members are voters
+     */
     record Answer(long clusterId, List<MemberRecord> members, int voterCount) {}
 
     private MemberInquiry() {}
@@ -41,7 +45,7 @@ final class MemberInquiry {
     /**
      * Tries one member's URLs in order; only the https ones, if it has any.
      *
-     * @param linearizable whether a quorum must stand behind the answer, or the member's own state will do
+     * @param linearizable whether a quorum must confirm the answer
      */
     static Answer ask(PeerDialer dialer, List<ListenUrl> urls, boolean linearizable, int timeoutMs) throws IOException {
         List<String> failures = new ArrayList<>();

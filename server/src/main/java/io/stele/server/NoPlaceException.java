@@ -1,6 +1,6 @@
 package io.stele.server;
 
-/** The process has no place in its cluster: to start it again changes nothing, a person has to. */
+/** The member was removed, or another process uses its ID. A restart does not help: an operator has to act. */
 public final class NoPlaceException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 

@@ -5,8 +5,8 @@ import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.NettyClientLink;
 
 /**
- * How the node's thread sleeps, and what ends that: what clients ask, and what peers send. Where it serves clients
- * itself it sleeps in the loop that does so; where others do, it parks and they wake it.
+ * How the idle node thread sleeps until a client request or a peer packet arrives. If it serves clients itself, it
+ * sleeps in their event loop; otherwise it parks and the I/O threads wake it.
  */
 final class NodeSleep {
     private final NettyClientLink link;
@@ -17,7 +17,7 @@ final class NodeSleep {
      *
      * @param ioThreads threads that serve clients; 0: the node's own does
      * @param yieldNs how long to stay awake without work
-     * @param sleepNsMax longest sleep that nothing ends
+     * @param sleepNsMax longest sleep without a wake-up
      */
     NodeSleep(ClientLinkContext context, int ioThreads, long yieldNs, long sleepNsMax, PeerSockets peers) {
         context.localWakeup(this::wake);
@@ -31,7 +31,7 @@ final class NodeSleep {
         } else {
             idle = new ParkingIdleStrategy(yieldNs, sleepNsMax);
             link = new NettyClientLink(context.loopCount(ioThreads).wakeup(idle::wake));
-            // What would be called back is the node's thread's own: without it, peers are looked for in each cycle.
+            // The callback may run only on the node thread, so just wake that thread, which polls peers every cycle.
             peers.watchWith((channel, onPacket) -> link.watch(channel, idle::wake));
         }
     }

@@ -25,19 +25,19 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /**
- * Where the network's buffers lie: in memory where there is room, else in the data directory. Their name follows from
- * the data directory, which this process holds by then, so the buffers of nodes on one machine never meet.
+ * Locates the peer transport's buffers: in shared memory if it has space, else in the data directory. Their name
+ * derives from the locked data directory, so nodes on one machine never collide.
  *
- * <p>A killed process leaves its buffers behind, dozens of megabytes of memory. Beside them is a file that the process
- * has locked as long as it lived; whoever starts next, on whatever data directory, gets the lock and clears away.
+ * <p>A killed process leaks its buffers, dozens of megabytes of memory. Each process therefore locks a file beside its
+ * buffers. The next process to start, on any data directory, deletes the buffers whose lock it can take.
  *
  * <pre>
  *   /dev/shm/stele-data-1a2b3c4d              the buffers
- *   /dev/shm/stele-data-1a2b3c4d.4711.lock    locked by process 4711: it lives
+ *   /dev/shm/stele-data-1a2b3c4d.4711.lock    locked by process 4711 while it runs
  * </pre>
  *
- * <p>The lock decides, for process ids mean nothing across containers. The id is in the name because a process must not
- * touch its own: closing a file gives up all locks that the process has on it.
+ * <p>The lock shows liveness, because process IDs are not unique across containers. The ID is in the name so that a
+ * process can skip its own file: closing a file releases all of the process's locks on it.
  */
 final class PeerBuffers implements AutoCloseable {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
@@ -48,7 +48,7 @@ final class PeerBuffers implements AutoCloseable {
 
     private final Path directory;
 
-    /** Null if the buffers are in the data directory, where nobody else looks. */
+    /** Null if the buffers are in the data directory, which needs no further lock. */
     private final Path lockFile;
 
     private final FileChannel lockChannel;
@@ -59,7 +59,7 @@ final class PeerBuffers implements AutoCloseable {
         this.lockChannel = lockChannel;
     }
 
-    /** Finds the place for the buffers, and clears away those of processes that are gone. */
+    /** Chooses the location of the buffers, and deletes those of dead processes. */
     static PeerBuffers open(Path dataDirectory) {
         return open(dataDirectory, SHARED_MEMORY, ProcessHandle.current().pid());
     }
@@ -71,8 +71,9 @@ final class PeerBuffers implements AutoCloseable {
                 String name = "stele-" + name(dataDirectory);
                 Path lockFile = sharedMemory.resolve(name + "." + pid + ".lock");
                 for (int i = 0; i < TRIES_MAX; i++) {
-                    // 1. What our predecessor left must not be cleared away by others while we use it.
-                    // 2. A lock counts only if its file is still there: others may have got it before us.
+                    // Delete the previous run's buffers first, or another process could delete them while they are in
+                    // use. The lock counts only if its file still exists: another process may have locked and deleted
+                    // it.
                     if (sweep(sharedMemory, name + ".", pid)) {
                         FileChannel channel = FileChannel.open(
                                 lockFile, Set.of(CREATE, WRITE, NOFOLLOW_LINKS), PrivateFiles.fileMode(lockFile));
@@ -84,7 +85,7 @@ final class PeerBuffers implements AutoCloseable {
                     LockSupport.parkNanos(RETRY_NS);
                 }
             } catch (IOException | OverlappingFileLockException e) {
-                // not there, then
+                // fall back to the data directory
             }
         }
         return openOnDisk(dataDirectory);
@@ -120,7 +121,7 @@ final class PeerBuffers implements AutoCloseable {
         }
     }
 
-    /** The end of the path for people, and a number for what makes it unique. */
+    /** The last path element for readability, and a hash of the path for uniqueness. */
     private static String name(Path dataDirectory) {
         Path absolute = dataDirectory.toAbsolutePath().normalize();
         CRC32 crc = new CRC32();
@@ -130,7 +131,7 @@ final class PeerBuffers implements AutoCloseable {
         return readable + "-" + Long.toHexString(crc.getValue());
     }
 
-    /** Clears away what dead processes have left under such a name; whether nothing of others is left. */
+    /** Deletes dead processes' buffers with this prefix; returns whether no other process has any left. */
     private static boolean sweep(Path sharedMemory, String prefix, long pid) throws IOException {
         boolean isClean = true;
         try (DirectoryStream<Path> locks = Files.newDirectoryStream(sharedMemory, prefix + "*.lock")) {
@@ -144,7 +145,7 @@ final class PeerBuffers implements AutoCloseable {
         return isClean;
     }
 
-    /** Deletes the buffers if nobody holds the lock, and then the lock. What is another user's stays. */
+    /** Deletes the buffers and then the lock file, unless the lock is held or belongs to another user. */
     private static boolean sweep(Path lock, Path buffers) {
         try (FileChannel channel = FileChannel.open(lock, WRITE, NOFOLLOW_LINKS);
                 FileLock held = channel.tryLock()) {
@@ -155,7 +156,7 @@ final class PeerBuffers implements AutoCloseable {
             Files.delete(lock);
             return true;
         } catch (IOException | OverlappingFileLockException e) {
-            return !Files.exists(lock); // another user's, or somebody else has just cleared it away
+            return !Files.exists(lock); // another user's, or just deleted by another process
         }
     }
 
@@ -172,7 +173,7 @@ final class PeerBuffers implements AutoCloseable {
         }
     }
 
-    /** The buffers have been deleted by those who used them. */
+    /** Releases the lock. The transport has already deleted the buffers. */
     @Override
     public void close() {
         if (lockFile == null) {
@@ -181,7 +182,7 @@ final class PeerBuffers implements AutoCloseable {
         try (lockChannel) {
             Files.deleteIfExists(lockFile);
         } catch (IOException e) {
-            // the next one that starts clears it away
+            // the next process to start deletes it
         }
     }
 }

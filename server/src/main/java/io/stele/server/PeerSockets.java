@@ -6,14 +6,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Brings the sockets that peers' packets come to together with the one who sleeps; whichever is there first waits for
- * the other. Any thread: a network with a thread of its own opens and closes its sockets there.
+ * Connects the peer transport's sockets to the watcher that wakes the node thread, in whichever order they appear.
+ * Thread-safe, because a transport with its own thread opens and closes sockets there.
  */
 final class PeerSockets implements SocketWatcher {
-    /** Those that nobody watches yet, and what is to be called for them. */
+    /** Sockets that have no watcher yet, with their callbacks. */
     private final Map<DatagramChannel, Runnable> waiting = new LinkedHashMap<>();
 
-    /** What ends the watches that have begun. */
+    /** The actions that cancel the active watches. */
     private final Map<DatagramChannel, Runnable> ends = new LinkedHashMap<>();
 
     private SocketWatcher watcher;

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether this member was removed while it was down or cut off: the others do not listen to it any more, so
- * that its log never tells. Once nobody has led it for a while, it asks them who the members are.
+ * Detects that this member was removed while it was down or partitioned. Its log never shows that, because its peers
+ * now ignore it. After some time without a leader, it asks them for the member list.
  */
 final class RemovalInquiry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalInquiry.class);
@@ -52,8 +52,8 @@ final class RemovalInquiry implements AutoCloseable {
     }
 
     /**
-     * Who answers for several voters has a quorum behind it. One that is alone may be wrong: started from an old
-     * image, it leads a cluster of the past. It is believed if most say the same.
+     * Whether the member was removed. An answer from a cluster of several voters is confirmed by a quorum. A sole voter
+     * may have been restored from an old image, so it is trusted only if a majority of the peers agree.
      */
     private boolean ask() {
         List<MemberRecord> others = node.others();
@@ -68,7 +68,7 @@ final class RemovalInquiry implements AutoCloseable {
         return 2 * unknownToLone > others.size();
     }
 
-    /** How many voters there are according to this one, if this member is none of the members; else 0. */
+    /** The voter count that a peer reports if its member list lacks this member; else 0. */
     private int votersWithoutThis(MemberRecord other) {
         List<ListenUrl> urls = ListenUrl.parseList("member", String.join(",", other.peerUrls()));
         try {
@@ -88,7 +88,7 @@ final class RemovalInquiry implements AutoCloseable {
         }
     }
 
-    /** Does not wait for a question that is under way. */
+    /** Does not wait for a request in progress. */
     @Override
     public void close() {
         isOver = true;

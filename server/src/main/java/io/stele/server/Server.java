@@ -32,24 +32,24 @@ import org.agrona.concurrent.SystemNanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running node: the real side of every port, on threads. */
+/** A running node, with real disks, sockets and threads. */
 public final class Server implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
-    /** Log kept for followers that are behind: so much they catch up from it, else from a snapshot. */
+    /** WAL retained for lagging followers. One that is further behind needs a snapshot. */
     private static final long WAL_RETAINED_BYTES = 256L * 1024 * 1024;
 
     /** A separate WAL volume is low below this many space reserves; the space guard needs at most three. */
     private static final int WAL_LOW_RESERVES = 3;
 
-    /** Of the heap, one part in so many may be watches: who makes too many is refused before others suffer. */
+    /** Watches may use a third of the heap; further ones are rejected before they harm other clients. */
     private static final int WATCH_HEAP_SHARE = 3;
 
-    /** Events are gathered so long for each connection that gets some: a send takes a tenth of it. */
+    /** How long events are batched, per connection that receives some. A send takes about a tenth of this. */
     private static final long WATCH_REST_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
     private static final long WATCH_REST_NS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** How long a stopping server goes on answering clients that do not leave: they may have nowhere to go. */
+    /** How long a stopping server keeps serving clients that stay, as they may have no other endpoint. */
     private static final long LEAVE_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private static final long LEAVE_CLUSTER_NS = TimeUnit.SECONDS.toNanos(1);
@@ -92,8 +92,8 @@ public final class Server implements AutoCloseable {
     }
 
     /**
-     * Likewise, but a member with peers first warms up for at most {@code warmUpTimeoutNs}. Its client ports may still
-     * be closed when this returns: call {@link #awaitWarmUp} on the same thread.
+     * Starts a node, but a member with peers first warms up for at most {@code warmUpTimeoutNs}. Its client ports may
+     * still be closed when this returns: call {@link #awaitWarmUp} on the same thread.
      */
     public static Server launch(ServerConfig config, FailStop failStop, long warmUpTimeoutNs) {
         return new Launch(config, failStop, warmUpTimeoutNs, false).run();
@@ -128,17 +128,17 @@ public final class Server implements AutoCloseable {
         return PeerBuffers.isSharedMemoryFull();
     }
 
-    /** Where clients may connect to, with the ports that were really taken. */
+    /** The client URLs, with the ports actually bound. */
     public List<ListenUrl> clientUrls() {
         return listeners.clientUrls();
     }
 
-    /** Where HTTP/1.1 has ports of its own, if it has. */
+    /** The HTTP-only URLs, if any. */
     public List<ListenUrl> httpUrls() {
         return listeners.httpUrls();
     }
 
-    /** Where metrics have ports of their own, if they have. */
+    /** The metrics-only URLs, if any. */
     public List<ListenUrl> metricsUrls() {
         return listeners.metricsUrls();
     }
@@ -147,17 +147,17 @@ public final class Server implements AutoCloseable {
         return node;
     }
 
-    /** Whether this member was removed from its cluster: it has nothing to do any more. */
+    /** Whether this member was removed from its cluster and should stop. */
     public boolean isRemoved() {
         return node.status().removed() || removal.isRemoved();
     }
 
-    /** Whether another process is this member: this one has to go. */
+    /** Whether another process runs with this member's ID, so that this one must stop. */
     public boolean isClone() {
         return node.status().duplicate();
     }
 
-    /** Makes another member lead, if this one does; gives up after two election timeouts. */
+    /** Transfers leadership if this member leads; gives up after two election timeouts. */
     private void handOver() {
         node.handOver();
         long deadlineNs = System.nanoTime() + 2 * TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs());
@@ -166,7 +166,7 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /** Clients that know of other members go there, and get from here what they wait for; the others are cut off. */
+    /** Tells clients to move to other members and completes their pending requests, until a deadline. */
     private void sendClientsAway() {
         link.announceEnd("server stopped");
         long deadlineNs = System.nanoTime() + (config.cluster().isListening() ? LEAVE_CLUSTER_NS : LEAVE_NS);
@@ -175,7 +175,7 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /** Hands leadership over, stops serving, leaves a checkpoint and closes everything. */
+    /** Transfers leadership, stops serving, writes a checkpoint and closes everything. */
     @Override
     public void close() {
         removal.close();
@@ -246,7 +246,7 @@ public final class Server implements AutoCloseable {
                     .peers(identity -> peers.openLink(identity, !isScratch))
                     .ballastBytes(isScratch ? 0 : -1)
                     .joining(new ClusterInquiry(config.cluster(), config.name(), peers.dialer())::ask)
-                    .forcesForLoneWriter(!dedicated) // else a core of its own waits for the log
+                    .forcesForLoneWriter(!dedicated) // else the sync has a core of its own
                     .walRetainedBytes(config.cluster().isListening() ? WAL_RETAINED_BYTES : 0)
                     .watchLimits(new WatchLimits()
                             .restNs(WATCH_REST_NS, WATCH_REST_NS_MAX)

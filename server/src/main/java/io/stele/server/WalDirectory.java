@@ -112,7 +112,7 @@ public final class WalDirectory {
         }
         if (isSame) {
             if (link != null) {
-                data.delete(LINK); // of a first start that was interrupted
+                data.delete(LINK); // left by an interrupted first start
             }
             return null;
         }

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Checks a data directory at rest, from the bytes up: superblock copies, every log record, every page, then what the
- * pages mean, and that the log goes on where the pages end. Changes nothing.
+ * Checks a data directory offline without changing it: superblock copies, every WAL record, every page, the state's
+ * consistency, and that the WAL continues from the checkpoint.
  */
 public final class DirectoryCheck {
 
@@ -32,7 +32,11 @@ public final class DirectoryCheck {
     private long walFirst;
     private long walLast;
 
-    /** @param progress told what was found sound, one line each */
+    /**
+     * Creates a check.
+     *
+     * @param progress receives one line for each part that is intact
+     */
     public DirectoryCheck(FileStore files, Consumer<String> progress) {
         this.files = files;
         this.progress = progress;

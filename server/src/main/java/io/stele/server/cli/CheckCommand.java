@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code stele check DIR}: verifies a data directory offline. Exit code 0 when it is sound, 1 when it is not. */
+/** {@code stele check DIR}: verifies a data directory offline. Exit code 0 when it is intact, 1 when it is not. */
 @Command(
         name = "check",
         mixinStandardHelpOptions = true,

@@ -2,7 +2,7 @@ package io.stele.server.cli;
 
 import org.agrona.DirectBuffer;
 
-/** How many keys there are and a sum over all that is known of each, whatever their order. */
+/** The number of keys and an order-independent checksum of their values and metadata. */
 final class ContentSum {
     private static final long FACTOR = 0x9E3779B97F4A7C15L;
 

@@ -10,8 +10,8 @@ import java.net.InetAddress;
 import java.net.Socket;
 
 /**
- * One of each kind of request that loads many classes the first time, byte by byte: gRPC and HTTP. Where nothing speaks
- * these protocols the connections just end.
+ * Sends one hand-encoded request of each kind that loads many classes, over gRPC and HTTP. If the server lacks these
+ * protocols, it just closes the connections.
  */
 final class FirstRequests {
     private static final int TIMEOUT_MS = 10_000;
@@ -55,7 +55,7 @@ final class FirstRequests {
         }
     }
 
-    // ---- HTTP/2, as little of it as will do
+    // A minimal HTTP/2 client
 
     private static void grpc(Socket socket) throws IOException {
         DataOutputStream out = new DataOutputStream(socket.getOutputStream());

@@ -19,7 +19,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code stele import-etcd}: a new data directory with what a running etcd holds. */
+/** {@code stele import-etcd}: creates a data directory from the contents of a running etcd. */
 @Command(
         name = "import-etcd",
         mixinStandardHelpOptions = true,

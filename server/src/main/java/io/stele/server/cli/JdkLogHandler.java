@@ -7,7 +7,7 @@ import java.util.logging.LogRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands what libraries say to the JDK's logging on to this server's; nothing below a warning. */
+/** Forwards warnings and errors from the JDK's logging to the server's log. */
 final class JdkLogHandler extends Handler {
     JdkLogHandler() {
         setLevel(Level.WARNING);
@@ -33,11 +33,11 @@ final class JdkLogHandler extends Handler {
 
     @Override
     public void flush() {
-        // every line is on its way
+        // nothing is buffered
     }
 
     @Override
     public void close() {
-        // nothing is held
+        // no resources to release
     }
 }

@@ -8,7 +8,7 @@ import java.io.PrintStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A stream whose lines go to the log: for those who print to the console past it. */
+/** A stream that logs each line, for libraries that print directly to the console. */
 final class LineLogger extends OutputStream {
     private final Logger log;
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();

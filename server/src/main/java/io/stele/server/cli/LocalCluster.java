@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  * A cluster of child processes on this machine's loopback interface, for trying things out.
  *
  * <pre>
- *   DIR/local.properties    the ports, taken free ones at the first start: members are known by them from then on
+ *   DIR/local.properties    the ports, chosen at the first start and fixed from then on
  *   DIR/m1, DIR/m2, ...     data directories
  *   DIR/certs               the CA and the certificates of a secure cluster
  * </pre>
@@ -43,7 +43,7 @@ final class LocalCluster implements AutoCloseable {
 
     private volatile boolean isStopping;
 
-    /** Finds the ports, the same as before where there was a cluster; starts nothing yet. */
+    /** Chooses the ports, reusing those of an existing cluster. Starts nothing. */
     LocalCluster(Path directory, int count, boolean isSecure, Consumer<String> log) {
         if (count < 1 || count > MEMBERS_MAX) {
             throw new ConfigException("--members must be between 1 and " + MEMBERS_MAX + ", got " + count);
@@ -166,7 +166,7 @@ final class LocalCluster implements AutoCloseable {
                 .collect(Collectors.joining(" "));
     }
 
-    /** Waits until no member runs any more, and tells of each that ends; false if they were told to. */
+    /** Waits until all members have exited, logging each exit; false if they were asked to stop. */
     boolean awaitEnd() throws InterruptedException {
         for (LocalMember member : members) {
             int exitCode = member.awaitEnd(Long.MAX_VALUE);
@@ -178,7 +178,7 @@ final class LocalCluster implements AutoCloseable {
         return true;
     }
 
-    /** Stops all members: in good order, and by force those that take too long. */
+    /** Stops all members gracefully, and kills those that take too long. */
     @Override
     public void close() {
         isStopping = true;

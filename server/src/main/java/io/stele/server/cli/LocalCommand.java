@@ -45,7 +45,7 @@ final class LocalCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    /** To be told to stop is what it is there for. */
+    /** 0 by default, since a signal is the normal way to stop. */
     private volatile int exitCode;
 
     @Override
@@ -64,7 +64,7 @@ final class LocalCommand implements Callable<Integer> {
         say("endpoints: " + cluster.endpoints());
         say("try: bin/stelectl " + cluster.clientFlags() + " endpoint status -w table");
         if (cluster.awaitEnd()) {
-            exitCode = Main.FAILED; // they were to run until they are told to stop
+            exitCode = Main.FAILED; // the members exited by themselves
         }
         return exitCode;
     }

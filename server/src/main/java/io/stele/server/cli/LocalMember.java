@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/** A server as a child process, with this JVM's flags and class path; what it says is passed on line by line. */
+/** A server as a child process, with this JVM's flags and class path; its output is forwarded line by line. */
 final class LocalMember {
     private static final Pattern TIMESTAMP =
             Pattern.compile("^\\d{4}-\\d\\d-\\d\\dT(\\d\\d:\\d\\d:\\d\\d)\\S*Z +(INFO +)?");
@@ -64,7 +64,7 @@ final class LocalMember {
         return name;
     }
 
-    /** Whether it serves; false: it has ended instead. */
+    /** Waits until the member serves; false if it exited instead. */
     boolean awaitReady() {
         return ready.join();
     }
@@ -75,10 +75,10 @@ final class LocalMember {
 
     /** Asks it to stop (SIGTERM). */
     void stop() {
-        process.toHandle().destroy(); // not Process.destroy(), which would close the pipe of its last words
+        process.toHandle().destroy(); // Process.destroy() would close the pipe and lose the last log lines
     }
 
-    /** Waits for its end, and ends it when that takes too long; returns the exit code. */
+    /** Waits for the process to exit, killing it after the timeout; returns the exit code. */
     int awaitEnd(long timeoutMs) throws InterruptedException {
         if (!process.waitFor(timeoutMs, TimeUnit.MILLISECONDS)) {
             process.destroyForcibly().waitFor();

@@ -29,10 +29,10 @@ import org.slf4j.LoggerFactory;
 public final class LogSetup extends ContextAwareBase implements Configurator {
     private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %msg%n%ex{short}";
 
-    /** Lines that wait for whoever reads the log; more are dropped. */
+    /** Lines queued for a slow log consumer; more are dropped. */
     private static final int WAITING_MAX = 4096;
 
-    /** For how long the end of the process waits for him. */
+    /** How long an exiting process waits for the queue to drain. */
     private static final int LAST_WORDS_MS = 500;
 
     @Override
@@ -44,7 +44,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         root.setLevel(Level.INFO);
         root.addAppender(appender(context, "default", false, null));
         context.getLogger("io.netty").setLevel(Level.WARN);
-        // All that it warns of, with a stack trace, is connections that have left before they were served.
+        // It only warns, with a stack trace, about connections that closed before they were served.
         context.getLogger("io.netty.bootstrap.ServerBootstrap").setLevel(Level.ERROR);
         // It warns in a container without a MAC address, which it wants only for channel IDs.
         context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
@@ -60,7 +60,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
                 || LogSetup.class.getResource("/logback.xml") != null;
     }
 
-    /** What is said to the JDK's own logging is said here. */
+    /** Redirects the JDK's own logging to this log. */
     private static void takeOver(java.util.logging.Logger root) {
         for (Handler handler : root.getHandlers()) {
             root.removeHandler(handler);
@@ -69,11 +69,11 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     /**
-     * From here on the log goes there: {@code stderr}, {@code stdout} or files. As JSON it is all that
-     * comes on the console, whoever prints there.
+     * Sends the log to {@code stderr}, {@code stdout} or files. In JSON mode, all other console output is converted to
+     * JSON too.
      *
-     * <p>A thread of its own writes it, for whoever reads it may stand still: a terminal, a pipe, a full journal. The
-     * node goes on meanwhile. {@link #close} sees to the last lines.
+     * <p>A separate thread writes the log, so that a stalled terminal, pipe or journal does not block the node.
+     * {@link #close} flushes the last lines.
      *
      * @param rotation null if files are not rotated
      */
@@ -106,7 +106,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         return appender;
     }
 
-    /** Writes what is still to be written, before the process ends; there is no log from here on. */
+    /** Flushes and stops the log before the process exits. */
     static void close() {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
     }
@@ -128,7 +128,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         return appender;
     }
 
-    /** JSON goes past what Java calls the console: that is taken for lines that are to become JSON. */
+    /** JSON bypasses {@code System.out} and {@code System.err}, which are redirected into the log. */
     private static OutputStreamAppender<ILoggingEvent> console(String name, FileDescriptor descriptor, boolean isJson) {
         if (isJson) {
             return to(new FileOutputStream(descriptor));

@@ -69,8 +69,8 @@ public final class Main implements Callable<Integer> {
     static final int USAGE = 2;
 
     /**
-     * Another process is this member, or the cluster has removed it: supervisors do not start it again. Not 3:
-     * Java ends a process with that when it has run out of memory, and such a one is to come back.
+     * The member was removed or another process uses its ID, so supervisors must not restart it. Not 3, with which the
+     * JVM exits when it is out of memory, because that does call for a restart.
      */
     static final int NO_PLACE = 4;
 
@@ -80,7 +80,7 @@ public final class Main implements Callable<Integer> {
     /** The host ran out of file descriptors, threads or memory. The data is intact, so a restart is safe. */
     static final int OUT_OF_RESOURCES = 71;
 
-    /** What the log says when the node serves; others wait for it. */
+    /** The log line for a node that is ready. Scripts and tests wait for it. */
     static final String READY = "ready to serve client requests";
 
     static final int FAILED = 1;
@@ -133,7 +133,7 @@ public final class Main implements Callable<Integer> {
         commandLine.registerConverter(Integer.class, integers);
         commandLine.registerConverter(Integer.TYPE, integers);
         commandLine.registerConverter(Long.TYPE, GoInteger::parseLong);
-        commandLine.setOverwrittenOptionsAllowed(true); // the last one counts, as etcd has it: wrappers append theirs
+        commandLine.setOverwrittenOptionsAllowed(true); // as in etcd, the last value wins: wrappers append flags
         commandLine.setAllowSubcommandsAsOptionParameters(true); // a member may be called local
         CommandLine.tracer().setLevel(CommandLine.TraceLevel.OFF); // or it would warn about each
         commandLine.setParameterExceptionHandler((e, arguments) -> {
@@ -303,7 +303,7 @@ public final class Main implements Callable<Integer> {
             while (!server.isRemoved()
                     && !server.isClone()
                     && !stopRequested.await(ENDED_POLL_MS, TimeUnit.MILLISECONDS)) {
-                // until it is time
+                // poll until the member has to stop
             }
             exitCode = server.isClone() ? NO_PLACE : 0;
             LOG.info(reason(server));
@@ -358,7 +358,7 @@ public final class Main implements Callable<Integer> {
         Runtime.getRuntime().halt(exitCode);
     }
 
-    /** Supervisors do not start a member again whose storage has failed. */
+    /** The exit code for a failure. Supervisors do not restart a member after a storage failure. */
     static int exitCode(Throwable cause) {
         if (unsupportedVersion(cause) != null) {
             return UNSUPPORTED_VERSION;
@@ -371,7 +371,7 @@ public final class Main implements Callable<Integer> {
                 : FailStop.STORAGE_FAILURE;
     }
 
-    /** Rule R2: after a failed force nothing may run that could acknowledge, write or tidy up. */
+    /** Halts at once: after a failed fsync, no code may run that could acknowledge, write or clean up. */
     private static void halt(String agent, Throwable cause) {
         UnsupportedVersionException unsupported = unsupportedVersion(cause);
         if (unsupported != null) {
@@ -386,7 +386,7 @@ public final class Main implements Callable<Integer> {
         } else {
             LOG.error("stopping: {} failed: {}", agent, cause.toString(), cause);
         }
-        LogSetup.close(); // meanwhile others run: what has failed fails them as well
+        LogSetup.close(); // other threads keep running meanwhile, but hit the same failure
         Runtime.getRuntime().halt(exitCode(cause));
     }
 }

@@ -80,7 +80,9 @@ final class RotatingFile extends OutputStream {
         out.close();
     }
 
-    /** A failure must not end the log: it goes on in the open file, and the next attempt is one file size later. */
+    /**
+     * A failure must not end the log: logging continues in the open file, and the next attempt is one file size later.
+     */
     private void rotate() {
         length = 0;
         try {

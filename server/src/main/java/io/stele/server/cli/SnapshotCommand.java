@@ -2,7 +2,7 @@ package io.stele.server.cli;
 
 import picocli.CommandLine.Command;
 
-/** {@code stele snapshot}: what can be done with a snapshot's file, offline. */
+/** {@code stele snapshot}: offline commands for snapshot files. */
 @Command(
         name = "snapshot",
         mixinStandardHelpOptions = true,

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code stele snapshot status FILE}: verifies all of it, and says what it holds. */
+/** {@code stele snapshot status FILE}: verifies the whole file and prints a summary. */
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,

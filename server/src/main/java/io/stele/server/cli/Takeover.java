@@ -26,13 +26,13 @@ import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Copies a source into new data directories: keys of one revision with their revisions, versions and leases, then reads
- * everything back. Leaves nothing behind where it fails.
+ * Imports a source into new data directories: the keys of one revision with their revisions, versions and leases.
+ * Verifies them by reading them back, and removes its files on failure.
  */
 final class Takeover {
     private static final int PROGRESS_KEYS = 10_000;
 
-    /** Keys of a lease that ended after they were read: they go as they have gone there. */
+    /** The TTL of a lease that ended after its keys were read, so that they expire here too. */
     private static final long ENDED_LEASE_SECONDS = 1;
 
     private final KeySource source;
@@ -53,7 +53,7 @@ final class Takeover {
         this.progress = progress;
     }
 
-    /** Where each member's directory is: the one that was named, or one in it for each of several members. */
+    /** Each member's directory: the given one for a single member, else a subdirectory of it. */
     static Map<String, Path> directories(ClusterConfig cluster, Path directory) {
         Map<String, Path> directories = new TreeMap<>();
         for (InitialMember member : cluster.members()) {
@@ -78,7 +78,7 @@ final class Takeover {
         }
     }
 
-    /** Returns what was done, in a line. */
+    /** Runs the import and returns a one-line summary. */
     String run(Path directory) throws IOException {
         checkEmpty(directory);
         Map<String, Path> directories = directories(cluster, directory);
@@ -186,7 +186,7 @@ final class Takeover {
         }
     }
 
-    /** It was empty before. */
+    /** Deletes the contents of a directory that was empty before the import. */
     private static void empty(Path directory) {
         if (!Files.isDirectory(directory)) {
             return;

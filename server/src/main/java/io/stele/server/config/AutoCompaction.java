@@ -3,18 +3,18 @@ package io.stele.server.config;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When history is given up without anybody asking for it, as etcd's flags say it.
+ * The settings of automatic compaction, as in etcd.
  *
- * @param retention nanoseconds (PERIODIC) or revisions (REVISION) of history that are kept; 0: nothing is given up
+ * @param retention nanoseconds (PERIODIC) or revisions (REVISION) of history to keep; 0 disables compaction
  */
 public record AutoCompaction(Mode mode, long retention) {
     public static final AutoCompaction OFF = new AutoCompaction(Mode.PERIODIC, 0);
 
-    /** What is kept of history. */
+    /** How the retention is measured. */
     public enum Mode {
-        /** What was the newest within some time. */
+        /** Keeps the revisions of a time window. */
         PERIODIC,
-        /** So many revisions. */
+        /** Keeps a number of revisions. */
         REVISION
     }
 

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * How a member finds its cluster. All of it but the listening address counts only until the member has a data
- * directory: from then on that says who its peers are.
+ * How a member finds its cluster. Unless noted, a setting applies only until the member has a data directory, which
+ * then holds the member list.
  *
- * @param token what tells clusters apart that have members at the same addresses
- * @param listenPeerUrls where this member listens for its peers
+ * @param token distinguishes clusters that have members at the same addresses
+ * @param listenPeerUrls where this member listens for its peers; always applies
  * @param advertisePeerUrls where its peers find it
- * @param members who is there at the beginning, this one included
- * @param existing whether to join a cluster instead of beginning one
- * @param rules which changes of the members are carried out; counts always
- * @param forcesNew whether a member that has a cluster already goes on alone, without the others; counts always
- * @param peerMtu bytes of the longest IP packet that is sent to a peer; counts always
- * @param dialsFromAdvertised whether traffic to peers leaves from the advertised address; counts always
+ * @param members the initial members, including this one
+ * @param existing whether to join a cluster instead of bootstrapping one
+ * @param rules which membership changes are allowed; always applies
+ * @param forcesNew whether an existing member removes all others and continues alone; always applies
+ * @param peerMtu bytes of the longest IP packet that is sent to a peer; always applies
+ * @param dialsFromAdvertised whether traffic to peers leaves from the advertised address; always applies
  */
 public record ClusterConfig(
         String token,
@@ -87,13 +87,13 @@ public record ClusterConfig(
         this(token, listenPeerUrls, advertisePeerUrls, members, existing, MemberRules.DEFAULT, false);
     }
 
-    /** A cluster of one member, who does not listen for others as long as there are none. */
+    /** A single-member cluster, which does not listen for peers while it has none. */
     public static ClusterConfig alone(String name, String token) {
         List<ListenUrl> urls = List.of(new ListenUrl("127.0.0.1", DEFAULT_PORT));
         return new ClusterConfig(token, urls, urls, List.of(new InitialMember(name, urls)), false);
     }
 
-    /** The member of a name; there is one for this member's own. */
+    /** The initial member with this name; throws if there is none. */
     public InitialMember member(String name) {
         for (InitialMember member : members) {
             if (member.name().equals(name)) {
@@ -103,20 +103,20 @@ public record ClusterConfig(
         throw new ConfigException("couldn't find local name \"" + name + "\" in the initial cluster configuration");
     }
 
-    /** Whether there are others at the beginning. */
+    /** Whether the initial cluster has other members. */
     public boolean hasPeers() {
         return members.size() > 1;
     }
 
     /**
-     * Whether there is or may soon be a peer: a node that nothing is said to about peers does not take their port, so
-     * that several can run beside each other.
+     * Whether the member has or expects peers. Without peer settings a node leaves the peer port unbound, so that
+     * several can run on one machine.
      */
     public boolean isListening() {
         return hasPeers() || existing || !listenPeerUrls.equals(List.of(new ListenUrl("127.0.0.1", DEFAULT_PORT)));
     }
 
-    /** Throws on the first thing that does not fit together. */
+    /** Throws on the first inconsistent setting. */
     public void checkFor(String name) {
         if (listenPeerUrls.isEmpty() || advertisePeerUrls.isEmpty()) {
             throw new ConfigException("--listen-peer-urls and --initial-advertise-peer-urls must name a URL");

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Option;
 
-/** The flags that say who the members are. */
+/** The flags for cluster membership. */
 final class ClusterOptions {
     /** etcd's default, which its sample files spell out. etcd takes it as unset. */
     private static final String INITIAL_CLUSTER_OF_ETCD = "default=http://localhost:2380";
@@ -103,7 +103,7 @@ final class ClusterOptions {
                     + " IP address in --initial-advertise-peer-urls that is not loopback. Other gates have no effect.")
     private String featureGates;
 
-    /** {@code isFounded}: whether the member has a cluster already; then nobody is asked who belongs to it. */
+    /** {@code isFounded}: whether the member is already bootstrapped, in which case discovery is skipped. */
     ClusterConfig toConfig(String name, boolean isFounded) {
         if (!initialClusterState.matches("new|existing")) {
             throw new ConfigException(

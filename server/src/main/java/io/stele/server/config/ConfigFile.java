@@ -38,7 +38,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * warning. The exception is a misspelt security key: ignoring it would start the member without that protection.
  */
 final class ConfigFile {
-    /** Keys of etcd's that hold several flags, each with how these begin. */
+    /** The keys that hold several flags, each with the prefix of those flags. */
     private static final Map<String, String> SECTIONS = Map.of(
             "client-transport-security",
             "",
@@ -49,7 +49,7 @@ final class ConfigFile {
             "socket-options",
             "socket-");
 
-    /** Flags that have another name in there. */
+    /** Flags that have another name in the file. */
     private static final Map<String, String> RENAMED =
             Map.of("allowed-cn", "cert-allowed-cn", "allowed-hostname", "cert-allowed-hostname");
 

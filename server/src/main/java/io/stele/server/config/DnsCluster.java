@@ -11,21 +11,21 @@ import javax.naming.directory.Attribute;
 import javax.naming.directory.InitialDirContext;
 
 /**
- * The members of a new cluster as a domain's records name them, the way etcd has it: each is a record
- * {@code _etcd-server._tcp.DOMAIN SRV 0 0 PORT HOST}, or {@code _etcd-server-ssl} for an https peer URL.
+ * Discovers the initial members through DNS, as etcd does. Each is a record {@code _etcd-server._tcp.DOMAIN SRV 0 0
+ * PORT HOST}, or {@code _etcd-server-ssl} for an https peer URL.
  *
  * @param server which name server to ask, as in {@code dns://10.0.0.1}; {@code dns:} for the host's own
  * @param search completes a relative domain
  */
 record DnsCluster(String server, SearchList search) {
-    /** Milliseconds until a question is asked again, and how often it is asked. */
+    /** The timeout of a DNS query in milliseconds; the next constant is the number of attempts. */
     private static final String TIMEOUT_MS = "1000";
 
     private static final String TRIES = "4";
 
     /**
-     * Finds them. The one at an address of {@code own} is this member and has its name, the others are numbered: who
-     * they are is told by their addresses, not by their names.
+     * Looks the members up. The one at an address of {@code own} is this member and gets its name. The others are
+     * numbered, as members are identified by address.
      *
      * @param suffix tells clusters of one domain apart; may be empty
      */
@@ -62,7 +62,7 @@ record DnsCluster(String server, SearchList search) {
         return new ListenUrl(url.host(), url.port(), url.isTls() ? ListenUrl.Scheme.HTTP : ListenUrl.Scheme.HTTPS);
     }
 
-    /** Those of the first name on the search list that has any. */
+    /** The records of the first name on the search list that has any. */
     private List<String> firstRecords(String question) throws NamingException {
         NamingException failure = null;
         for (String candidate : search.candidates(question)) {
@@ -81,10 +81,10 @@ record DnsCluster(String server, SearchList search) {
         return List.of();
     }
 
-    /** JNDI is dangerous where it makes objects of what it finds: DNS, the only one that is asked here, has none. */
+    /** JNDI is unsafe with providers that deserialize objects. Only the DNS provider is used here, which does not. */
     @SuppressWarnings({"BanJNDI", "JdkObsolete"})
     private List<String> records(String question) throws NamingException {
-        Hashtable<String, String> environment = new Hashtable<>(); // as it is asked for
+        Hashtable<String, String> environment = new Hashtable<>(); // JNDI requires this type
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
         environment.put(Context.PROVIDER_URL, server);
         environment.put("com.sun.jndi.dns.timeout.initial", TIMEOUT_MS);

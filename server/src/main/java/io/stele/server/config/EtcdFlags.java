@@ -13,12 +13,12 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * etcd's flags that this server has no use for: they parse, so that a command line or a configuration made for etcd
- * starts it, and each that is set is named in the log. The flags of the discovery service are refused
- * instead. Those that older versions had parse, too, and {@code --experimental-name} is {@code --name} since 3.6.
+ * The etcd flags that have no effect here. They are accepted so that an etcd command line or configuration starts this
+ * server, and each one that is set is logged. The discovery service's flags are rejected instead. Flags of older etcd
+ * versions are accepted too, and {@code --experimental-name} means {@code --name}, as since etcd 3.6.
  */
 public final class EtcdFlags {
-    /** May stand alone, for true. */
+    /** Boolean flags, which need no value. */
     private static final Set<String> SWITCHES = Set.of(
             "initial-election-tick-advance",
             "memory-mlock",
@@ -37,7 +37,7 @@ public final class EtcdFlags {
             "experimental-enable-lease-checkpoint-persist",
             "experimental-stop-grpc-service-on-defrag",
             "experimental-txn-mode-write-with-shared-buffer",
-            // etcd itself passes over these
+            // etcd ignores these too
             "cluster-active-size",
             "cluster-remove-delay",
             "cluster-sync-interval",
@@ -124,7 +124,7 @@ public final class EtcdFlags {
 
     private EtcdFlags() {}
 
-    /** Makes the command take them, where it does not have a flag of the name itself. */
+    /** Adds the flags to the command, except those that it defines itself. */
     public static void addTo(CommandSpec command) {
         addTo(command, SWITCHES, "0..1");
 
@@ -158,7 +158,7 @@ public final class EtcdFlags {
         return LISTS.contains(name);
     }
 
-    /** What a flag is called since it is no experiment any more; other names as they are. */
+    /** The current name of a formerly experimental flag; other names are unchanged. */
     static String today(String name) {
         if (!name.startsWith(EXPERIMENTAL) || isKnown(name)) {
             return name;
@@ -166,7 +166,7 @@ public final class EtcdFlags {
         return name.substring(EXPERIMENTAL.length()).replace("catch-up", "catchup");
     }
 
-    /** The value of etcd's variable for a flag; null where it is not set, or to nothing. */
+    /** The value of etcd's variable for a flag; null if it is unset or empty. */
     static String fromEnvironment(Map<String, String> environment, String flag) {
         for (String name : new String[] {flag, EXPERIMENTAL + flag}) {
             String value = environment.get(FlagDefaults.variable(ENVIRONMENT_PREFIX, name));
@@ -221,7 +221,7 @@ public final class EtcdFlags {
         return result.toArray(String[]::new);
     }
 
-    /** Those that are set and do nothing. Throws {@link ConfigException} for one that is not to be done without. */
+    /** The flags that are set but have no effect. Throws {@link ConfigException} for one that is unsafe to ignore. */
     public static List<String> ignored(ParseResult parsed) {
         List<String> ignored = new ArrayList<>();
         for (OptionSpec option : parsed.commandSpec().options()) {

@@ -4,11 +4,11 @@ import io.stele.transport.client.FaceSettings;
 import java.util.List;
 
 /**
- * What only the faces of other protocols need to know.
+ * The settings of the gRPC and HTTP front ends.
  *
- * @param settings what they are told
- * @param listenHttpUrls where HTTP/1.1 is spoken alone; if there are any, it is not spoken with the clients any more
- * @param listenMetricsUrls where health and metrics are asked for, besides
+ * @param settings passed to each front end
+ * @param listenHttpUrls HTTP-only listeners; if there are any, the client listeners do not serve HTTP/1.1
+ * @param listenMetricsUrls additional listeners for health checks and metrics
  */
 public record FaceConfig(FaceSettings settings, List<ListenUrl> listenHttpUrls, List<ListenUrl> listenMetricsUrls) {
     public static final FaceConfig DEFAULT = new FaceConfig(FaceSettings.DEFAULT, List.of(), List.of());

@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
 
 /** The flags of etcd's API, over gRPC and over HTTP. */
 final class FaceOptions {
-    /** What gRPC does by itself where etcd leaves it alone. */
+    /** The default of gRPC, which applies when etcd does not set one. */
     private static final long GRPC_KEEPALIVE_MIN_MS = TimeUnit.MINUTES.toMillis(5);
 
     @Option(
@@ -148,7 +148,7 @@ final class FaceOptions {
         return text == null || text.isEmpty() ? List.of() : ListenUrl.parseClientList(flag, text);
     }
 
-    /** Rounded up, so that what is not 0 stays that. */
+    /** Parses a duration, rounding up so that a positive one does not become 0. */
     private static long millis(String flag, String text) {
         long ns = GoDuration.parseNsOrZero(text);
         if (ns < 0) {

@@ -3,14 +3,14 @@ package io.stele.server.config;
 import java.util.Set;
 import picocli.CommandLine.TypeConversionException;
 
-/** Yes and no as etcd's flags write them: {@code true}, {@code T}, {@code 1}. */
+/** Booleans as etcd's flags write them: {@code true}, {@code T}, {@code 1}. */
 public final class GoBoolean {
     private static final Set<String> YES = Set.of("1", "t", "T", "TRUE", "true", "True");
     private static final Set<String> NO = Set.of("0", "f", "F", "FALSE", "false", "False");
 
     private GoBoolean() {}
 
-    /** Throws for what is neither. */
+    /** Throws if the text is not a boolean. */
     public static boolean parse(String text) {
         if (!YES.contains(text) && !NO.contains(text)) {
             throw new TypeConversionException("'" + text + "' is neither true nor false");

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Times as etcd's flags write them: {@code 300ms}, {@code 1.5h}, {@code 2h45m}. */
+/** Durations as etcd's flags write them: {@code 300ms}, {@code 1.5h}, {@code 2h45m}. */
 final class GoDuration {
     private static final Pattern PART = Pattern.compile("([0-9]+\\.?[0-9]*|\\.[0-9]+)(ns|us|µs|μs|ms|s|m|h)");
     private static final Map<String, Long> UNITS = Map.of(
@@ -20,7 +20,7 @@ final class GoDuration {
 
     private GoDuration() {}
 
-    /** Nanoseconds; negative for what is no time, or one that is negative or longer than 292 years. */
+    /** Nanoseconds; negative if the text is malformed, negative or longer than 292 years. */
     static long parseNs(String text) {
         String unsigned = text.startsWith("+") ? text.substring(1) : text;
         if (unsigned.equals("0")) {

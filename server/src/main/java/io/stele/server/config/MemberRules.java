@@ -1,13 +1,13 @@
 package io.stele.server.config;
 
 /**
- * Which changes of a cluster's members are carried out.
+ * Which membership changes are allowed.
  *
- * @param learnersMax learners there may be at once
- * @param isStrict whether a change is refused after which the cluster might not be able to decide
+ * @param learnersMax the maximum number of learners
+ * @param isStrict whether to reject a change that could cost the cluster its quorum
  */
 public record MemberRules(int learnersMax, boolean isStrict) {
-    /** As etcd has it: a second learner would cost the leader as much again. */
+    /** The defaults of etcd: one learner, because each adds replication load on the leader. */
     public static final MemberRules DEFAULT = new MemberRules(1, true);
 
     public MemberRules {

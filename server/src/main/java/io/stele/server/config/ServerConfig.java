@@ -6,25 +6,25 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What an operator may decide about a node, checked: a value of this type is usable as it is.
+ * A node's validated configuration.
  *
  * @param name this member's name, unique in its cluster
  * @param dataDirectory where everything durable lives
  * @param listenClientUrls where clients connect to
- * @param advertiseClientUrls what clients are told
- * @param cluster who else there is at the beginning, and where members listen for each other
+ * @param advertiseClientUrls the URLs published in the member list
+ * @param cluster the initial members and the peer URLs
  * @param heartbeatIntervalMs length of a tick
  * @param electionTimeoutMs how long a follower waits for its leader
- * @param maxRequestBytes refuse requests beyond
+ * @param maxRequestBytes longer requests are rejected
  * @param maxTxnOps refuse transactions with more operations in one branch
  * @param checkpointBytes write-ahead log bytes after which the page store is checkpointed
  * @param walSegmentBytes length of one write-ahead log file
  * @param quotaBackendBytes live data and history beyond which nothing is added; 0 or less: no limit
  * @param ioThreads threads that serve the network; 0: the node's own thread does
  * @param threadingMode how the agents are spread over threads
- * @param autoCompaction when history is given up by itself
- * @param watchProgressNotifyMs a watch that wants it is told how far it is after so long without an event
- * @param faces what the faces of other protocols need to know
+ * @param autoCompaction automatic compaction of history
+ * @param watchProgressNotifyMs interval between progress notifications on idle watches that request them
+ * @param faces the settings of the gRPC and HTTP front ends
  * @param logLevel least severe level that is logged
  * @param optional the settings that have defaults
  */
@@ -57,7 +57,7 @@ public record ServerConfig(
     public static final int WAL_SEGMENT_BYTES_DEFAULT = 64 * 1024 * 1024;
     public static final int WAL_SEGMENT_BYTES_MAX = 512 * 1024 * 1024;
     public static final int WAL_SEGMENT_STEP = 4096;
-    /** etcd's: what 0 stands for on the command line. */
+    /** The quota that 0 selects on the command line, as in etcd. */
     public static final long QUOTA_BACKEND_BYTES_OF_ZERO = 2L * 1024 * 1024 * 1024;
 
     public static final int ELECTION_TIMEOUT_MS_MAX = 50_000;

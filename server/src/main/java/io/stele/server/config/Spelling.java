@@ -9,7 +9,7 @@ final class Spelling {
 
     private Spelling() {}
 
-    /** The nearest candidate within so many edits; null if there is none. An underscore counts as a dash. */
+    /** The nearest candidate within {@code editsMax} edits; null if there is none. An underscore counts as a dash. */
     static String nearest(String name, Collection<String> candidates, int editsMax) {
         if (name.length() > LENGTH_MAX) {
             return null;

@@ -8,7 +8,7 @@ public final class Version {
     /** The etcd API whose semantics these are. */
     public static final String ETCD_API = "3.7.1";
 
-    /** That of a cluster: it is the same for all patches. */
+    /** The cluster version, which is the same for all patch releases. */
     public static final String CLUSTER = "3.7.0";
 
     private Version() {}

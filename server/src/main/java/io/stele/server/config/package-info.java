@@ -1,0 +1,2 @@
+/** A member's configuration, parsed from flags, environment variables and files as in etcd. */
+package io.stele.server.config;
