@@ -134,8 +134,7 @@ final class FollowerRole {
         if (message.entryCount() == 0 && !message.flag() && acked == matched) {
             return; // the append only carries the commit index
         }
-        wantsAck |=
-                matched <= log.durable(); // else wait for the fsync: an early reply causes a resend
+        wantsAck |= matched <= log.durable(); // else wait for the fsync: an early reply causes a resend
     }
 
     /** Truncates conflicting entries and appends new ones. Returns the last index that matches the leader's log. */

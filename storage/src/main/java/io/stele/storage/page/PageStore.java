@@ -656,9 +656,7 @@ public final class PageStore implements AutoCloseable {
         pieceBytes = blocksFor(pieceBytes) * blockBytes;
         try {
             int length;
-            for (int from = 0;
-                    from < mapBytes(meta);
-                    from += length) { // allocating a piece may grow the file
+            for (int from = 0; from < mapBytes(meta); from += length) { // allocating a piece may grow the file
                 length = Math.min(pieceBytes, mapBytes(meta) - from);
                 meta.mapLengths[meta.mapPieceCount] = length;
                 meta.mapBlocks[meta.mapPieceCount] = allocate(blocksFor(length));
