@@ -504,7 +504,7 @@ public final class PageStore implements AutoCloseable {
             block = map.allocate(count);
         }
         cache.prepareForStores(block, count);
-        space.noteAllocated(block, count);
+        space.noteAllocated(block, count, true);
         onWritten(block, count, DiskWrites.Cause.TREE_PAGES);
         verified.add(block, 1);
         return block;

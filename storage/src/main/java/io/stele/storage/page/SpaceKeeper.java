@@ -35,6 +35,7 @@ final class SpaceKeeper {
     private boolean nearEnd;
     private boolean onlyRemovals;
     private volatile int stepsWanted;
+    private volatile boolean growsForPages;
 
     SpaceKeeper(FileStore files, PageFile file, BlockMap map, ValueSpace values, DiskWrites writes) {
         this.files = files;
@@ -56,11 +57,12 @@ final class SpaceKeeper {
     }
 
     /** Called for each allocation. */
-    void noteAllocated(int block, int count) {
+    void noteAllocated(int block, int count, boolean isForPages) {
         int wanted = (count > regionBlocks ? block + count - 1 : block) / stepBlocks + 1 + lead;
         if (wanted > map.capacity() / stepBlocks) {
             nearEnd = true;
             if (stepsWanted < wanted) {
+                growsForPages = isForPages;
                 stepsWanted = wanted;
             }
         }
@@ -106,6 +108,9 @@ final class SpaceKeeper {
         }
         try {
             growTo(steps + 1);
+            if (growsForPages) { // reserved space is not read from the disk: this only spares the node page allocations
+                file.prefetch(steps * stepBlocks, Math.max(0, file.stepCount() - steps) * stepBlocks * blockBytes);
+            }
             return true;
         } catch (StorageException e) {
             if (e.kind() != StorageException.Kind.NO_SPACE) {

@@ -107,7 +107,7 @@ final class ValueSpace {
         if (!holdsValues(index)) {
             borrow(index);
             longestFree.set(index, regionUnits);
-            store.space().noteAllocated((index + 1) * regionBlocks - 1, 1);
+            store.space().noteAllocated((index + 1) * regionBlocks - 1, 1, false);
         }
         regions[index].take(unitIn(position), unitsFor(length));
         liveUnits += unitsFor(length);
