@@ -44,6 +44,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -52,6 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that mean no good: each is answered or hung up on, and others do not notice. */
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("slow")
 class AbuseTest {
     private static final int SILENT_COUNT = 500;
 

@@ -35,10 +35,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code stele import-etcd}, with a node of this build as the etcd that it reads. */
+@Tag("slow")
 final class ImportTest {
     private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
     private static final int KEYS = 200;

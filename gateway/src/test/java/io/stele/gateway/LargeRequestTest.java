@@ -21,12 +21,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One value that is longer than a page store region, than the limit of a response and than the parsed JSON text. */
 @Timeout(300)
+@Tag("slow")
 class LargeRequestTest {
     private static final String[] FLAGS = {"--max-request-bytes=33554432", "--wal-segment-bytes=67108864"};
     private static final ByteString KEY = ByteString.copyFromUtf8("k");

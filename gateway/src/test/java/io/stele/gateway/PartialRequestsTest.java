@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * and nobody waits for ever.
  */
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("slow")
 class PartialRequestsTest {
     private static final int CLIENTS = 300;
     private static final int REQUEST_LENGTH = 1_400_000;

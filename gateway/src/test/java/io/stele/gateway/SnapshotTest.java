@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -52,6 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A snapshot taken over gRPC while the node serves, and what becomes of its file. */
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("slow")
 class SnapshotTest {
     private static final int KEYS = 3000;
 

@@ -25,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A client that asks for much and reads nothing: memory has a bound, and others are served. */
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("slow")
 class UnreadAnswersTest {
     private static final int PAIRS = 20;
     /** What bin/stele gives a server. Without a bound these lists take more than 1 GB. */

@@ -40,6 +40,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Streams whose callers take their time: what they have not read takes little memory, and nothing of it is lost. */
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("slow")
 class UnreadStreamsTest {
     private static final int VALUE_LENGTH = 1_000_000;
     private static final int WATCHES = 60;

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Single-node seeds. The test also fails if they check too little, or if a repeated seed gives another trace. */
+@Tag("slow")
 class SeedsTest {
     private static final int SEEDS = 180;
     private static final int SEEDS_WITH_UNREADABLE_SECTORS = 80;

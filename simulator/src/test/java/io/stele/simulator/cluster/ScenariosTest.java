@@ -11,9 +11,11 @@ import io.stele.simulator.workload.RequestWriter;
 import io.stele.storage.file.sim.DiskFault;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scripts for situations that random faults reach too rarely. Every check of a seeded run applies to them. */
+@Tag("slow")
 class ScenariosTest {
     private static final int SEEDS_MAX = 40;
     private static final long PATIENCE_NS = 60 * SimTime.SECOND_NS;

@@ -7,11 +7,13 @@ import io.stele.storage.file.sim.DiskFault;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Bugs planted in a single node's disk, key index and replies. */
+@Tag("slow")
 class PlantedBugsTest {
     private static final int SEEDS_MAX = 1000;
     private static final int TEARS = 8;
