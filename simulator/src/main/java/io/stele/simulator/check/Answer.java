@@ -42,6 +42,9 @@ public final class Answer {
 
     /** The canonical form of a complete reply. */
     public static byte[] canonical(List<byte[]> frames) {
+        if (frames.size() > 1 && errorText(frames.get(frames.size() - 1)) != null) {
+            return canonical(frames.subList(frames.size() - 1, frames.size())); // the error voids the rows before it
+        }
         ExpandableArrayBuffer parts = new ExpandableArrayBuffer(256);
         UnsafeBuffer root = new UnsafeBuffer(new byte[0]);
         MessageSequence sequence = new MessageSequence();

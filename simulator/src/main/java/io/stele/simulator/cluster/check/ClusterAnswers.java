@@ -212,7 +212,7 @@ public final class ClusterAnswers {
         if (call.mustSucceed) {
             throw new Violation("liveness", call + " was refused by a healthy cluster: " + error);
         }
-        if (!Answer.saysNoEffect(call.frames.get(0))) {
+        if (!Answer.saysNoEffect(call.frames.get(call.frames.size() - 1))) {
             call.outcome = Call.Outcome.UNKNOWN;
             coverage.note(Sometimes.OUTCOME_SAID_TO_BE_UNKNOWN);
             return;
