@@ -1,4 +1,5 @@
 # Prometheus alert rules for scrape jobs with "stele" in their name. See docs/monitoring.md.
+# Each runbook_url points to the installed manual. Replace its prefix if you publish the manual on a web server.
 groups:
   - name: stele
     rules:
@@ -8,6 +9,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot be scraped. Check its process and exit code."
+          runbook_url: "file:///opt/stele/docs/runbook.md#stelememberdown"
 
       - alert: SteleNoLeader
         expr: etcd_server_has_leader{job=~".*stele.*"} == 0
@@ -15,6 +17,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has no leader. It is cut off, or the cluster has lost its quorum."
+          runbook_url: "file:///opt/stele/docs/runbook.md#stelenoleader"
 
       - alert: SteleCannotCommit
         expr: stele_commit_stalled{job=~".*stele.*"} == 1
@@ -22,6 +25,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot commit writes. Its log and /health give the reason."
+          runbook_url: "file:///opt/stele/docs/runbook.md#stelecannotcommit"
 
       - alert: StelePeerUnreachable
         expr: etcd_network_active_peers{job=~".*stele.*"} < etcd_network_known_peers{job=~".*stele.*"}
@@ -29,6 +33,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot reach a peer. Check UDP and TCP on the peer port."
+          runbook_url: "file:///opt/stele/docs/runbook.md#stelepeerunreachable"
 
       - alert: SteleFollowerLagging
         expr: stele_follower_lag_entries{job=~".*stele.*"} > 10000
@@ -36,6 +41,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} leads member {{ $labels.To }} by {{ $value }} entries."
+          runbook_url: "file:///opt/stele/docs/runbook.md#stelefollowerlagging"
 
       - alert: SteleFrequentElections
         expr: increase(etcd_server_leader_changes_seen_total{job=~".*stele.*"}[30m]) > 5
@@ -43,6 +49,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} sees frequent leader changes. Its log gives each cause."
+          runbook_url: "file:///opt/stele/docs/runbook.md#stelefrequentelections"
 
       - alert: SteleSlowDisk
         expr: increase(stele_slow_fsyncs_total{job=~".*stele.*"}[2m]) > 0
@@ -50,6 +57,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} keeps seeing WAL fsyncs of over 500 ms."
+          runbook_url: "file:///opt/stele/docs/runbook.md#steleslowdisk"
 
       - alert: SteleProcessPauses
         expr: increase(stele_process_pauses_total{job=~".*stele.*"}[5m]) > 0
@@ -57,6 +65,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} keeps pausing. Check CPU limits and swap."
+          runbook_url: "file:///opt/stele/docs/runbook.md#steleprocesspauses"
 
       - alert: SteleSlowRequests
         expr: |
@@ -66,6 +75,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} serves over 5% of requests slowly. Its log names the slow stage."
+          runbook_url: "file:///opt/stele/docs/runbook.md#steleslowrequests"
 
       - alert: SteleFailingRequests
         expr: |
@@ -75,6 +85,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} fails over 2% of requests."
+          runbook_url: "file:///opt/stele/docs/runbook.md#stelefailingrequests"
 
       - alert: SteleFenced
         expr: stele_fenced{job=~".*stele.*"} == 1
@@ -82,13 +93,15 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has damaged or diverged state and is waiting for a snapshot."
+          runbook_url: "file:///opt/stele/docs/runbook.md#stelefenced"
 
       - alert: SteleAlarmRaised
         expr: etcd_debugging_server_alarms{job=~".*stele.*"} == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} reports the {{ $labels.alarm_type }} alarm. See docs/recovery.md."
+          summary: "{{ $labels.instance }} reports the {{ $labels.alarm_type }} alarm."
+          runbook_url: "file:///opt/stele/docs/runbook.md#stelealarmraised"
 
       - alert: SteleLowSpace
         expr: |
@@ -98,6 +111,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is close to its quota or a full disk. Compact, or add space."
+          runbook_url: "file:///opt/stele/docs/runbook.md#stelelowspace"
 
       - alert: SteleCertificateExpiring
         expr: stele_certificate_expiry_timestamp_seconds{job=~".*stele.*"} - time() < 14 * 86400
@@ -105,6 +119,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has a certificate in {{ $labels.file }} with under 14 days left."
+          runbook_url: "file:///opt/stele/docs/runbook.md#stelecertificateexpiring"
 
       - alert: SteleLowFileDescriptors
         expr: process_open_fds{job=~".*stele.*"} > 0.8 * process_max_fds{job=~".*stele.*"}
@@ -112,6 +127,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} uses over 80% of its file descriptors."
+          runbook_url: "file:///opt/stele/docs/runbook.md#stelelowfiledescriptors"
 
       - alert: SteleUpgradeUnfinished
         expr: stele_member_feature_level{job=~".*stele.*"} > stele_cluster_feature_level{job=~".*stele.*"}
@@ -119,3 +135,4 @@ groups:
         labels: {severity: info}
         annotations:
           summary: "{{ $labels.instance }} supports a higher feature level than its cluster uses."
+          runbook_url: "file:///opt/stele/docs/runbook.md#steleupgradeunfinished"

@@ -63,6 +63,36 @@ class ManualTest {
         }
     }
 
+    @Test
+    void shouldHaveOneRunbookEntryForEachAlert() throws IOException {
+        Set<String> alerts = find("- alert: (\\w+)", read("deploy/alerts.yaml"));
+        Set<String> entries = find("(?m)^## (.*)$", read("docs/runbook.md"));
+        assertFalse(alerts.isEmpty());
+        assertEquals(Set.of(), without(alerts, entries), "missing from docs/runbook.md");
+        assertEquals(Set.of(), without(entries, alerts), "in the runbook, but not an alert");
+    }
+
+    @Test
+    void shouldLinkEachAlertToItsRunbookEntry() throws IOException {
+        for (String rule : find("(?s)- alert: (.*?)(?=- alert: |\\z)", read("deploy/alerts.yaml"))) {
+            String name = rule.lines().findFirst().orElseThrow();
+            assertEquals(
+                    Set.of(name.toLowerCase(Locale.ROOT)),
+                    find("runbook_url: \".*/docs/runbook\\.md#(.*)\"", rule),
+                    name);
+        }
+    }
+
+    @Test
+    void shouldNameOnlyDocumentedMetricsInTheOperatorPages() throws IOException {
+        Set<String> documented = find("(?m)^\\| `(\\w+)` ", read("docs/metrics.md"));
+        for (String file : List.of("docs/runbook.md", "docs/sizing.md")) {
+            Set<String> used = find("\\b((?:stele|etcd|process)_\\w+?)(?:_bucket|_sum|_count)?\\b", read(file));
+            assertFalse(used.isEmpty(), file);
+            assertEquals(Set.of(), without(used, documented), file);
+        }
+    }
+
     private static List<Path> pages() throws IOException {
         List<Path> pages = new ArrayList<>();
         for (String directory : List.of(".", "deploy", "docs", "docs/decisions")) {
