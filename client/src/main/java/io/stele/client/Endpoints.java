@@ -24,7 +24,7 @@ final class Endpoints {
     private static final long RECENT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int SUSPICIONS_MAX = 5;
-    private static final long SUSPICION_LIFE_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long SUSPICION_DURATION_NS = TimeUnit.SECONDS.toNanos(2);
 
     private static final class Known {
         private final Endpoint endpoint;
@@ -191,7 +191,9 @@ final class Endpoints {
     }
 
     private int suspicionCount(long nowNs) {
-        return suspicionCount == 0 ? 0 : (int) Math.max(0, suspicionCount - (nowNs - suspicionNs) / SUSPICION_LIFE_NS);
+        return suspicionCount == 0
+                ? 0
+                : (int) Math.max(0, suspicionCount - (nowNs - suspicionNs) / SUSPICION_DURATION_NS);
     }
 
     /** What a member knows of the cluster. */

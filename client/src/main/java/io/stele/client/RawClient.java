@@ -21,10 +21,10 @@ import org.agrona.DirectBuffer;
  * in again for later ones.
  */
 public final class RawClient {
-    private final Lane[] lanes;
+    private final ConnectionSlot[] connectionSlots;
 
-    RawClient(Lane[] lanes) {
-        this.lanes = lanes;
+    RawClient(ConnectionSlot[] connectionSlots) {
+        this.connectionSlots = connectionSlots;
     }
 
     /** Sends a put without options, of at most 64 KiB. Use {@link #send} for larger ones. */
@@ -38,9 +38,9 @@ public final class RawClient {
             ReplyHandler handler,
             long token) {
         int result = SendResult.NOT_CONNECTED;
-        int first = firstLane();
-        for (int i = 0; i < lanes.length && result != SendResult.QUEUED; i++) {
-            Session session = lanes[(first + i) % lanes.length].session();
+        int first = firstSlot();
+        for (int i = 0; i < connectionSlots.length && result != SendResult.QUEUED; i++) {
+            Session session = connectionSlots[(first + i) % connectionSlots.length].session();
             if (session != null) {
                 result = session.put(key, keyOffset, keyLength, value, valueOffset, valueLength, handler, token);
             }
@@ -52,9 +52,9 @@ public final class RawClient {
     public int send(DirectBuffer request, int offset, int length, ReplyHandler handler, long token) {
         boolean isWrite = isWrite(RequestFrame.templateId(request, offset));
         int result = SendResult.NOT_CONNECTED;
-        int first = firstLane();
-        for (int i = 0; i < lanes.length && result != SendResult.QUEUED; i++) {
-            Session session = lanes[(first + i) % lanes.length].session();
+        int first = firstSlot();
+        for (int i = 0; i < connectionSlots.length && result != SendResult.QUEUED; i++) {
+            Session session = connectionSlots[(first + i) % connectionSlots.length].session();
             if (session != null) {
                 result = session.send(request, offset, length, isWrite, handler, token);
             }
@@ -62,8 +62,10 @@ public final class RawClient {
         return result == SendResult.CLOSED ? SendResult.NOT_CONNECTED : result;
     }
 
-    private int firstLane() {
-        return lanes.length == 1 ? 0 : Math.floorMod(Thread.currentThread().getId(), lanes.length);
+    private int firstSlot() {
+        return connectionSlots.length == 1
+                ? 0
+                : Math.floorMod(Thread.currentThread().getId(), connectionSlots.length);
     }
 
     private static boolean isWrite(int templateId) {

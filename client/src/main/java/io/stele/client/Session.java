@@ -64,7 +64,7 @@ final class Session implements ServerHandler {
         }
     }
 
-    private final Lane lane;
+    private final ConnectionSlot connectionSlot;
     private final Endpoint endpoint;
     private final long timeoutNs;
     private final int inFlightMax;
@@ -117,10 +117,10 @@ final class Session implements ServerHandler {
     private boolean isRetired;
     private boolean isTlsFailure;
 
-    Session(Lane lane, Endpoint endpoint, int inFlightMax, long timeoutNs) {
-        this.lane = lane;
+    Session(ConnectionSlot connectionSlot, Endpoint endpoint, int inFlightMax, long timeoutNs) {
+        this.connectionSlot = connectionSlot;
         this.endpoint = endpoint;
-        patienceNs = lane.patienceNs();
+        patienceNs = connectionSlot.patienceNs();
         this.timeoutNs = timeoutNs;
         this.inFlightMax = inFlightMax;
         pendings = new Pending[BitUtil.findNextPositivePowerOfTwo(inFlightMax + 1 + RENEWALS_MAX)];
@@ -145,7 +145,7 @@ final class Session implements ServerHandler {
 
     @Override
     public InetAddress chooseAddress(List<InetAddress> addresses) {
-        address = lane.endpoints().choose(endpoint, addresses);
+        address = connectionSlot.endpoints().choose(endpoint, addresses);
         return address;
     }
 
@@ -304,7 +304,7 @@ final class Session implements ServerHandler {
 
     @Override
     public boolean onGoodbye(String text) {
-        lane.left(this);
+        connectionSlot.left(this);
         return true;
     }
 
@@ -312,8 +312,8 @@ final class Session implements ServerHandler {
     public void onConnected(ServerConnection value, ServerIdentity server) {
         connection = value;
         identity = server;
-        credentials = new ConnectionToken(lane.authenticator(), value);
-        lane.opened(this);
+        credentials = new ConnectionToken(connectionSlot.authenticator(), value);
+        connectionSlot.opened(this);
     }
 
     @Override
@@ -345,7 +345,7 @@ final class Session implements ServerHandler {
 
     @Override
     public void onReply(DirectBuffer buffer, int offset, int length) {
-        lane.onTerm(this, buffer.getLong(offset + TERM_OFFSET, LITTLE_ENDIAN));
+        connectionSlot.onTerm(this, buffer.getLong(offset + TERM_OFFSET, LITTLE_ENDIAN));
         long correlationId = ReplySplitter.correlationId(buffer, offset);
         Pending pending = pendings[(int) correlationId & slotMask];
         hasHeard |= pending != reserved;
@@ -360,10 +360,11 @@ final class Session implements ServerHandler {
             Outcome outcome = pending.isWrite ? outcomeOfWrite(code) : Outcome.NOT_APPLIED;
             String text = errorDecoder.text();
             if (code == ErrorCode.UNAVAILABLE) {
-                lane.doubted(this);
-            } else if (!(handler instanceof Call) && lane.authenticator().canRecover(pending.authToken, text)) {
+                connectionSlot.doubted(this);
+            } else if (!(handler instanceof Call)
+                    && connectionSlot.authenticator().canRecover(pending.authToken, text)) {
                 // Raw requests are not retried, but later ones need a valid token.
-                var unused = lane.authenticator().refresh(pending.authToken);
+                var unused = connectionSlot.authenticator().refresh(pending.authToken);
             }
             done(pending);
             handler.onFailure(token, code, outcome, text);
@@ -388,7 +389,7 @@ final class Session implements ServerHandler {
         }
         long revision = highestRevision;
         highestRevision = 0;
-        lane.onRepliesRead(this, revision);
+        connectionSlot.onRepliesRead(this, revision);
     }
 
     /** The server lives, and is of use. */
@@ -462,7 +463,7 @@ final class Session implements ServerHandler {
     @Override
     public void onClosed(String text) {
         // The lane first: what is tried again now must not find this session.
-        lane.closed(this, text);
+        connectionSlot.closed(this, text);
         for (int i = 0; i < usedSlots.size(); i++) {
             Pending pending = usedSlots.get(i);
             if (pending.isSent) {
@@ -492,10 +493,11 @@ final class Session implements ServerHandler {
                 fail(pending, ErrorCode.DEADLINE_EXCEEDED, "context deadline exceeded");
             }
         }
-        if (lane.isOfCluster() && sentCount > 0) {
+        if (connectionSlot.isOfCluster() && sentCount > 0) {
             judge(Math.min(nowNs - heardNs, nowNs - awakeNs));
-        } else if (!lane.isOfCluster() && !isRetired && isDead) {
-            lane.leave(this); // its host may have vanished, and TCP would try to reach it for a quarter of an hour
+        } else if (!connectionSlot.isOfCluster() && !isRetired && isDead) {
+            connectionSlot.leave(
+                    this); // its host may have vanished, and TCP would try to reach it for a quarter of an hour
         }
         isSweeping = sentCount > 0;
         if (isSweeping) {
@@ -511,10 +513,10 @@ final class Session implements ServerHandler {
             if (isRetired) {
                 abandon(); // it has nobody any more who could answer it
             } else {
-                lane.suspected(this);
+                connectionSlot.suspected(this);
             }
         } else if (silentNs > patienceNs / 2) {
-            lane.doubted(this); // it may be at work on what takes long: then it answers this
+            connectionSlot.doubted(this); // it may be at work on what takes long: then it answers this
         }
     }
 

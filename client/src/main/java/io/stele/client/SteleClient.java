@@ -62,7 +62,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     private final ClientContext context;
     private final Dialer dialer;
-    private final Lane[] lanes;
+    private final ConnectionSlot[] connectionSlots;
     private final CompletableFuture<Void> firstOpen = new CompletableFuture<>();
     private final Endpoints endpoints;
     private final OnceSessions once;
@@ -147,14 +147,14 @@ public final class SteleClient implements ClientView, AutoCloseable {
                 .connectTimeoutNs(context.connectTimeoutNs));
         networkThreadTest = dialer::inNetworkThread;
         once = context.isExactlyOnce() ? new OnceSessions(this, context) : null;
-        lanes = new Lane[context.connectionCount];
-        for (int i = 0; i < lanes.length; i++) {
-            lanes[i] = new Lane(this, context, dialer, endpoints, i);
+        connectionSlots = new ConnectionSlot[context.connectionCount];
+        for (int i = 0; i < connectionSlots.length; i++) {
+            connectionSlots[i] = new ConnectionSlot(this, context, dialer, endpoints, i);
         }
-        raw = new RawClient(lanes);
+        raw = new RawClient(connectionSlots);
         watch = new WatchClient(context, endpoints, authenticator, history);
-        for (Lane lane : lanes) {
-            lane.dial();
+        for (ConnectionSlot connectionSlot : connectionSlots) {
+            connectionSlot.dial();
         }
         if (context.isCluster()) {
             dialer.schedule(this::refresh, REFRESH_NS);
@@ -178,8 +178,8 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     private void findLeader() {
-        for (Lane lane : lanes) {
-            lane.refresh();
+        for (ConnectionSlot connectionSlot : connectionSlots) {
+            connectionSlot.refresh();
         }
     }
 
@@ -256,7 +256,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     /** Returns the low-level interface of one connection, numbered from 0. */
     public RawClient raw(int connection) {
-        return new RawClient(new Lane[] {lanes[connection]});
+        return new RawClient(new ConnectionSlot[] {connectionSlots[connection]});
     }
 
     /**
@@ -324,8 +324,8 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     private void end() {
-        for (Lane lane : lanes) {
-            lane.close();
+        for (ConnectionSlot connectionSlot : connectionSlots) {
+            connectionSlot.close();
         }
         dialer.close();
         failWaiting();
@@ -350,7 +350,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     /** A courtesy: the servers would forget them by themselves. */
     private void forgetSessions() {
-        Session session = lanes[0] == null ? null : lanes[0].session();
+        Session session = connectionSlots[0] == null ? null : connectionSlots[0].session();
         if (once == null || session == null || isClosed) {
             return;
         }
@@ -384,7 +384,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return authenticator;
     }
 
-    void laneOpened() {
+    void slotOpened() {
         hasTlsFailed = false;
         onConnectionChange();
         firstOpen.complete(null);
@@ -397,7 +397,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         sendParked();
     }
 
-    void laneFailed(String text, int failureCount, boolean isTlsFailure) {
+    void slotFailed(String text, int failureCount, boolean isTlsFailure) {
         if (isTlsFailure || !hasTlsFailed) { // a member that is down must not hide a certificate problem
             lastFailure = text;
             hasTlsFailed = isTlsFailure;
@@ -592,9 +592,9 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     private int trySend(Call<?> call) {
         int result = SendResult.NOT_CONNECTED;
-        int first = lanes.length == 1 ? 0 : Math.floorMod(call.threadId, lanes.length);
-        for (int i = 0; i < lanes.length; i++) {
-            Session session = lanes[(first + i) % lanes.length].session();
+        int first = connectionSlots.length == 1 ? 0 : Math.floorMod(call.threadId, connectionSlots.length);
+        for (int i = 0; i < connectionSlots.length; i++) {
+            Session session = connectionSlots[(first + i) % connectionSlots.length].session();
             if (session == null) {
                 continue;
             }
@@ -637,8 +637,8 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     private boolean isConnected() {
-        for (Lane lane : lanes) {
-            if (lane.session() != null) {
+        for (ConnectionSlot connectionSlot : connectionSlots) {
+            if (connectionSlot.session() != null) {
                 return true;
             }
         }

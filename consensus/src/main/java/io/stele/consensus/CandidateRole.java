@@ -22,18 +22,18 @@ final class CandidateRole {
     void begin(boolean transfers) {
         tally.clear();
         byTransfer = transfers;
-        ask();
+        requestVotes();
         if (raft.role() == Role.PRE_CANDIDATE) {
             count(raft.memberId(), true);
         }
     }
 
     /** Sends a request to each voter that has not replied. */
-    void ask() {
+    void requestVotes() {
         boolean preVote = raft.role() == Role.PRE_CANDIDATE;
         MessageType type = preVote ? MessageType.PRE_VOTE : MessageType.VOTE;
         long term = preVote ? raft.term() + 1 : raft.term();
-        long round = preVote && raft.fitness() == Fitness.RELUCTANT ? Message.RELUCTANT : 0;
+        long round = preVote && raft.electionPriority() == ElectionPriority.LOW ? Message.LOW : 0;
         for (long memberId : raft.membership().memberIds()) {
             if (memberId != raft.memberId() && raft.membership().isVoter(memberId) && !tally.has(memberId)) {
                 raft.sendElection(type, memberId, term)

@@ -23,7 +23,7 @@ final class FollowerRole {
     private long matched; // the last index known to match the log of this term's leader
     private long acked;
     private boolean wantsAck;
-    private boolean leaderIsGone;
+    private boolean leaderHasStopped;
 
     FollowerRole(Raft raft) {
         this.raft = raft;
@@ -42,7 +42,7 @@ final class FollowerRole {
         acked = 0;
         wantsAck = false;
         elapsed = 0;
-        leaderIsGone = false;
+        leaderHasStopped = false;
         drawTimeout();
         dropReads(reads.count());
     }
@@ -61,26 +61,26 @@ final class FollowerRole {
             elapsed = 0;
             raft.campaign(false);
         } else if (raft.role() != Role.FOLLOWER && isFresh() && elapsed % config.heartbeatTicks() == 0) {
-            raft.askAgain();
+            raft.resendReadRequests();
         }
     }
 
-    private void heard() {
+    private void onContact() {
         elapsed = 0;
-        if (leaderIsGone) {
-            leaderIsGone = false;
+        if (leaderHasStopped) {
+            leaderHasStopped = false;
             drawTimeout();
         }
     }
 
     /** Whether this member heard from the leader so recently that it must ignore vote requests. */
-    boolean hearsLeader() {
-        return raft.leaderId() != 0 && !leaderIsGone && elapsed < config.electionTicks();
+    boolean hasRecentLeaderContact() {
+        return raft.leaderId() != 0 && !leaderHasStopped && elapsed < config.electionTicks();
     }
 
     /** The leader's process appears to have exited, so a single missed heartbeat starts an election. */
-    void onLeaderGone() {
-        leaderIsGone = true;
+    void onLeaderStopped() {
+        leaderHasStopped = true;
         timeout = Math.min(timeout, config.heartbeatTicks() + 1);
     }
 
@@ -97,7 +97,7 @@ final class FollowerRole {
     /**
      * Delays this member's campaign after it grants a pre-vote. The delay is short, so that a rival cannot block it.
      */
-    void giveWay() {
+    void deferCampaign() {
         timeout = Math.max(timeout, elapsed + graceTicks());
     }
 
@@ -114,7 +114,7 @@ final class FollowerRole {
     // Messages from the leader
 
     void onAppend(Message message) {
-        heard();
+        onContact();
         long previous = message.logIndex();
         if (raft.membership().isEmpty()) {
             raft.send(MessageType.APPEND_REPLY, message.from())
@@ -130,7 +130,7 @@ final class FollowerRole {
         long last = accept(message.entries(), previous);
         matched = Math.max(matched, last);
         raft.commitTo(Math.min(message.commit(), matched));
-        raft.pledge().onAppend(message);
+        raft.raiseVoteFloor().onAppend(message);
         if (message.entryCount() == 0 && !message.flag() && acked == matched) {
             return; // the append only carries the commit index
         }
@@ -140,7 +140,7 @@ final class FollowerRole {
     /** Truncates conflicting entries and appends new ones. Returns the last index that matches the leader's log. */
     private long accept(EntryList entries, long previous) {
         int place = 0;
-        while (place < entries.count() && agrees(entries.get(place))) {
+        while (place < entries.count() && matchesLog(entries.get(place))) {
             place++;
         }
         if (place == entries.count()) {
@@ -153,7 +153,7 @@ final class FollowerRole {
         }
         for (; place < entries.count(); place++) {
             Entry entry = entries.get(place);
-            if (!log.hasRoomFor(entry.length())) {
+            if (!log.hasCapacityFor(entry.length())) {
                 break; // the leader resends the rest
             }
             log.append(entry.term(), entry.type(), entry.buffer(), entry.offset(), entry.length());
@@ -163,7 +163,7 @@ final class FollowerRole {
     }
 
     /** A committed entry matches every later leader's log, even if it has been released here. */
-    private boolean agrees(Entry entry) {
+    private boolean matchesLog(Entry entry) {
         return entry.logIndex() <= log.committed() || log.matches(entry.logIndex(), entry.term());
     }
 
@@ -173,22 +173,22 @@ final class FollowerRole {
                 .log(message.logIndex(), log.term(hint))
                 .hint(hint)
                 .flag(true);
-        sayWhatIsLost(refusal);
+        reportLostEntries(refusal);
     }
 
-    private void sayWhatIsLost(Message reply) {
-        if (raft.isPledged()) {
-            reply.round(Message.LOG_SHORTENED).commit(raft.pledge().token());
+    private void reportLostEntries(Message reply) {
+        if (raft.hasVoteFloor()) {
+            reply.round(Message.LOG_SHORTENED).commit(raft.raiseVoteFloor().token());
         }
     }
 
     void onHeartbeat(Message message) {
-        heard();
+        onContact();
         raft.commitTo(Math.min(message.commit(), matched));
         raft.send(MessageType.HEARTBEAT_REPLY, message.from())
                 .round(message.round())
                 .commit(log.committed())
-                .flag(raft.fitness() != Fitness.FIT || raft.isPledged());
+                .flag(raft.electionPriority() != ElectionPriority.NORMAL || raft.hasVoteFloor());
     }
 
     /** The log was replaced by a snapshot. Its entries are committed, so they match every leader's log. */
@@ -250,7 +250,8 @@ final class FollowerRole {
         long agreed = Math.min(matched, log.durable());
         if (raft.leaderId() != 0) {
             acked = agreed;
-            sayWhatIsLost(raft.send(MessageType.APPEND_REPLY, raft.leaderId()).log(agreed, 0));
+            reportLostEntries(
+                    raft.send(MessageType.APPEND_REPLY, raft.leaderId()).log(agreed, 0));
         }
     }
 }

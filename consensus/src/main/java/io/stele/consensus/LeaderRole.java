@@ -75,7 +75,7 @@ final class LeaderRole {
         if (transfer.isUnderWay()) {
             return ProposeResult.TRANSFERRING;
         }
-        if (!window.hasRoomFor(length) || !log.hasRoomFor(length)) {
+        if (!window.hasCapacityFor(length) || !log.hasCapacityFor(length)) {
             return ProposeResult.OVERLOADED;
         }
         return append(type, payload, offset, length);
@@ -137,7 +137,7 @@ final class LeaderRole {
             return;
         }
         if (heartbeatElapsed >= config.heartbeatTicks()) {
-            beat();
+            broadcastHeartbeat();
         }
     }
 
@@ -154,7 +154,7 @@ final class LeaderRole {
     }
 
     /** Starts a heartbeat round, which will confirm all waiting reads. */
-    private void beat() {
+    private void broadcastHeartbeat() {
         heartbeatElapsed = 0;
         round++;
         if (hasCommittedInTerm()) {
@@ -248,7 +248,9 @@ final class LeaderRole {
         if (isKeepingUp(member) != isKeepingUp(other)) {
             return isKeepingUp(member);
         }
-        return member.isFit() != other.isFit() ? member.isFit() : member.match() > other.match();
+        return member.hasNormalPriority() != other.hasNormalPriority()
+                ? member.hasNormalPriority()
+                : member.match() > other.match();
     }
 
     private boolean isKeepingUp(Progress member) {
@@ -257,7 +259,10 @@ final class LeaderRole {
 
     private void leaveJointIfDue() {
         int length = leaveJoint.capacity();
-        if (raft.isDueToLeaveJoint() && hasCommittedInTerm() && log.hasRoomFor(length) && window.hasRoomFor(length)) {
+        if (raft.isDueToLeaveJoint()
+                && hasCommittedInTerm()
+                && log.hasCapacityFor(length)
+                && window.hasCapacityFor(length)) {
             append(Entry.MEMBERSHIP, leaveJoint, 0, length);
         }
     }
@@ -291,7 +296,7 @@ final class LeaderRole {
 
     void flush() {
         if (mayBeginRound()) {
-            beat();
+            broadcastHeartbeat();
         }
         replicator.flush();
     }

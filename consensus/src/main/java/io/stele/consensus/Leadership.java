@@ -18,5 +18,5 @@ public interface Leadership extends RaftStatus {
     void stepDown();
 
     /** Sets the election priority. It does not end a current leadership. */
-    void fitness(Fitness value);
+    void electionPriority(ElectionPriority value);
 }

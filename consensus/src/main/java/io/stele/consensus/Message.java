@@ -23,19 +23,19 @@ import org.agrona.DirectBuffer;
  *   CAMPAIGN_NOW     .             .        .        .        .      .          .
  * </pre>
  *
- * <p>Round 1 in a PRE_VOTE says that the member has low election priority, see {@link Fitness#RELUCTANT}.
+ * <p>Round 1 in a PRE_VOTE says that the member has low election priority, see {@link ElectionPriority#LOW}.
  *
  * <p>Round 1 in a refused APPEND_REPLY says that the member has no configuration and needs a snapshot, because no entry
  * holds a cluster's first configuration. Round 2 in any APPEND_REPLY says that the member has lost entries that it may
  * have acknowledged; commit then holds a token, which the leader echoes as the round of its later appends, see
- * {@link Pledge}.
+ * {@link VoteFloor}.
  *
  * <p>An outgoing APPEND names its entries only by {@link #logIndex()} and {@link #entryCount()}: they are in the log by
  * the time the message is sent, and the sender encodes them from there. An incoming one carries them in
  * {@link #entries()}; the core copies what it keeps.
  */
 public final class Message {
-    static final long RELUCTANT = 1;
+    static final long LOW = 1;
     static final long NEEDS_SNAPSHOT = 1;
     static final long LOG_SHORTENED = 2;
 
@@ -166,7 +166,7 @@ public final class Message {
         return type == MessageType.APPEND || type == MessageType.HEARTBEAT;
     }
 
-    boolean isOfElection() {
+    boolean isElectionMessage() {
         return type == MessageType.PRE_VOTE
                 || type == MessageType.PRE_VOTE_REPLY
                 || type == MessageType.VOTE

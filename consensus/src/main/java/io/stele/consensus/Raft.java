@@ -44,11 +44,11 @@ public final class Raft implements Leadership, Proposer {
     private final CandidateRole candidate;
     private final LeaderRole leader;
     private final TermRules termRules;
-    private final Pledge pledge;
+    private final VoteFloor voteFloor;
 
     private MessageList outbox = new MessageList();
     private Role role = Role.FOLLOWER;
-    private Fitness fitness = Fitness.FIT;
+    private ElectionPriority electionPriority = ElectionPriority.NORMAL;
     private long term;
     private long vote;
     private long leaderId;
@@ -63,9 +63,9 @@ public final class Raft implements Leadership, Proposer {
 
     private long durableTerm;
     private long durableVote;
-    private Role shownRole;
-    private long shownTerm;
-    private long shownLeaderId;
+    private Role reportedRole;
+    private long reportedTerm;
+    private long reportedLeaderId;
 
     public Raft(RaftConfig config, LogReader log, HardState hardState, Membership membership) {
         this(config, log, hardState, membership, RaftTrace.NONE);
@@ -91,7 +91,7 @@ public final class Raft implements Leadership, Proposer {
             throw new IllegalArgumentException(
                     "the log ends in term " + this.log.lastTerm() + ", the hard state knows only " + term);
         }
-        this.pledge = new Pledge(this);
+        this.voteFloor = new VoteFloor(this);
         this.follower = new FollowerRole(this);
         this.candidate = new CandidateRole(this);
         this.leader = new LeaderRole(this);
@@ -118,7 +118,7 @@ public final class Raft implements Leadership, Proposer {
         assert !readyTaken;
         message.check(config.memberId());
         trace.onStep(config.memberId(), message);
-        if (message.isOfElection()) {
+        if (message.isElectionMessage()) {
             learnCommit(message);
         }
         if (!termRules.admit(message)) {
@@ -129,7 +129,7 @@ public final class Raft implements Leadership, Proposer {
                 if (message.type() == MessageType.VOTE && message.flag()) {
                     transferTerm = term;
                 }
-                termRules.answerVote(message);
+                termRules.replyToVote(message);
             }
             case PRE_VOTE_REPLY, VOTE_REPLY -> stepAsCandidate(message);
             case APPEND, HEARTBEAT -> stepAsFollower(message);
@@ -264,25 +264,25 @@ public final class Raft implements Leadership, Proposer {
      * one. Until its log is repaired, it does not campaign and votes only for candidates whose logs reach the floor, so
      * no leader is elected without those entries. Must be the first call after construction.
      */
-    public void pledge(long logIndex, long logTerm) {
-        pledge.make(logIndex, logTerm);
+    public void raiseVoteFloor(long logIndex, long logTerm) {
+        voteFloor.raise(logIndex, logTerm);
     }
 
     /** Abstains in all terms up to this one, because the member may have voted in them and lost the record. */
-    public void forgoVotes(long lastTerm) {
+    public void abstainThrough(long lastTerm) {
         assert !readyTaken;
         becomeFollower(Math.max(term, lastTerm), 0);
         vote = config.memberId();
     }
 
     /** Whether a vote floor is in force. */
-    public boolean isPledged() {
-        return pledge.isOpen();
+    public boolean hasVoteFloor() {
+        return voteFloor.isInForce();
     }
 
     @Override
-    public void fitness(Fitness value) {
-        fitness = value;
+    public void electionPriority(ElectionPriority value) {
+        electionPriority = value;
     }
 
     @Override
@@ -370,10 +370,10 @@ public final class Raft implements Leadership, Proposer {
      * Reports that a peer's process appears to have exited. If it is the leader, this follower campaigns after one
      * missed heartbeat. A false report is harmless: members that still hear from the leader grant no pre-vote.
      */
-    public void onGone(long peerId) {
+    public void onPeerStopped(long peerId) {
         assert !readyTaken;
         if (role == Role.FOLLOWER && leaderId == peerId) {
-            follower.onLeaderGone();
+            follower.onLeaderStopped();
         }
     }
 
@@ -385,9 +385,9 @@ public final class Raft implements Leadership, Proposer {
     }
 
     /** Reports that a peer has restarted. */
-    public void onNewLife(long peerId) {
+    public void onPeerRestarted(long peerId) {
         if (role == Role.LEADER) {
-            leader.replicator().onNewLife(peerId);
+            leader.replicator().onPeerRestarted(peerId);
         }
     }
 
@@ -405,7 +405,7 @@ public final class Raft implements Leadership, Proposer {
                 || vote != durableVote
                 || log.hasUnstable()
                 || outbox.count() > 0
-                || log.applicable(config.applyingEntriesMax()) > log.handed()
+                || log.applicable(config.applyingEntriesMax()) > log.applying()
                 || !ready.readIds.isEmpty()
                 || !ready.droppedReads.isEmpty()
                 || membership.hasChanged()
@@ -434,13 +434,13 @@ public final class Raft implements Leadership, Proposer {
         MessageList filled = outbox;
         outbox = ready.messages;
         ready.messages = filled;
-        ready.committedFrom = log.handed() + 1;
-        ready.committedTo = Math.max(log.handed(), log.applicable(config.applyingEntriesMax()));
-        log.handTo(ready.committedTo);
+        ready.committedFrom = log.applying() + 1;
+        ready.committedTo = Math.max(log.applying(), log.applicable(config.applyingEntriesMax()));
+        log.markApplyingTo(ready.committedTo);
         ready.roleChanged = roleChanged();
-        shownRole = role;
-        shownTerm = term;
-        shownLeaderId = leaderId;
+        reportedRole = role;
+        reportedTerm = term;
+        reportedLeaderId = leaderId;
         ready.membershipChanged = membership.takeChanged();
         for (int i = 0; i < filled.count(); i++) {
             trace.onSend(filled.get(i));
@@ -456,7 +456,7 @@ public final class Raft implements Leadership, Proposer {
         ready.readIds.clear();
         ready.readIndices.clear();
         ready.droppedReads.clear();
-        log.handedOver();
+        log.onUnstableWritten();
         durableTerm = ready.term;
         durableVote = ready.vote;
         if (ready.hardStateChanged && role == Role.CANDIDATE) {
@@ -570,9 +570,9 @@ public final class Raft implements Leadership, Proposer {
     }
 
     @Override
-    public boolean isFit(long peerId) {
+    public boolean hasNormalPriority(long peerId) {
         Progress member = role == Role.LEADER ? leader.progress().get(peerId) : null;
-        return member != null && member.isFit();
+        return member != null && member.hasNormalPriority();
     }
 
     @Override
@@ -582,12 +582,12 @@ public final class Raft implements Leadership, Proposer {
 
     // For the roles
 
-    Fitness fitness() {
-        return fitness;
+    ElectionPriority electionPriority() {
+        return electionPriority;
     }
 
-    Pledge pledge() {
-        return pledge;
+    VoteFloor raiseVoteFloor() {
+        return voteFloor;
     }
 
     RaftConfig config() {
@@ -607,8 +607,8 @@ public final class Raft implements Leadership, Proposer {
     }
 
     boolean mayCampaign() {
-        return fitness != Fitness.UNFIT
-                && !isPledged()
+        return electionPriority != ElectionPriority.INELIGIBLE
+                && !hasVoteFloor()
                 && membership().isVoter(config.memberId())
                 && log.pendingSnapshotIndex() == 0;
     }
@@ -622,8 +622,8 @@ public final class Raft implements Leadership, Proposer {
         }
     }
 
-    void askAgain() {
-        candidate.ask();
+    void resendReadRequests() {
+        candidate.requestVotes();
     }
 
     void becomeCandidate(boolean byTransfer) {
@@ -723,6 +723,6 @@ public final class Raft implements Leadership, Proposer {
     }
 
     private boolean roleChanged() {
-        return role != shownRole || term != shownTerm || leaderId != shownLeaderId;
+        return role != reportedRole || term != reportedTerm || leaderId != reportedLeaderId;
     }
 }

@@ -49,7 +49,7 @@ public interface RaftStatus {
     long matchIndex(long peerId);
 
     /** Whether a peer last reported normal election priority; true until this leader has heard from it. */
-    boolean isFit(long peerId);
+    boolean hasNormalPriority(long peerId);
 
     default boolean isLeader() {
         return role() == Role.LEADER;

@@ -88,8 +88,8 @@ final class Replicator {
     void onHeartbeatReply(Progress member, Message message) {
         member.onHeartbeatReply(message.round(), message.commit(), !message.flag());
         // A member needs an append with the commit index to lift its vote floor, even if there are no writes.
-        boolean isOwed = member.token() != 0 && !member.isFit();
-        if (member.match() < log.lastIndex() || member.state() == Progress.State.PROBE || isOwed) {
+        boolean needsLossConfirmation = member.token() != 0 && !member.hasNormalPriority();
+        if (member.match() < log.lastIndex() || member.state() == Progress.State.PROBE || needsLossConfirmation) {
             probe(member);
         }
         awake = true;
@@ -107,7 +107,7 @@ final class Replicator {
      * Resets a restarted member's match index, because a disk that ignored fsync may have lost acknowledged entries. A
      * member that has acknowledged nothing is already being probed.
      */
-    void onNewLife(long memberId) {
+    void onPeerRestarted(long memberId) {
         Progress member = progress.get(memberId);
         if (member != null && member.match() > 0) {
             member.onShortened(0, member.match(), member.token());

@@ -25,7 +25,7 @@ final class TermRules {
             return admitHigher(message);
         }
         if (message.term() < raft.term()) {
-            answerLower(message);
+            replyToLowerTerm(message);
             return false;
         }
         return true;
@@ -34,7 +34,7 @@ final class TermRules {
     private boolean admitHigher(Message message) {
         MessageType type = message.type();
         boolean asksForVote = type == MessageType.PRE_VOTE || type == MessageType.VOTE;
-        if (asksForVote && !message.flag() && config.checkQuorum() && hearsLeader()) {
+        if (asksForVote && !message.flag() && config.checkQuorum() && hasRecentLeaderContact()) {
             return false; // the leader is alive: ignore the request and its term
         }
         boolean ofFutureTerm = type == MessageType.PRE_VOTE || (type == MessageType.PRE_VOTE_REPLY && !message.flag());
@@ -44,8 +44,8 @@ final class TermRules {
         return true;
     }
 
-    private boolean hearsLeader() {
-        return raft.role() == Role.LEADER || follower.hearsLeader();
+    private boolean hasRecentLeaderContact() {
+        return raft.role() == Role.LEADER || follower.hasRecentLeaderContact();
     }
 
     /**
@@ -53,7 +53,7 @@ final class TermRules {
      * may be a pre-candidate whose term is too low for this member, while this member's own requests are ignored
      * because a leader is alive. Neither makes progress until it learns the term.
      */
-    private void answerLower(Message message) {
+    private void replyToLowerTerm(Message message) {
         if (message.isFromLeader() && (config.checkQuorum() || config.preVote())) {
             raft.send(MessageType.APPEND_REPLY, message.from()).flag(true);
         } else if (message.type() == MessageType.PRE_VOTE) {
@@ -62,15 +62,15 @@ final class TermRules {
         }
     }
 
-    void answerVote(Message message) {
+    void replyToVote(Message message) {
         boolean preVote = message.type() == MessageType.PRE_VOTE;
         boolean free = raft.vote() == message.from()
                 || (raft.vote() == 0 && raft.leaderId() == 0)
                 || (preVote && message.term() > raft.term());
         boolean grants = free
                 && raft.log().isUpToDate(message.logIndex(), message.logTerm())
-                && raft.pledge().isKeptBy(message.logIndex(), message.logTerm());
-        if (grants && preVote && goesBefore(message)) {
+                && raft.raiseVoteFloor().isSatisfiedBy(message.logIndex(), message.logTerm());
+        if (grants && preVote && winsTieBreak(message)) {
             if (raft.role() == Role.FOLLOWER) {
                 raft.campaign(false);
             }
@@ -84,12 +84,12 @@ final class TermRules {
             follower.restartTimer();
             raft.voteFor(message.from());
         } else if (grants) {
-            stepAside();
+            abandonPreVote();
         }
     }
 
     /** Whether this member wins the tie-break against a pre-candidate whose log is at least as up to date. */
-    private boolean goesBefore(Message rival) {
+    private boolean winsTieBreak(Message rival) {
         boolean campaigns = raft.role() == Role.PRE_CANDIDATE;
         if (!raft.mayCampaign() || (campaigns ? !follower.isFresh() : raft.role() != Role.FOLLOWER)) {
             return false; // a stale campaign must not block others
@@ -99,20 +99,20 @@ final class TermRules {
         }
         boolean logsAreEqual = rival.logIndex() == raft.log().lastIndex()
                 && rival.logTerm() == raft.log().lastTerm();
-        boolean isReluctant = raft.fitness() == Fitness.RELUCTANT;
-        boolean rivalIsReluctant = rival.round() == Message.RELUCTANT;
-        if (!logsAreEqual || isReluctant != rivalIsReluctant) {
-            return logsAreEqual && rivalIsReluctant;
+        boolean hasLowPriority = raft.electionPriority() == ElectionPriority.LOW;
+        boolean rivalHasLowPriority = rival.round() == Message.LOW;
+        if (!logsAreEqual || hasLowPriority != rivalHasLowPriority) {
+            return logsAreEqual && rivalHasLowPriority;
         }
         return campaigns && raft.memberId() > rival.from();
     }
 
-    private void stepAside() {
+    private void abandonPreVote() {
         if (raft.role() == Role.PRE_CANDIDATE) {
             raft.becomeFollower(raft.term(), 0);
         }
         if (raft.role() == Role.FOLLOWER) {
-            follower.giveWay();
+            follower.deferCampaign();
         }
     }
 }

@@ -15,7 +15,7 @@ final class Transfer {
     private final Raft raft;
     private final RaftLog log;
     private long target;
-    private boolean told;
+    private boolean hasSentCampaignNow;
     private int elapsed;
 
     Transfer(Raft raft) {
@@ -34,7 +34,7 @@ final class Transfer {
     void begin(long memberId) {
         if (target != memberId) {
             target = memberId;
-            told = false;
+            hasSentCampaignNow = false;
             elapsed = 0;
         }
     }
@@ -42,10 +42,10 @@ final class Transfer {
     /** Tells the target to campaign once it has the whole log, and all of that is committed. */
     void advance(ProgressTable progress) {
         if (target != 0
-                && !told
+                && !hasSentCampaignNow
                 && log.committed() == log.lastIndex()
                 && progress.get(target).match() == log.lastIndex()) {
-            told = true;
+            hasSentCampaignNow = true;
             raft.send(MessageType.CAMPAIGN_NOW, target);
         }
     }
@@ -64,6 +64,6 @@ final class Transfer {
 
     void end() {
         target = 0;
-        told = false;
+        hasSentCampaignNow = false;
     }
 }

@@ -24,7 +24,7 @@ final class UncommittedWindow {
         return bytes;
     }
 
-    boolean hasRoomFor(int length) {
+    boolean hasCapacityFor(int length) {
         return lastIndex - firstIndex + 1 < lengths.length && bytes + length <= bytesMax;
     }
 

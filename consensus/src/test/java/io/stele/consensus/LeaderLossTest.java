@@ -65,11 +65,11 @@ final class LeaderLossTest {
 
     @Test
     void shouldNotWaitForAnAbsentMemberOfHigherPriority() {
-        expect(gaps(3, QUIET, timed -> everybody(timed, Fitness.RELUCTANT)), 350, 520);
+        expect(gaps(3, QUIET, timed -> everybody(timed, ElectionPriority.LOW)), 350, 520);
     }
 
-    private static void everybody(TimedCluster timed, Fitness fitness) {
-        timed.cluster().members().values().forEach(member -> member.raft().fitness(fitness));
+    private static void everybody(TimedCluster timed, ElectionPriority electionPriority) {
+        timed.cluster().members().values().forEach(member -> member.raft().electionPriority(electionPriority));
     }
 
     @Test
@@ -79,8 +79,8 @@ final class LeaderLossTest {
             timed.awaitLeader(20_000);
             long dead = timed.killLeader();
             long fit = dead % 3 + 1;
-            long reluctant = fit % 3 + 1;
-            timed.cluster().raft(reluctant).fitness(Fitness.RELUCTANT);
+            long lowPriority = fit % 3 + 1;
+            timed.cluster().raft(lowPriority).electionPriority(ElectionPriority.LOW);
             timed.awaitLeader(20_000);
             assertEquals(fit, timed.cluster().leader().id(), "seed " + seed);
         }

@@ -79,7 +79,7 @@ final class RandomClusterTest {
         private final boolean partitions;
         private final int memberMax; // above voters: members that may join
         private long lastValue;
-        private long lives;
+        private long boots;
 
         Storm(int seed, Seen seen) {
             this.random = new Random(seed);
@@ -113,10 +113,10 @@ final class RandomClusterTest {
         }
 
         private RaftConfig config(long id) {
-            lives++;
+            boots++;
             return new RaftConfig()
                     .memberId(id)
-                    .seed(random.nextLong() + lives)
+                    .seed(random.nextLong() + boots)
                     .electionTicks(knobs.electionTicks())
                     .preVote(knobs.preVote())
                     .checkQuorum(knobs.checkQuorum())

@@ -14,7 +14,7 @@ final class TimedCluster {
     static final int TICK_US = 25_000;
 
     /** The maximum delay of a message, an fsync and a tick, in microseconds. */
-    record Pace(int messageUs, int forceUs, int lateUs) {}
+    record Pace(int messageUs, int fsyncUs, int lateUs) {}
 
     private record Event(long atUs, long sequence, Runnable what) {}
 
@@ -70,23 +70,23 @@ final class TimedCluster {
 
     private void tell(TestMember member, long leaderId) {
         if (member.isUp() && !cluster.member(leaderId).isUp()) {
-            member.raft().onGone(leaderId);
+            member.raft().onPeerStopped(leaderId);
         }
     }
 
     private void work(TestMember member) {
         HardState before = member.hardState();
         cluster.work(member);
-        boolean forces =
+        boolean syncs =
                 member.hardState().term() != before.term() || member.hardState().vote() != before.vote();
-        long forcedUs = forces ? upTo(pace.forceUs()) : 0; // delays the messages
+        long syncedUs = syncs ? upTo(pace.fsyncUs()) : 0; // delays the messages
         List<Packet> leaving = new ArrayList<>(cluster.onTheWay());
         cluster.onTheWay().clear();
         for (Packet packet : leaving) {
-            at(forcedUs + upTo(pace.messageUs()), () -> deliver(packet));
+            at(syncedUs + upTo(pace.messageUs()), () -> deliver(packet));
         }
         if (member.beginSync()) {
-            at(upTo(pace.forceUs()), () -> endSync(member));
+            at(upTo(pace.fsyncUs()), () -> endSync(member));
         }
     }
 

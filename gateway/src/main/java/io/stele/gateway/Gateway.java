@@ -29,7 +29,7 @@ import io.stele.gateway.service.PasswordHashing;
 import io.stele.gateway.service.WatchService;
 import io.stele.gateway.v2.VersionTwo;
 import io.stele.transport.client.DirectMemory;
-import io.stele.transport.client.FaceContext;
+import io.stele.transport.client.FrontEndContext;
 import io.stele.transport.client.PortUse;
 import java.util.List;
 import java.util.function.Consumer;
@@ -52,7 +52,7 @@ final class Gateway implements AutoCloseable {
 
     private static final long CLOSE_TIMEOUT_MS = 500;
 
-    private final FaceContext context;
+    private final FrontEndContext context;
     private final MethodTable methods;
     private final GatewayThreads threads;
     private final GrpcServer grpc;
@@ -96,7 +96,7 @@ final class Gateway implements AutoCloseable {
         }
     };
 
-    Gateway(FaceContext context, GatewayThreads threads) {
+    Gateway(FrontEndContext context, GatewayThreads threads) {
         this.context = context;
         this.threads = threads;
         methods = new MethodTable(context.settings().measuresCalls());

@@ -14,9 +14,9 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2FrameWriter;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
-import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.MethodTable;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
 import io.stele.gateway.etcdserverpb.ClusterGrpc;
 import io.stele.gateway.etcdserverpb.KVGrpc;
@@ -147,13 +147,13 @@ final class WarmUp {
     }
 
     /** Like the node, this replies after the request has been read. */
-    private void reply(RequestWriter request, Answer<WireMessage> answer) {
+    private void reply(RequestWriter request, ResponseSink<WireMessage> answer) {
         RangeWriter response = new RangeWriter(ByteBufAllocator.DEFAULT);
         WireMessage message = response.end(reader.header(request.length(), 1), false, 0);
         server.eventLoop().execute(() -> answer.reply(message));
     }
 
-    private void txn(TxnRequest request, Answer<TxnResponse> answer) {
+    private void txn(TxnRequest request, ResponseSink<TxnResponse> answer) {
         TxnResponse response = TxnResponse.newBuilder()
                 .setHeader(reader.header(writer.txn(request).length(), 1))
                 .build();

@@ -7,8 +7,8 @@ import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLinkContext;
-import io.stele.transport.client.FaceContext;
 import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.FrontEndContext;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.client.PortUse;
 import io.stele.transport.codec.MessageHeaderEncoder;
@@ -31,23 +31,23 @@ import org.junit.jupiter.api.Timeout;
 final class CommitHealthTest implements ClientHandler {
     private static final String REASON = "stele: cannot commit: no follower acknowledges entries";
 
-    private final EtcdFace face = new EtcdFace();
+    private final EtcdFrontEnd frontEnd = new EtcdFrontEnd();
     private final NettyClientLink link = new NettyClientLink(new ClientLinkContext()
             .address(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                     PortUse.CLIENTS,
-                    face.protocols(PortUse.CLIENTS)));
+                    frontEnd.protocols(PortUse.CLIENTS)));
     private final HttpClient client = HttpClient.newHttpClient();
 
     @AfterEach
     void close() {
-        face.close();
+        frontEnd.close();
         link.close();
     }
 
     @Test
     void shouldFailHealthAndReadinessButStayLive() throws Exception {
-        face.start(new FaceContext(link, 1, 2, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}));
+        frontEnd.start(new FrontEndContext(link, 1, 2, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}));
         for (String path : List.of("/health", "/readyz")) {
             HttpResponse<String> response = get(path);
             assertEquals(503, response.statusCode());

@@ -125,9 +125,9 @@ class MetricsTest {
         assertEquals(3, after.value("grpc_server_handled_total{grpc_code=\"OK\"," + put));
         assertEquals(1, after.value("etcd_server_has_leader"));
         assertEquals(1, after.value("etcd_server_is_leader"));
-        double forces = after.value("etcd_disk_wal_fsync_duration_seconds_count");
-        assertTrue(forces >= 5 && after.value("etcd_disk_wal_fsync_duration_seconds_sum") > 0);
-        assertEquals(forces, after.value("etcd_disk_wal_fsync_duration_seconds_bucket{le=\"+Inf\"}"));
+        double syncs = after.value("etcd_disk_wal_fsync_duration_seconds_count");
+        assertTrue(syncs >= 5 && after.value("etcd_disk_wal_fsync_duration_seconds_sum") > 0);
+        assertEquals(syncs, after.value("etcd_disk_wal_fsync_duration_seconds_bucket{le=\"+Inf\"}"));
         assertTrue(after.value("stele_proposal_duration_seconds{quantile=\"0.99\"}") > 0);
         assertTrue(after.value("stele_proposal_duration_seconds_count") >= 5);
     }

@@ -3,10 +3,10 @@ package io.stele.server;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.Version;
-import io.stele.transport.client.ClientFace;
 import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.DirectMemory;
-import io.stele.transport.client.FaceContext;
+import io.stele.transport.client.FrontEnd;
+import io.stele.transport.client.FrontEndContext;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.client.PortProtocol;
 import io.stele.transport.client.PortSecurity;
@@ -35,7 +35,7 @@ final class ClientListeners implements AutoCloseable {
 
     private final ServerConfig config;
     private final ServerTls tls;
-    private final List<ClientFace> faces = new ArrayList<>();
+    private final List<FrontEnd> frontEnds = new ArrayList<>();
     private final ClientLinkContext context = new ClientLinkContext();
     private final List<Binding> bindings = new ArrayList<>();
     private int socketCount;
@@ -47,8 +47,8 @@ final class ClientListeners implements AutoCloseable {
     ClientListeners(ServerConfig config, ServerTls tls) {
         this.config = config;
         this.tls = tls;
-        ServiceLoader.load(ClientFace.class).forEach(faces::add);
-        faces.forEach(ClientFace::preload);
+        ServiceLoader.load(FrontEnd.class).forEach(frontEnds::add);
+        frontEnds.forEach(FrontEnd::preload);
     }
 
     /** The settings of the link, with the client, HTTP and metrics listeners. Call it once. */
@@ -75,8 +75,8 @@ final class ClientListeners implements AutoCloseable {
     /** Starts the front ends, once the link listens. */
     void start(NettyClientLink link, long clusterId, long memberId) {
         ports = link.ports();
-        for (ClientFace face : faces) {
-            face.start(new FaceContext(
+        for (FrontEnd frontEnd : frontEnds) {
+            frontEnd.start(new FrontEndContext(
                     link,
                     clusterId,
                     memberId,
@@ -91,7 +91,7 @@ final class ClientListeners implements AutoCloseable {
     }
 
     void awaitReady() {
-        faces.forEach(ClientFace::awaitReady);
+        frontEnds.forEach(FrontEnd::awaitReady);
     }
 
     /** The client URLs with the ports actually bound. The next two methods do the same. */
@@ -110,7 +110,7 @@ final class ClientListeners implements AutoCloseable {
     /** Closes the front ends. The sockets belong to the link. */
     @Override
     public void close() {
-        CloseHelper.closeAll(faces);
+        CloseHelper.closeAll(frontEnds);
     }
 
     private PortUse clientUse() {
@@ -119,7 +119,7 @@ final class ClientListeners implements AutoCloseable {
 
     private void addClients(List<ListenUrl> urls, PortUse use) {
         List<PortProtocol> protocols = new ArrayList<>();
-        faces.forEach(face -> protocols.addAll(face.protocols(use)));
+        frontEnds.forEach(frontEnd -> protocols.addAll(frontEnd.protocols(use)));
         add(urls, use, tls.client(), protocols, protocols);
     }
 

@@ -65,7 +65,7 @@ final class PeerBuffers implements AutoCloseable {
     }
 
     static PeerBuffers open(Path dataDirectory, Path sharedMemory, long pid) {
-        if (hasRoom(sharedMemory)) {
+        if (hasFreeSpace(sharedMemory)) {
             try {
                 sweep(sharedMemory, "stele-", pid);
                 String name = "stele-" + name(dataDirectory);
@@ -112,7 +112,7 @@ final class PeerBuffers implements AutoCloseable {
         return directory.getTotalSpace() > 0 && directory.getUsableSpace() == 0;
     }
 
-    private static boolean hasRoom(Path sharedMemory) {
+    private static boolean hasFreeSpace(Path sharedMemory) {
         try {
             return Files.isWritable(sharedMemory)
                     && Files.getFileStore(sharedMemory).getUsableSpace() >= ROOM_MIN;

@@ -57,15 +57,15 @@ final class RemovalInquiry implements AutoCloseable {
      */
     private boolean ask() {
         List<MemberRecord> others = node.others();
-        int unknownToLone = 0;
+        int unknownToSoleVoter = 0;
         for (MemberRecord other : others) {
             int voterCount = isOver || other.peerUrls().isEmpty() ? 0 : votersWithoutThis(other);
             if (voterCount > 1) {
                 return true;
             }
-            unknownToLone += voterCount;
+            unknownToSoleVoter += voterCount;
         }
-        return 2 * unknownToLone > others.size();
+        return 2 * unknownToSoleVoter > others.size();
     }
 
     /** The voter count that a peer reports if its member list lacks this member; else 0. */

@@ -158,8 +158,8 @@ public final class Server implements AutoCloseable {
     }
 
     /** Transfers leadership if this member leads; gives up after two election timeouts. */
-    private void handOver() {
-        node.handOver();
+    private void transferLeadership() {
+        node.transferLeadership();
         long deadlineNs = System.nanoTime() + 2 * TimeUnit.MILLISECONDS.toNanos(config.electionTimeoutMs());
         while (node.status().leads() && System.nanoTime() - deadlineNs < 0) {
             LockSupport.parkNanos(READY_POLL_NS);
@@ -167,7 +167,7 @@ public final class Server implements AutoCloseable {
     }
 
     /** Tells clients to move to other members and completes their pending requests, until a deadline. */
-    private void sendClientsAway() {
+    private void drainClients() {
         link.announceEnd("server stopped");
         long deadlineNs = System.nanoTime() + (config.cluster().isListening() ? LEAVE_CLUSTER_NS : LEAVE_NS);
         while (link.openCount() > 0 && System.nanoTime() - deadlineNs < 0) {
@@ -179,10 +179,10 @@ public final class Server implements AutoCloseable {
     @Override
     public void close() {
         removal.close();
-        handOver();
+        transferLeadership();
         warmUp.close();
         listeners.close();
-        sendClientsAway();
+        drainClients();
         threads.close();
         node.closeCleanly();
         node.close();
@@ -246,7 +246,7 @@ public final class Server implements AutoCloseable {
                     .peers(identity -> peers.openLink(identity, !isScratch))
                     .ballastBytes(isScratch ? 0 : -1)
                     .joining(new ClusterInquiry(config.cluster(), config.name(), peers.dialer())::ask)
-                    .forcesForLoneWriter(!dedicated) // else the sync has a core of its own
+                    .allowsInlineFsync(!dedicated) // else the sync has a core of its own
                     .walRetainedBytes(config.cluster().isListening() ? WAL_RETAINED_BYTES : 0)
                     .watchLimits(new WatchLimits()
                             .restNs(WATCH_REST_NS, WATCH_REST_NS_MAX)
@@ -287,7 +287,7 @@ public final class Server implements AutoCloseable {
             if (!status.ready() || status.duplicate()) {
                 throw failed
                         ? new IllegalStateException(FAILED)
-                        : new NoPlaceException(status.duplicate() ? CLONE : REMOVED);
+                        : new MemberRejectedException(status.duplicate() ? CLONE : REMOVED);
             }
             listeners.awaitReady();
             awaitPublished(server.node);

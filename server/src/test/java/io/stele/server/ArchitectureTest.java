@@ -86,7 +86,7 @@ class ArchitectureTest {
                 .and()
                 .doNotHaveSimpleName("StateStore")
                 .and()
-                .doNotHaveSimpleName("ForcedCluster")
+                .doNotHaveSimpleName("ForceNewCluster")
                 .should()
                 .callMethodWhere(DescribedPredicate.describe(
                         "StateMachine.apply",
@@ -97,7 +97,7 @@ class ArchitectureTest {
 
     /** Start-up code opens the resources before their owners exist. */
     private static void onlyUsedBy(Class<?> resource, String owners) {
-        String startUp = "Node|NodeContext|StorageRecovery.*|DirectoryVersions|ForcedCluster|Founding";
+        String startUp = "Node|NodeContext|StorageRecovery.*|DirectoryVersions|ForceNewCluster|ClusterBootstrap";
         noClasses()
                 .that()
                 .resideInAPackage("io.stele.server.node..")

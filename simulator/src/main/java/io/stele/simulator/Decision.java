@@ -15,7 +15,7 @@ public enum Decision {
     ADMIN(11),
     WATCH(12),
     LEASE(13),
-    ONCE(14),
+    EXACTLY_ONCE(14),
     ROLLOUT(15),
     AUTH(16);
 

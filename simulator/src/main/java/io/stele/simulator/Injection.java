@@ -64,7 +64,7 @@ final class Injection implements FaultPlan {
         happened = true;
         pageSyncFailed = isError() && operation == DiskOperation.SYNC && name.equals("pages");
         world.coverage.fault();
-        world.timeline.say("fault " + fault + " at call " + call + ": " + operation + " " + name);
+        world.timeline.log("fault " + fault + " at call " + call + ": " + operation + " " + name);
         noteCrash(operation, name);
         return fault;
     }

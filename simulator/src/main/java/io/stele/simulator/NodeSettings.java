@@ -30,7 +30,7 @@ public final class NodeSettings {
     public long ballastBytes;
     public int clientInFlightMax = 64;
     public long clientQueueBytes = 64 * 1024;
-    public boolean forcesForLoneWriter;
+    public boolean allowsInlineFsync;
 
     public static NodeSettings draw(SplittableRandom random) {
         NodeSettings settings = new NodeSettings();
@@ -41,13 +41,13 @@ public final class NodeSettings {
         settings.pageBytes = settings.blockBytes << random.nextInt(3);
         settings.valuePageBytes = settings.blockBytes << random.nextInt(4);
         settings.pageRegionBytes = (256 * 1024) << random.nextInt(2);
-        settings.checkpointBytes = Dice.logUniform(random, 500, 64 * 1024);
+        settings.checkpointBytes = Prng.logUniform(random, 500, 64 * 1024);
         settings.reserveBytes = random.nextBoolean() ? 0 : 4096 << random.nextInt(4);
-        settings.clientInFlightMax = (int) Dice.logUniform(random, 1, 64);
-        settings.clientQueueBytes = Dice.logUniform(random, 256, 256 * 1024);
+        settings.clientInFlightMax = (int) Prng.logUniform(random, 1, 64);
+        settings.clientQueueBytes = Prng.logUniform(random, 256, 256 * 1024);
         settings.ballastBytes = random.nextInt(3) == 0 ? 0 : 16_384L << random.nextInt(7);
         settings.extentLengthMax = 2048 << random.nextInt(6);
-        settings.growthWindowNs = Dice.logUniform(random, 100_000, 2_000_000_000);
+        settings.growthWindowNs = Prng.logUniform(random, 100_000, 2_000_000_000);
         return settings;
     }
 
@@ -60,7 +60,7 @@ public final class NodeSettings {
                 .growthWindowNs(growthWindowNs)
                 .reserveBytes(reserveBytes)
                 .ballastBytes(ballastBytes)
-                .forcesForLoneWriter(forcesForLoneWriter);
+                .allowsInlineFsync(allowsInlineFsync);
     }
 
     private PageStoreContext pages(PageStoreContext pages) {

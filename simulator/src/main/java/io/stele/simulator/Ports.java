@@ -6,13 +6,13 @@ import io.stele.transport.client.ClientLink;
 
 /**
  * Hooks between the node and its environment, where tests plant bugs that the checks must find. Other runs use {@link
- * #HONEST}.
+ * #NO_BUGS}.
  */
 public interface Ports {
-    Ports HONEST = new Ports() {};
+    Ports NO_BUGS = new Ports() {};
 
-    /** The files of one node process; {@code life} counts the processes from 1. */
-    default FileStore files(FileStore files, int life) {
+    /** The files of one node process; {@code bootNumber} counts the processes from 1. */
+    default FileStore files(FileStore files, int bootNumber) {
         return files;
     }
 

@@ -8,12 +8,12 @@ import java.util.SplittableRandom;
 /** Corrupts the disk of a stopped node: a bit flips, or a sector is zeroed, unreadable or misdirected. */
 public final class Rot {
     /** No suitable file existed. */
-    public static final Harm NONE = new Harm("", "nothing");
+    public static final Damage NONE = new Damage("", "nothing");
 
     private Rot() {}
 
     /** The corrupted file, empty if there is none, and a description of the damage. */
-    public record Harm(String file, String text) {
+    public record Damage(String file, String text) {
         @Override
         public String toString() {
             return text;
@@ -21,12 +21,12 @@ public final class Rot {
     }
 
     /** Corrupts a random file. With {@code mayWearOut}, a sector may also become unreadable. */
-    public static Harm harm(SimDisk disk, SplittableRandom random, boolean mayWearOut) {
-        return harm(disk, disk.names(), random, mayWearOut);
+    public static Damage damage(SimDisk disk, SplittableRandom random, boolean mayWearOut) {
+        return damage(disk, disk.names(), random, mayWearOut);
     }
 
     /** Corrupts one of these files. */
-    public static Harm harm(SimDisk disk, List<String> names, SplittableRandom random, boolean mayWearOut) {
+    public static Damage damage(SimDisk disk, List<String> names, SplittableRandom random, boolean mayWearOut) {
         String name = names.get(random.nextInt(names.size()));
         byte[] bytes = disk.bytes(name);
         if (bytes.length == 0) {
@@ -38,7 +38,7 @@ public final class Rot {
                 int sector = random.nextInt(sectors) * 512;
                 Arrays.fill(bytes, sector, Math.min(bytes.length, sector + 512), (byte) 0);
                 disk.replace(name, bytes);
-                return new Harm(name, "zeros at " + sector + " of " + name);
+                return new Damage(name, "zeros at " + sector + " of " + name);
             }
             case 1 -> {
                 if (sectors < 2) {
@@ -47,18 +47,18 @@ public final class Rot {
                 int from = random.nextInt(sectors - 1) * 512;
                 int to = random.nextInt(sectors - 1) * 512;
                 disk.copySector(name, from, to);
-                return new Harm(name, "sector " + from + " of " + name + " also at " + to);
+                return new Damage(name, "sector " + from + " of " + name + " also at " + to);
             }
             case 8, 9, 10, 11 -> {
                 int position = usedPosition(bytes, random);
                 disk.wearOut(name, position);
-                return new Harm(name, "sector " + position / 512 * 512 + " of " + name + " unreadable");
+                return new Damage(name, "sector " + position / 512 * 512 + " of " + name + " unreadable");
             }
             default -> {
                 int position = usedPosition(bytes, random);
                 int bit = random.nextInt(8);
                 disk.flipBit(name, position, bit);
-                return new Harm(name, "bit " + bit + " of byte " + position + " of " + name);
+                return new Damage(name, "bit " + bit + " of byte " + position + " of " + name);
             }
         }
     }

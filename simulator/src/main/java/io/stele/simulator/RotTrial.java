@@ -14,41 +14,41 @@ final class RotTrial {
     private RotTrial() {}
 
     /** Each trial starts from the current disk. The node is stopped before and after. */
-    static void run(World world, Dice dice, int count, List<Consumer<World>> questions) {
+    static void run(World world, Prng prng, int count, List<Consumer<World>> reads) {
         for (int i = 0; i < count; i++) {
-            SimDisk sound = world.disk;
+            SimDisk intact = world.disk;
             long applied = world.prefix.lastIndex();
-            world.disk = sound.copy();
-            boolean mayWearOut = dice.seed() >= SimOptions.WEAR_SEEDS_FROM;
-            String damage = Rot.harm(world.disk, dice.stream(Decision.ROT, 0, i), mayWearOut)
+            world.disk = intact.copy();
+            boolean mayWearOut = prng.seed() >= SimOptions.BAD_SECTOR_SEEDS_FROM;
+            String damage = Rot.damage(world.disk, prng.stream(Decision.ROT, 0, i), mayWearOut)
                     .text();
-            world.timeline.say("rot: " + damage);
+            world.timeline.log("rot: " + damage);
             try {
-                trial(world, questions);
+                trial(world, reads);
             } catch (Violation violation) {
                 throw new Violation(violation.check(), "after rot (" + damage + "): " + violation.getMessage());
             } finally {
-                world.disk = sound;
+                world.disk = intact;
                 world.prefix.forgetAfter(applied);
             }
         }
     }
 
-    private static void trial(World world, List<Consumer<World>> questions) {
+    private static void trial(World world, List<Consumer<World>> reads) {
         try {
             world.bootUnchecked(Injection.Target.ANY, 0, DiskFault.NONE);
         } catch (StorageException e) {
             world.coverage.note(Sometimes.ROT_REFUSED_AT_START);
-            world.timeline.say("refused: " + e.getMessage());
+            world.timeline.log("refused: " + e.getMessage());
             world.kill();
             return;
         }
         try {
-            world.verify(questions);
+            world.verify(reads);
             world.coverage.note(Sometimes.ROT_WITHOUT_EFFECT);
         } catch (StorageException e) {
             world.coverage.note(Sometimes.ROT_STOPPED_NODE);
-            world.timeline.say("stopped: " + e.getMessage());
+            world.timeline.log("stopped: " + e.getMessage());
         }
         world.kill();
     }

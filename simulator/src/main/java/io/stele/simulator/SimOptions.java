@@ -9,15 +9,15 @@ import java.util.SplittableRandom;
  */
 final class SimOptions {
     /** From this seed on, the node thread may fsync the WAL inline. */
-    static final long LONE_WRITER_SEEDS_FROM = 1_000_000;
+    static final long INLINE_FSYNC_SEEDS_FROM = 1_000_000;
 
     /** From this seed on, corruption includes unreadable sectors. */
-    static final long WEAR_SEEDS_FROM = 2_000_000;
+    static final long BAD_SECTOR_SEEDS_FROM = 2_000_000;
 
     final NodeSettings settings;
     final WorkloadOptions workload;
-    final int lifeCount;
-    final int stepsPerLife;
+    final int bootCount;
+    final int stepsPerBoot;
 
     /** Relative scheduling weights of the node, sync, checkpoint and client actors. */
     final int[] paces = new int[4];
@@ -25,39 +25,39 @@ final class SimOptions {
     final long stepNsMax;
 
     /** How likely each fault is; some are off. */
-    private final EnumMap<LifeFault, Integer> faultWeights = new EnumMap<>(LifeFault.class);
+    private final EnumMap<ProcessFault, Integer> faultWeights = new EnumMap<>(ProcessFault.class);
 
     final int rotCount;
 
-    SimOptions(Dice dice) {
-        SplittableRandom random = dice.stream(Decision.OPTIONS, 0, 0);
+    SimOptions(Prng prng) {
+        SplittableRandom random = prng.stream(Decision.OPTIONS, 0, 0);
         settings = NodeSettings.draw(random);
-        settings.forcesForLoneWriter = dice.seed() >= LONE_WRITER_SEEDS_FROM
-                && dice.stream(Decision.OPTIONS, 3, 0).nextBoolean();
-        workload = WorkloadOptions.draw(dice.stream(Decision.OPTIONS, 1, 0));
-        SplittableRandom faults = dice.stream(Decision.OPTIONS, 2, 0);
-        lifeCount = 1 + faults.nextInt(5);
-        stepsPerLife = (int) Dice.logUniform(faults, 20, 1500);
+        settings.allowsInlineFsync = prng.seed() >= INLINE_FSYNC_SEEDS_FROM
+                && prng.stream(Decision.OPTIONS, 3, 0).nextBoolean();
+        workload = WorkloadOptions.draw(prng.stream(Decision.OPTIONS, 1, 0));
+        SplittableRandom faults = prng.stream(Decision.OPTIONS, 2, 0);
+        bootCount = 1 + faults.nextInt(5);
+        stepsPerBoot = (int) Prng.logUniform(faults, 20, 1500);
         for (int i = 0; i < paces.length; i++) {
-            paces[i] = (int) Dice.logUniform(faults, 1, 30);
+            paces[i] = (int) Prng.logUniform(faults, 1, 30);
         }
-        stepNsMax = Dice.logUniform(faults, 10_000, 20_000_000);
-        for (LifeFault fault : LifeFault.values()) {
+        stepNsMax = Prng.logUniform(faults, 10_000, 20_000_000);
+        for (ProcessFault fault : ProcessFault.values()) {
             faultWeights.put(fault, faults.nextBoolean() ? 1 + faults.nextInt(10) : 0);
         }
-        faultWeights.merge(LifeFault.CRASH_AT_CALL, 2, Integer::sum);
+        faultWeights.merge(ProcessFault.CRASH_AT_CALL, 2, Integer::sum);
         rotCount = faults.nextInt(3) == 0 ? 1 + faults.nextInt(4) : 0;
     }
 
-    LifeFault fault(Dice dice) {
+    ProcessFault fault(Prng prng) {
         int sum = faultWeights.values().stream().mapToInt(Integer::intValue).sum();
-        int at = dice.next(Decision.FAULT, sum);
-        for (LifeFault fault : LifeFault.values()) {
+        int at = prng.next(Decision.FAULT, sum);
+        for (ProcessFault fault : ProcessFault.values()) {
             at -= faultWeights.get(fault);
             if (at < 0) {
                 return fault;
             }
         }
-        return LifeFault.CRASH_AT_CALL;
+        return ProcessFault.CRASH_AT_CALL;
     }
 }

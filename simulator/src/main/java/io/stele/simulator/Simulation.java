@@ -21,19 +21,19 @@ public final class Simulation {
     private static final int CALLS_MAX = 400;
     private static final int ALLOCATIONS_MAX = 12;
 
-    private final Dice dice;
+    private final Prng prng;
     private final SimOptions options;
     private final World world;
     private final Workload workload;
-    private LifeFault fault;
+    private ProcessFault fault;
     private int endStep;
     private int healStep;
     private boolean diskIsFull;
     private boolean hadBallast;
 
     private Simulation(long seed, Ports ports, Consumer<String> listener) {
-        dice = new Dice(seed);
-        options = new SimOptions(dice);
+        prng = new Prng(seed);
+        options = new SimOptions(prng);
         workload = new Workload(options.workload);
         world = new World(options.settings, ports, options.workload.clientCount + 1, listener);
         world.disk.cold(seed % 3 == 0);
@@ -41,7 +41,7 @@ public final class Simulation {
 
     /** Runs a seed. */
     public static Verdict run(long seed) {
-        return run(seed, Ports.HONEST, null);
+        return run(seed, Ports.NO_BUGS, null);
     }
 
     /** Runs a seed; {@code listener} takes a readable timeline and may be null. */
@@ -53,39 +53,39 @@ public final class Simulation {
 
     private Violation run() {
         try {
-            for (int life = 1; life <= options.lifeCount; life++) {
+            for (int bootNumber = 1; bootNumber <= options.bootCount; bootNumber++) {
                 live();
             }
-            endWell();
+            stopCleanly();
             return null;
         } catch (Violation violation) {
-            world.timeline.say("VIOLATION " + violation.getMessage());
+            world.timeline.log("VIOLATION " + violation.getMessage());
             return violation;
         } catch (RuntimeException | Error e) {
-            world.timeline.say("FAILED " + e);
+            world.timeline.log("FAILED " + e);
             return new Violation("no failure without a cause", e.toString(), e);
         }
     }
 
     private void live() {
-        fault = options.fault(dice);
-        endStep = 1 + dice.next(Decision.FAULT, options.stepsPerLife);
-        healStep = endStep + 1 + dice.next(Decision.FAULT, options.stepsPerLife);
+        fault = options.fault(prng);
+        endStep = 1 + prng.next(Decision.FAULT, options.stepsPerBoot);
+        healStep = endStep + 1 + prng.next(Decision.FAULT, options.stepsPerBoot);
         diskIsFull = false;
         Injection.Target[] targets = Injection.Target.values();
-        Injection.Target target = targets[dice.next(Decision.FAULT, targets.length)];
+        Injection.Target target = targets[prng.next(Decision.FAULT, targets.length)];
         boolean isAllocation = target == Injection.Target.ALLOCATION;
-        long faultyCall = Dice.logUniform(
-                dice.stream(Decision.FAULT, 1, world.life()), 1, isAllocation ? ALLOCATIONS_MAX : CALLS_MAX);
+        long faultyCall = Prng.logUniform(
+                prng.stream(Decision.FAULT, 1, world.bootNumber()), 1, isAllocation ? ALLOCATIONS_MAX : CALLS_MAX);
         try {
             world.boot(target, faultyCall, faultAtCall());
-            Questions.ask(world);
-            for (int step = 0; step < options.stepsPerLife && !endsAt(step); step++) {
+            FullStateReads.ask(world);
+            for (int step = 0; step < options.stepsPerBoot && !endsAt(step); step++) {
                 step();
             }
             end();
         } catch (SimCrash crash) {
-            endSuddenly();
+            crashProcess();
         } catch (StorageException e) {
             stopped(e);
         }
@@ -94,7 +94,7 @@ public final class Simulation {
 
     private DiskFault faultAtCall() {
         return switch (fault) {
-            case CRASH_AT_CALL -> CRASHES[dice.next(Decision.FAULT, CRASHES.length)];
+            case CRASH_AT_CALL -> CRASHES[prng.next(Decision.FAULT, CRASHES.length)];
             case ERROR_AT_CALL -> DiskFault.EIO;
             case NO_SPACE_AT_CALL -> DiskFault.NO_SPACE;
             case CLEAN_STOP, POWER_CUT, KILL, FULL_DISK -> DiskFault.NONE;
@@ -108,13 +108,13 @@ public final class Simulation {
         if (step != endStep) {
             return false;
         }
-        if (fault == LifeFault.FULL_DISK) {
-            world.disk.quota(world.disk.usedBytes() + dice.next(Decision.FAULT, 20_000));
+        if (fault == ProcessFault.FULL_DISK) {
+            world.disk.quota(world.disk.usedBytes() + prng.next(Decision.FAULT, 20_000));
             diskIsFull = true;
             hadBallast = world.disk.names().contains(Ballast.NAME);
             world.coverage.fault();
         }
-        return fault == LifeFault.CLEAN_STOP || fault == LifeFault.POWER_CUT || fault == LifeFault.KILL;
+        return fault == ProcessFault.CLEAN_STOP || fault == ProcessFault.POWER_CUT || fault == ProcessFault.KILL;
     }
 
     /** Frees disk space, which the node must notice on its own. */
@@ -135,12 +135,12 @@ public final class Simulation {
         if (world.injection.happened() && world.injection.fault() == DiskFault.NO_SPACE) {
             world.coverage.note(Sometimes.NO_SPACE_SURVIVED);
         }
-        if (fault == LifeFault.KILL) {
+        if (fault == ProcessFault.KILL) {
             world.kill();
-        } else if (fault == LifeFault.CLEAN_STOP) {
+        } else if (fault == ProcessFault.CLEAN_STOP) {
             world.close();
         } else {
-            world.powerCut(dice.next(Decision.POWER));
+            world.powerCut(prng.next(Decision.POWER));
         }
     }
 
@@ -151,20 +151,20 @@ public final class Simulation {
         if (!hasCause) {
             throw new Violation("no failure without a cause", e.getMessage(), e);
         }
-        world.timeline.say("the node stops: " + e.getMessage());
+        world.timeline.log("the node stops: " + e.getMessage());
         world.coverage.note(isFull ? Sometimes.NO_SPACE_STOPPED_NODE : Sometimes.ERROR_STOPPED_NODE);
-        endSuddenly();
+        crashProcess();
     }
 
-    private void endSuddenly() {
-        boolean powerStays = dice.next(Decision.POWER, 2) == 0;
-        world.endSuddenly(powerStays, dice.next(Decision.POWER));
+    private void crashProcess() {
+        boolean powerStays = prng.next(Decision.POWER, 2) == 0;
+        world.crashProcess(powerStays, prng.next(Decision.POWER));
     }
 
     private void step() {
-        world.clock.advance(Long.remainderUnsigned(dice.next(Decision.CLOCK), options.stepNsMax));
+        world.clock.advance(Long.remainderUnsigned(prng.next(Decision.CLOCK), options.stepNsMax));
         int[] paces = options.paces;
-        int at = dice.next(Decision.SCHEDULE, paces[0] + paces[1] + paces[2] + paces[3]);
+        int at = prng.next(Decision.SCHEDULE, paces[0] + paces[1] + paces[2] + paces[3]);
         if (at < paces[0]) {
             world.step(World.Actor.NODE);
         } else if (at < paces[0] + paces[1]) {
@@ -172,13 +172,13 @@ public final class Simulation {
         } else if (at < paces[0] + paces[1] + paces[2]) {
             world.step(World.Actor.CHECKPOINT);
         } else {
-            moveClient();
+            stepClient();
         }
     }
 
-    private void moveClient() {
-        Session session = world.sessions.get(1 + dice.next(Decision.CLIENT, options.workload.clientCount));
-        SplittableRandom random = dice.stream(Decision.CLIENT, 1 + session.number(), world.stepCount());
+    private void stepClient() {
+        Session session = world.sessions.get(1 + prng.next(Decision.CLIENT, options.workload.clientCount));
+        SplittableRandom random = prng.stream(Decision.CLIENT, 1 + session.number(), world.stepCount());
         session.receive(random.nextInt(8));
         int calls = random.nextInt(1 + options.workload.pipelineMax);
         while (calls-- > 0 && session.waitingCount() < options.workload.pipelineMax) {
@@ -190,29 +190,29 @@ public final class Simulation {
     }
 
     private void call(Session session) {
-        SplittableRandom random = dice.stream(Decision.WORKLOAD, session.number(), session.nextCallNumber());
+        SplittableRandom random = prng.stream(Decision.WORKLOAD, session.number(), session.nextCallNumber());
         long revision = world.answers.model().revision();
         world.send(session, correlationId -> workload.next(correlationId, random, revision));
     }
 
-    private void endWell() {
+    private void stopCleanly() {
         world.boot();
-        world.verify(List.of(Questions::ask));
+        world.verify(List.of(FullStateReads::ask));
         world.kill();
         world.boot();
-        world.verify(List.of(Questions::ask));
+        world.verify(List.of(FullStateReads::ask));
         world.close();
         world.boot();
-        world.verify(List.of(Questions::ask));
+        world.verify(List.of(FullStateReads::ask));
         if (options.rotCount > 0) {
             // Not after a power cut: the last WAL group has no header copy then, so its corruption looks like a torn
             // tail.
-            if (dice.next(Decision.POWER, 2) == 0) {
+            if (prng.next(Decision.POWER, 2) == 0) {
                 world.kill();
             } else {
                 world.close();
             }
-            RotTrial.run(world, dice, options.rotCount, List.of(Questions::ask));
+            RotTrial.run(world, prng, options.rotCount, List.of(FullStateReads::ask));
         }
     }
 }

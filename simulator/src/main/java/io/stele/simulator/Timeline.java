@@ -52,7 +52,7 @@ public final class Timeline {
     }
 
     /** Sends a line to the listener. It is not part of the trace hash. */
-    public void say(String line) {
+    public void log(String line) {
         if (listener != null) {
             listener.accept(String.format("%8d  %12.3f ms  %s", step, clock.nanoTime() / 1e6, line));
         }

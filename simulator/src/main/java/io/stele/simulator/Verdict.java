@@ -7,7 +7,7 @@ package io.stele.simulator;
  * @param traceHash a hash of all events, equal for every run of the same seed
  */
 public record Verdict(String name, Violation violation, long traceHash, Coverage coverage) {
-    public boolean isGood() {
+    public boolean passed() {
         return violation == null;
     }
 }

@@ -3,9 +3,9 @@ package io.stele.simulator;
 import io.stele.index.HeapKeyIndex;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
-import io.stele.simulator.check.Answers;
 import io.stele.simulator.check.CommittedPrefix;
 import io.stele.simulator.check.DiskCheck;
+import io.stele.simulator.check.ReplyCheck;
 import io.stele.simulator.model.ReferenceModel;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.Session;
@@ -45,20 +45,20 @@ public final class World {
     SimDisk disk = new SimDisk();
     final SimClock clock = new SimClock();
     final CommittedPrefix prefix = new CommittedPrefix();
-    public final Answers answers = new Answers(new ReferenceModel(), coverage);
+    public final ReplyCheck answers = new ReplyCheck(new ReferenceModel(), coverage);
     final List<Session> sessions = new ArrayList<>();
     Actor stepping = Actor.BOOT;
     Injection injection;
     private Node node;
     private SimClientLink link;
-    private int life;
+    private int bootNumber;
     private long lastCorrelationId;
     private long applied;
     private long compactRevision = -1;
     private long appendedBeforeEnd;
     private long logLength;
-    private long harmfulCall;
-    private DiskFault harm = DiskFault.NONE;
+    private long scheduledFaultCall;
+    private DiskFault damage = DiskFault.NONE;
     private long callsBefore;
     private boolean rootPublished;
     private long stepCount;
@@ -73,8 +73,8 @@ public final class World {
         }
     }
 
-    int life() {
-        return life;
+    int bootNumber() {
+        return bootNumber;
     }
 
     long stepCount() {
@@ -89,7 +89,7 @@ public final class World {
         return node != null;
     }
 
-    /** Starts the node, with no fault except one that {@link #harm} has scheduled. */
+    /** Starts the node, with no fault except one that {@link #damage} has scheduled. */
     public void boot() {
         boot(Injection.Target.ANY, 0, DiskFault.NONE);
     }
@@ -104,15 +104,15 @@ public final class World {
     /** Starts the node on a disk that may be corrupt. */
     void bootUnchecked(Injection.Target target, long faultyCall, DiskFault fault) {
         assert node == null;
-        life++;
+        bootNumber++;
         stepping = Actor.BOOT;
         callsBefore += disk.callCount();
         disk.resetCallCount();
-        injection = harmfulCall > callsBefore
-                ? new Injection(this, Injection.Target.ANY, harmfulCall - callsBefore, harm)
+        injection = scheduledFaultCall > callsBefore
+                ? new Injection(this, Injection.Target.ANY, scheduledFaultCall - callsBefore, damage)
                 : new Injection(this, target, faultyCall, fault);
         disk.plan(injection);
-        timeline.say("life " + life + " begins");
+        timeline.log("life " + bootNumber + " begins");
         SimClientLink newLink = new SimClientLink(settings.clientInFlightMax, settings.clientQueueBytes);
         Node opened = Node.open(context(newLink));
         node = opened;
@@ -129,7 +129,7 @@ public final class World {
         appendedBeforeEnd = 0;
         logLength = node.log().lengthInBytes();
         timeline.fold(node.log().lastIndex());
-        timeline.say("recovered: state of entry " + applied + ", log to "
+        timeline.log("recovered: state of entry " + applied + ", log to "
                 + node.log().lastIndex() + ", " + prefix.lastIndex() + " were applied before");
         for (Session session : sessions) {
             session.connect(link.connect());
@@ -149,11 +149,11 @@ public final class World {
             }
         });
         return settings.tune(new NodeContext())
-                .files(ports.files(disk.mount(), life))
+                .files(ports.files(disk.mount(), bootNumber))
                 .index(() -> ports.index(new HeapKeyIndex()))
                 .clients(identity -> ports.clients(observed))
                 .clock(clock)
-                .seed(life);
+                .seed(bootNumber);
     }
 
     /** One duty cycle of one agent. */
@@ -175,10 +175,10 @@ public final class World {
             coverage.note(Sometimes.CHECKPOINT_COMPLETED);
         }
         answers.onCycleBegin(applied >= prefix.lastIndex());
-        long forces = node.syncAgent().syncCount();
+        long syncs = node.syncAgent().syncCount();
         int work = node.nodeAgent().doWork();
-        if (node.syncAgent().syncCount() > forces) {
-            coverage.note(Sometimes.FORCED_FOR_LONE_WRITER);
+        if (node.syncAgent().syncCount() > syncs) {
+            coverage.note(Sometimes.INLINE_FSYNC);
         }
         rootPublished = false;
         if (node.log().lengthInBytes() > logLength) {
@@ -216,7 +216,7 @@ public final class World {
         }
         if (now != applied) {
             timeline.fold(now);
-            timeline.say("applied to " + now);
+            timeline.log("applied to " + now);
         }
         applied = now;
         noteStorage();
@@ -289,9 +289,9 @@ public final class World {
     }
 
     /** Compares the node's current state and some history with the model, and checks its internal consistency. */
-    public void verify(List<Consumer<World>> questions) {
+    public void verify(List<Consumer<World>> reads) {
         runUntil("ready", this::isReady);
-        questions.forEach(question -> question.accept(this));
+        reads.forEach(question -> question.accept(this));
         runUntil("answered", this::isQuiet);
         DiskCheck.running(node);
     }
@@ -299,7 +299,7 @@ public final class World {
     /** Stops the node cleanly, which may write a checkpoint. */
     public void close() {
         coverage.note(Sometimes.CLEAN_STOP);
-        timeline.say("clean stop");
+        timeline.log("clean stop");
         Node closing = node;
         forget();
         closing.nodeAgent().onClose();
@@ -310,7 +310,7 @@ public final class World {
     /** The machine loses its power. */
     public void powerCut(long seed) {
         noteEnd();
-        timeline.say("power cut");
+        timeline.log("power cut");
         forget();
         disk.crash(seed);
         ports.afterCrash(disk);
@@ -320,7 +320,7 @@ public final class World {
     public void kill() {
         noteEnd();
         coverage.note(Sometimes.PROCESS_KILLED);
-        timeline.say("killed");
+        timeline.log("killed");
         forget();
         disk.kill();
     }
@@ -331,7 +331,7 @@ public final class World {
      * <p>After a failed msync it always cuts the power. A kernel marks the unwritten pages clean and dirties them again
      * at the next store, but the simulated disk cannot see a store that changes no byte.
      */
-    public void endSuddenly(boolean powerStays, long seed) {
+    public void crashProcess(boolean powerStays, long seed) {
         if (powerStays && !injection.pageSyncFailed()) {
             kill();
         } else {
@@ -380,15 +380,15 @@ public final class World {
     }
 
     /** Schedules a fault at one disk call, counted across restarts. */
-    public void harm(long call, DiskFault fault, long seed) {
-        harmfulCall = call;
-        harm = fault;
+    public void damage(long call, DiskFault fault, long seed) {
+        scheduledFaultCall = call;
+        damage = fault;
         disk.seed(seed);
     }
 
     /** Whether the scheduled fault was injected. */
-    public boolean wasHarmed() {
-        return harmfulCall > 0 && totalCallCount() >= harmfulCall;
+    public boolean wasFaultInjected() {
+        return scheduledFaultCall > 0 && totalCallCount() >= scheduledFaultCall;
     }
 
     private long totalCallCount() {

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.simulator.check.Answer;
+import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.simulator.workload.Session;
@@ -21,7 +21,7 @@ class FullDiskTest {
     private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";
     private static final byte[] ONE_KEY = {};
 
-    private final World world = new World(settings(), Ports.HONEST, 2, null);
+    private final World world = new World(settings(), Ports.NO_BUGS, 2, null);
     private int keys;
 
     private static NodeSettings settings() {
@@ -52,16 +52,16 @@ class FullDiskTest {
         }
         assertEquals(null, call("compact", (writer, id) -> writer.compact(id, world.revision(), true)));
         assertEquals(NO_SPACE, put());
-        world.verify(List.of(Questions::ask));
+        world.verify(List.of(FullStateReads::ask));
 
         world.disk.quota(Long.MAX_VALUE);
         world.runUntil("there is space", () -> !world.node().isOutOfSpace());
         assertTrue(world.disk.names().contains(Ballast.NAME), "the ballast is on board again");
         assertEquals(null, put());
-        world.verify(List.of(Questions::ask));
+        world.verify(List.of(FullStateReads::ask));
         world.kill();
         world.boot();
-        world.verify(List.of(Questions::ask));
+        world.verify(List.of(FullStateReads::ask));
         world.close();
     }
 
@@ -77,7 +77,7 @@ class FullDiskTest {
         fill();
         world.kill();
         world.boot();
-        world.verify(List.of(Questions::ask));
+        world.verify(List.of(FullStateReads::ask));
         world.disk.quota(Long.MAX_VALUE);
         world.runUntil("there is space", () -> !world.node().isOutOfSpace());
         assertEquals(null, put());
@@ -118,6 +118,6 @@ class FullDiskTest {
             return made[0];
         });
         world.runUntil("answered", world::isQuiet);
-        return Answer.errorText(made[0].frames.get(0));
+        return CanonicalReply.errorText(made[0].frames.get(0));
     }
 }

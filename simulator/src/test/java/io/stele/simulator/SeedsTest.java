@@ -23,11 +23,12 @@ class SeedsTest {
         Coverage total = new Coverage();
         long[] seeds = LongStream.concat(
                         LongStream.rangeClosed(1, SEEDS),
-                        LongStream.range(0, SEEDS_WITH_UNREADABLE_SECTORS).map(i -> SimOptions.WEAR_SEEDS_FROM + i))
+                        LongStream.range(0, SEEDS_WITH_UNREADABLE_SECTORS)
+                                .map(i -> SimOptions.BAD_SECTOR_SEEDS_FROM + i))
                 .toArray();
         for (long seed : seeds) {
             Verdict first = Simulation.run(seed);
-            assertTrue(first.isGood(), first.name() + ": " + first.violation());
+            assertTrue(first.passed(), first.name() + ": " + first.violation());
             if (seed % REPEAT_ONE_IN == 0) {
                 assertEquals(
                         first.traceHash(), Simulation.run(seed).traceHash(), "two runs of seed " + seed + " differ");

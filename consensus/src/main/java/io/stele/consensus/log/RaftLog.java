@@ -33,7 +33,7 @@ public final class RaftLog {
     private long lastTerm;
     private long committed;
     private long durable;
-    private long handed;
+    private long applying;
     private long applied;
     private long epoch;
     private long truncateFrom;
@@ -45,7 +45,7 @@ public final class RaftLog {
         this.lastIndex = reader.lastIndex();
         this.lastTerm = reader.term(lastIndex);
         this.committed = applied;
-        this.handed = applied;
+        this.applying = applied;
         this.applied = applied;
         this.durable = lastIndex;
         if (lastTerm < 0) {
@@ -136,8 +136,8 @@ public final class RaftLog {
         return 0;
     }
 
-    public boolean hasRoomFor(int length) {
-        return unstable.hasRoomFor(length);
+    public boolean hasCapacityFor(int length) {
+        return unstable.hasCapacityFor(length);
     }
 
     /** Appends after the last entry; the payload is copied. */
@@ -194,7 +194,7 @@ public final class RaftLog {
         lastTerm = snapshotTerm;
         committed = snapshotIndex;
         durable = snapshotIndex;
-        handed = snapshotIndex;
+        applying = snapshotIndex;
         applied = snapshotIndex;
     }
 
@@ -202,7 +202,7 @@ public final class RaftLog {
     public void skipTo(long logIndex) {
         assert logIndex >= applied && logIndex <= durable && logIndex <= committed;
         applied = logIndex;
-        handed = Math.max(handed, logIndex);
+        applying = Math.max(applying, logIndex);
     }
 
     public void commitTo(long logIndex) {
@@ -221,7 +221,7 @@ public final class RaftLog {
     }
 
     public void onApplied(long logIndex) {
-        assert logIndex >= applied && logIndex <= handed : "applied " + logIndex + " of " + handed;
+        assert logIndex >= applied && logIndex <= applying : "applied " + logIndex + " of " + applying;
         applied = logIndex;
     }
 
@@ -230,13 +230,13 @@ public final class RaftLog {
         return Math.min(Math.min(committed, durable), applied + inFlightMax);
     }
 
-    public long handed() {
-        return handed;
+    public long applying() {
+        return applying;
     }
 
-    public void handTo(long logIndex) {
-        assert logIndex >= handed;
-        handed = logIndex;
+    public void markApplyingTo(long logIndex) {
+        assert logIndex >= applying;
+        applying = logIndex;
     }
 
     /** Index of the first membership entry that has not been taken; 0 if there is none. */
@@ -288,7 +288,7 @@ public final class RaftLog {
     }
 
     /** Called once the WAL holds all unstable entries. */
-    public void handedOver() {
+    public void onUnstableWritten() {
         unstable.clear();
         truncateFrom = 0;
         lostFrom = 0;

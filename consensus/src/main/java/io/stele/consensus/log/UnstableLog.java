@@ -44,13 +44,13 @@ final class UnstableLog {
         return entries.get((int) (logIndex - firstIndex()));
     }
 
-    boolean hasRoomFor(int length) {
+    boolean hasCapacityFor(int length) {
         return length <= bytesMax - used - longBytes;
     }
 
     void append(long logIndex, long term, byte type, DirectBuffer buffer, int offset, int length) {
         assert isEmpty() || logIndex == firstIndex() + entries.count() : "gap at " + logIndex;
-        assert hasRoomFor(length) : "arena is full";
+        assert hasCapacityFor(length) : "arena is full";
         if (length > ARENA_ENTRY_LENGTH_MAX) {
             UnsafeBuffer payload = new UnsafeBuffer(new byte[length]);
             payload.putBytes(0, buffer, offset, length);

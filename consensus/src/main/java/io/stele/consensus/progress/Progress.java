@@ -43,7 +43,7 @@ public final class Progress {
     private long ackedRound;
     private boolean active;
     private int silentTicks;
-    private boolean fit = true;
+    private boolean hasNormalPriority = true;
     private long token;
     private boolean incomingVoter;
     private boolean outgoingVoter;
@@ -89,9 +89,9 @@ public final class Progress {
         return active;
     }
 
-    public void active(boolean heard) {
-        active = heard;
-        silentTicks = heard ? 0 : silentTicks;
+    public void active(boolean onContact) {
+        active = onContact;
+        silentTicks = onContact ? 0 : silentTicks;
     }
 
     public void tick() {
@@ -104,8 +104,8 @@ public final class Progress {
     }
 
     /** Whether the member last reported normal election priority. */
-    public boolean isFit() {
-        return fit;
+    public boolean hasNormalPriority() {
+        return hasNormalPriority;
     }
 
     public boolean isIncomingVoter() {
@@ -204,9 +204,9 @@ public final class Progress {
     }
 
     /** Records a heartbeat reply. The member is alive, so one more append may be sent even if the last was lost. */
-    public void onHeartbeatReply(long round, long memberCommit, boolean memberIsFit) {
+    public void onHeartbeatReply(long round, long memberCommit, boolean isNormal) {
         active(true);
-        fit = memberIsFit;
+        hasNormalPriority = isNormal;
         paused = false;
         ackedRound = Math.max(ackedRound, round);
         if (memberCommit < sentCommit && memberCommit < match) {

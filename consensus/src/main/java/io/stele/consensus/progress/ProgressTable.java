@@ -92,14 +92,14 @@ public final class ProgressTable {
         int activeIn = 0;
         int activeOut = 0;
         for (Progress member : members) {
-            int heard = member.isActive() ? 1 : 0;
+            int onContact = member.isActive() ? 1 : 0;
             if (member.isIncomingVoter()) {
                 in++;
-                activeIn += heard;
+                activeIn += onContact;
             }
             if (member.isOutgoingVoter()) {
                 out++;
-                activeOut += heard;
+                activeOut += onContact;
             }
         }
         VoteResult first = Quorum.vote(activeIn, in - activeIn, in);

@@ -10,26 +10,26 @@ import java.util.function.Function;
  * @param descriptor its name and how its messages are written
  * @param opener begins one call
  */
-public record Method<Q, R>(MethodDescriptor<Q, R> descriptor, Function<Answer<R>, Requests<Q>> opener) {
+public record Method<Q, R>(MethodDescriptor<Q, R> descriptor, Function<ResponseSink<R>, Requests<Q>> opener) {
 
     /** One request. */
-    public static <Q, R> Method<Q, R> of(MethodDescriptor<Q, R> descriptor, BiConsumer<Q, Answer<R>> handler) {
+    public static <Q, R> Method<Q, R> of(MethodDescriptor<Q, R> descriptor, BiConsumer<Q, ResponseSink<R>> handler) {
         return new Method<>(descriptor, answer -> new OneRequest<>(answer, handler));
     }
 
     /** Any number of requests. */
     public static <Q, R> Method<Q, R> streaming(
-            MethodDescriptor<Q, R> descriptor, Function<Answer<R>, Requests<Q>> opener) {
+            MethodDescriptor<Q, R> descriptor, Function<ResponseSink<R>, Requests<Q>> opener) {
         return new Method<>(descriptor, opener);
     }
 
     /** Begins with the request: who never ends his call would else have it kept here. */
     private static final class OneRequest<Q, R> implements Requests<Q> {
-        private final Answer<R> answer;
-        private final BiConsumer<Q, Answer<R>> handler;
+        private final ResponseSink<R> answer;
+        private final BiConsumer<Q, ResponseSink<R>> handler;
         private boolean hasBegun;
 
-        OneRequest(Answer<R> answer, BiConsumer<Q, Answer<R>> handler) {
+        OneRequest(ResponseSink<R> answer, BiConsumer<Q, ResponseSink<R>> handler) {
             this.answer = answer;
             this.handler = handler;
         }

@@ -9,16 +9,16 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
-import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Requests;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.port.CallerGate;
-import io.stele.gateway.port.UnreadAnswers;
+import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.client.Caller;
 
 /** One gRPC call: passes the messages of an HTTP/2 stream to a method, and its responses back. */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty resets the stream if a write fails
-final class GrpcCall<Q, R> implements Answer<R> {
+final class GrpcCall<Q, R> implements ResponseSink<R> {
     /** With this much unsent, the call sends no further message, and as a rule receives none. */
     private static final int UNSENT_BYTES_MAX = 32 * 1024;
 
@@ -35,7 +35,7 @@ final class GrpcCall<Q, R> implements Answer<R> {
     private final Routes.Route<Q, R> route;
     private final Http2Headers headers;
     private final Caller caller;
-    private final UnreadAnswers.Room room;
+    private final UnreadResponses.Reservation room;
     private final boolean isGzip;
     private final long startedNs;
 
@@ -296,7 +296,7 @@ final class GrpcCall<Q, R> implements Answer<R> {
             room.hold(length);
         }
         if (isOver || hasSentHeaders || !connection.canBatch(stream, length)) {
-            Answer.super.reply(message);
+            ResponseSink.super.reply(message);
             return;
         }
         countSent(length);
@@ -387,7 +387,7 @@ final class GrpcCall<Q, R> implements Answer<R> {
     }
 
     @Override
-    public UnreadAnswers.Room room() {
+    public UnreadResponses.Reservation reservation() {
         return room;
     }
 }

@@ -20,7 +20,7 @@ import io.stele.gateway.call.Traffic;
 import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialRequests;
-import io.stele.gateway.port.UnreadAnswers;
+import io.stele.gateway.port.UnreadResponses;
 import io.stele.transport.client.FaceSettings;
 import java.util.function.Consumer;
 
@@ -40,7 +40,7 @@ public final class GrpcServer implements AutoCloseable {
 
     /** One connection's accounts in the memory budgets of its thread. */
     public record Budgets(
-            PartialRequests partial, UnreadAnswers unread, HeaderBudget.Account headers, CallerGate gate) {}
+            PartialRequests partial, UnreadResponses unread, HeaderBudget.Account headers, CallerGate gate) {}
 
     /**
      * What a connection's port serves.

@@ -7,7 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
-import io.stele.gateway.call.Answer;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.transport.client.Caller;
 
@@ -21,7 +21,7 @@ final class GatedFrames {
 
     private final HeldInput held;
     private final PartialRequests reading;
-    private final Answer<?> answer;
+    private final ResponseSink<?> answer;
     /** Received, and not part of a complete message yet. */
     private long pendingLength;
 
@@ -30,7 +30,7 @@ final class GatedFrames {
     private long chargedLength;
     private boolean isCleared;
 
-    GatedFrames(HeldInput held, PartialRequests reading, Answer<?> answer) {
+    GatedFrames(HeldInput held, PartialRequests reading, ResponseSink<?> answer) {
         this.held = held;
         this.reading = reading;
         this.answer = answer;

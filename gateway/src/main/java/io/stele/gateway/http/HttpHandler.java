@@ -23,7 +23,7 @@ import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.call.Requests;
 import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialRequests;
-import io.stele.gateway.port.UnreadAnswers;
+import io.stele.gateway.port.UnreadResponses;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -42,15 +42,15 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final int SOCKET_MESSAGE_BYTES_MAX = 64 * 1024;
 
     /** One connection's accounts in the memory budgets of its thread. */
-    record Budgets(PartialRequests partial, UnreadAnswers unread, HeaderBudget.Account heap, HeldInput held) {}
+    record Budgets(PartialRequests partial, UnreadResponses unread, HeaderBudget.Account heap, HeldInput held) {}
 
     private final MethodTable methods;
     private final JsonRoutes routes;
     private final Pages pages;
     private final List<HttpSite> sites;
-    private final HttpDoor door;
+    private final HostAndOriginFilter originFilter;
     private final PartialRequests reading;
-    private final UnreadAnswers.Room room;
+    private final UnreadResponses.Reservation room;
     private final HeaderBudget.Account heap;
     private final HeldInput held;
     private final boolean onlyMetrics;
@@ -66,14 +66,14 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             JsonRoutes routes,
             Pages pages,
             List<HttpSite> sites,
-            HttpDoor door,
+            HostAndOriginFilter originFilter,
             Budgets budgets,
             boolean onlyMetrics) {
         this.methods = methods;
         this.routes = routes;
         this.pages = pages;
         this.sites = sites;
-        this.door = door;
+        this.originFilter = originFilter;
         reading = budgets.partial();
         room = budgets.unread().open();
         heap = budgets.heap();
@@ -84,7 +84,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
         waiting.add(request.retain());
-        takeUp(context.channel());
+        startNext(context.channel());
         if (!waiting.isEmpty()) {
             waitingBytes +=
                     reading.hold(WAITING_REQUEST_BYTES + request.content().readableBytes());
@@ -93,11 +93,11 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private void done(Channel channel) {
         current = null;
-        takeUp(channel);
+        startNext(channel);
     }
 
     /** Each in its turn: when the one before was answered, and its client has taken most of what it was answered. */
-    private void takeUp(Channel channel) {
+    private void startNext(Channel channel) {
         if (isTakingUp) {
             return; // one that was answered at once
         }
@@ -147,7 +147,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             HttpReplies.send(channel, false, HttpResponseStatus.BAD_REQUEST, HttpReplies.TEXT, "400 Bad Request");
             return;
         }
-        if (!onlyMetrics && !door.admits(channel, request, keepAlive)) {
+        if (!onlyMetrics && !originFilter.admits(channel, request, keepAlive)) {
             return;
         }
         if (request.method().equals(HttpMethod.OPTIONS)) {
@@ -223,7 +223,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         HttpHeaders headers = request.headers();
         // One at a time: what the client sends meanwhile waits in its socket.
         reading.busy();
-        JsonAnswer<R> answer = new JsonAnswer<>(
+        JsonSink<R> answer = new JsonSink<>(
                 channel,
                 method,
                 keepAlive,
@@ -262,7 +262,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     /** The connection is one call's from here on. */
     private <Q, R> void socket(Channel channel, Method<Q, R> method, FullHttpRequest request) {
-        if (!door.letsTalk(request)) {
+        if (!originFilter.allowsWebSocket(request)) {
             HttpReplies.send(channel, false, HttpResponseStatus.FORBIDDEN, HttpReplies.TEXT, "Forbidden\n");
             return;
         }
@@ -282,7 +282,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             var unused = WebSocketServerHandshakerFactory.sendUnsupportedVersionResponse(channel);
             return;
         }
-        WebSocketAnswer<Q, R> answer = new WebSocketAnswer<>(
+        WebSocketSink<Q, R> answer = new WebSocketSink<>(
                 channel, method, new JsonCall(channel, headers, methods.counts(method)), room, reading);
         current = answer;
         GatedFrames frames = new GatedFrames(held, reading, answer);
@@ -300,7 +300,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (current == null) {
-            takeUp(context.channel());
+            startNext(context.channel());
         } else if (context.channel().isWritable()) {
             current.ready();
         }

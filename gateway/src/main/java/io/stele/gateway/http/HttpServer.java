@@ -10,8 +10,8 @@ import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.HeaderBudget;
 import io.stele.gateway.port.PartialRequests;
-import io.stele.gateway.port.UnreadAnswers;
-import io.stele.transport.client.FaceContext;
+import io.stele.gateway.port.UnreadResponses;
+import io.stele.transport.client.FrontEndContext;
 import io.stele.transport.client.HttpAccess;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +43,7 @@ public final class HttpServer {
             MethodTable methods,
             Supplier<NodeCalls> calls,
             Supplier<HeaderBudget> headerBudget,
-            FaceContext context,
+            FrontEndContext context,
             List<HttpSite> more) {
         this.methods = methods;
         this.calls = calls;
@@ -57,17 +57,17 @@ public final class HttpServer {
     }
 
     /** Serves a connection that is registered, reads nothing and has an empty pipeline. */
-    public void serve(Channel channel, PartialRequests requests, UnreadAnswers unread, ByteBuf received) {
+    public void serve(Channel channel, PartialRequests requests, UnreadResponses unread, ByteBuf received) {
         serve(channel, requests, unread, received, false);
     }
 
     /** Likewise, and answers nothing but whether the member is healthy and what it counts. */
-    public void serveMetrics(Channel channel, PartialRequests requests, UnreadAnswers unread, ByteBuf received) {
+    public void serveMetrics(Channel channel, PartialRequests requests, UnreadResponses unread, ByteBuf received) {
         serve(channel, requests, unread, received, true);
     }
 
     private void serve(
-            Channel channel, PartialRequests requests, UnreadAnswers unread, ByteBuf received, boolean onlyMetrics) {
+            Channel channel, PartialRequests requests, UnreadResponses unread, ByteBuf received, boolean onlyMetrics) {
         HeaderBudget.Account heap = headerBudget.get().of(channel);
         HeldInput held = new HeldInput(calls.get().gate(requests), requests);
         HttpHandler.Budgets budgets = new HttpHandler.Budgets(requests, unread, heap, held);
@@ -91,7 +91,7 @@ public final class HttpServer {
             Channel stream,
             PartialRequests own,
             PartialRequests requests,
-            UnreadAnswers unread,
+            UnreadResponses unread,
             CallerGate gate,
             boolean onlyMetrics) {
         HeaderBudget.Account heap = headerBudget.get().of(stream.parent());
@@ -104,12 +104,12 @@ public final class HttpServer {
 
     private void addHandlers(
             Channel channel, PartialRequests bodies, HttpHandler.Budgets budgets, boolean onlyMetrics) {
-        HttpDoor door = new HttpDoor(access);
+        HostAndOriginFilter originFilter = new HostAndOriginFilter(access);
         channel.pipeline()
                 .addLast(new OversizedBodies(bodyLengthMax))
                 .addLast(new GatedBodies(budgets.held(), calls.get()))
                 .addLast(new MeteredAggregator(bodyLengthMax, bodies))
-                .addLast(door)
-                .addLast(new HttpHandler(methods, routes, pages, sites, door, budgets, onlyMetrics));
+                .addLast(originFilter)
+                .addLast(new HttpHandler(methods, routes, pages, sites, originFilter, budgets, onlyMetrics));
     }
 }

@@ -1,7 +1,7 @@
 package io.stele.gateway.http;
 
-import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Requests;
+import io.stele.gateway.call.ResponseSink;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -12,17 +12,17 @@ final class JsonRequests<Q> {
     private final Queue<Q> messages;
 
     private final Requests<Q> requests;
-    private final Answer<?> answer;
+    private final ResponseSink<?> answer;
     private boolean isGoingOn;
     private boolean hasEnded;
 
-    JsonRequests(List<Q> messages, Requests<Q> requests, Answer<?> answer) {
+    JsonRequests(List<Q> messages, Requests<Q> requests, ResponseSink<?> answer) {
         this.messages = new ArrayDeque<>(messages);
         this.requests = requests;
         this.answer = answer;
     }
 
-    void goOn() {
+    void resume() {
         if (isGoingOn || hasEnded) {
             return; // one that was answered at once
         }

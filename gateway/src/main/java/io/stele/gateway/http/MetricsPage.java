@@ -11,7 +11,7 @@ import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.StatusReader;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
-import io.stele.transport.client.FaceContext;
+import io.stele.transport.client.FrontEndContext;
 import io.stele.transport.metrics.GrpcCodes;
 import io.stele.transport.metrics.MetricType;
 import io.stele.transport.metrics.MetricsWriter;
@@ -35,7 +35,7 @@ final class MetricsPage {
     private final HealthCounts health;
     private final MetricsWriter out = new MetricsWriter();
 
-    MetricsPage(NodeCalls node, FaceContext context, MethodTable methods, HealthCounts health) {
+    MetricsPage(NodeCalls node, FrontEndContext context, MethodTable methods, HealthCounts health) {
         this.node = node;
         version = context.serverVersion();
         certificates = context.certificates().get();

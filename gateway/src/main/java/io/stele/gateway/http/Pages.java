@@ -6,19 +6,19 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.StatusReader;
-import io.stele.transport.client.FaceContext;
+import io.stele.transport.client.FrontEndContext;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** The HTTP routes outside the API: version, health, metrics and the status page. */
 final class Pages {
     private final Supplier<NodeCalls> calls;
-    private final FaceContext context;
+    private final FrontEndContext context;
     private final String version;
     private final MethodTable methods;
     private final HealthCounts health = new HealthCounts();
 
-    Pages(Supplier<NodeCalls> calls, FaceContext context, MethodTable methods) {
+    Pages(Supplier<NodeCalls> calls, FrontEndContext context, MethodTable methods) {
         this.calls = calls;
         this.context = context;
         version = context.serverVersion();

@@ -62,7 +62,7 @@ public final class AssemblyBudget {
             if (passes(bytes, bytesMax, more)
                     || passes(bytes, LEAVING_FACTOR * bytesMax, more)
                     || passes(waitingBytes(), waitingBytesMax, more)) {
-                goOn();
+                resume();
             } else if (!mayGoOn(this)) {
                 assembly.pause(); // it could begin, and has
             }
@@ -73,7 +73,7 @@ public final class AssemblyBudget {
             isLeaving = true;
             open.remove(this);
             leavingBytes += held;
-            goOn();
+            resume();
         }
 
         /** It has been leaving for so long that the others do not wait for it any more. */
@@ -103,7 +103,7 @@ public final class AssemblyBudget {
             bytes -= held;
             leavingBytes -= isLeaving ? held : 0;
             assert bytes >= 0 && leavingBytes >= 0;
-            goOn();
+            resume();
         }
     }
 
@@ -143,7 +143,7 @@ public final class AssemblyBudget {
         }
     }
 
-    private void goOn() {
+    private void resume() {
         for (Share share : open.toArray(new Share[0])) {
             if (share.isOver || share.isLeaving) {
                 continue; // by what came when another went on

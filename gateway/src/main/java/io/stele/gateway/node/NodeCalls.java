@@ -2,13 +2,13 @@ package io.stele.gateway.node;
 
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
-import io.stele.gateway.call.Answer;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.port.CallerGate;
 import io.stele.gateway.port.PartialRequests;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.DirectMemory;
-import io.stele.transport.client.FaceContext;
+import io.stele.transport.client.FrontEndContext;
 import io.stele.transport.client.LocalHandler;
 import io.stele.transport.codec.Access;
 import java.util.function.BiFunction;
@@ -22,7 +22,7 @@ public final class NodeCalls {
     /** Memory of requests that the node has no room for, all threads together. */
     private static final int WAITING_BYTES_MAX = (int) DirectMemory.budget(128 * 1024 * 1024);
 
-    private final FaceContext context;
+    private final FrontEndContext context;
     private final EventLoop eventLoop;
     private final NodeConnection connection;
     private final AssemblyBudget budget;
@@ -31,7 +31,7 @@ public final class NodeCalls {
     private final ReplyReader reader;
 
     /** {@code threadCount}: threads that share the memory for long answers and waiting requests. */
-    public NodeCalls(FaceContext context, EventLoop eventLoop, int threadCount) {
+    public NodeCalls(FrontEndContext context, EventLoop eventLoop, int threadCount) {
         this.context = context;
         this.eventLoop = eventLoop;
         budget = new AssemblyBudget(ASSEMBLED_BYTES_MAX / threadCount);
@@ -41,12 +41,12 @@ public final class NodeCalls {
     }
 
     /** A connection for one call that may be long, so that it can be held back alone. The caller closes it. */
-    public NodeConnection openLane() {
+    public NodeConnection openDedicatedConnection() {
         return new NodeConnection(context.link(), eventLoop, waiting);
     }
 
     /** The same for one that the node pushes to. */
-    public NodeConnection openLane(LocalHandler pushes) {
+    public NodeConnection openDedicatedConnection(LocalHandler pushes) {
         return new NodeConnection(context.link(), eventLoop, waiting, pushes);
     }
 
@@ -77,7 +77,8 @@ public final class NodeCalls {
     }
 
     /** Asks what the writer holds, and answers what the reader makes of the reply. */
-    public <R> void ask(RequestWriter request, Answer<R> answer, BiFunction<ReplyReader, MessageSequence, R> read) {
+    public <R> void ask(
+            RequestWriter request, ResponseSink<R> answer, BiFunction<ReplyReader, MessageSequence, R> read) {
         long correlationId = connection.call(answer.caller(), request, new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {

@@ -147,7 +147,7 @@ public final class NodeConnection implements LocalHandler {
         if (connection != null && !connection.isClosed()) {
             return null;
         }
-        if (pushes != NO_PUSHES && !link.hasRoomToStay()) {
+        if (pushes != NO_PUSHES && !link.hasCapacityForLongLived()) {
             return TOO_MANY_WATCHES;
         }
         connection = link.connect(eventLoop, this);

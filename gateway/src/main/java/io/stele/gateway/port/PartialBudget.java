@@ -85,7 +85,7 @@ public final class PartialBudget {
         if (bytes > HANG_UP_FACTOR * bytesMax) {
             requests.close();
         } else if (bytes > CLOSE_FACTOR * bytesMax) {
-            requests.sendAway();
+            requests.goAway();
         }
         if (bytes > bytesMax) {
             if (wasFull && !mayBeRead(requests)) {

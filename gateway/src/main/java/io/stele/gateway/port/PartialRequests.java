@@ -108,7 +108,7 @@ public final class PartialRequests {
     }
 
     /** Takes no more calls. By gRPC those under way come to their end first: one client may have many large ones. */
-    void sendAway() {
+    void goAway() {
         if (!isSentAway) {
             isSentAway = true;
             var unused = channel.close();

@@ -29,9 +29,9 @@ public final class UnreadBudget {
     private static final long SWEEP_INTERVAL_SECONDS = 1;
 
     private final long bytesMax;
-    private final LinkedHashSet<UnreadAnswers> connections = new LinkedHashSet<>();
+    private final LinkedHashSet<UnreadResponses> connections = new LinkedHashSet<>();
     /** Those for which something waits; who was served last is last. */
-    private final LinkedHashSet<UnreadAnswers> waiting = new LinkedHashSet<>();
+    private final LinkedHashSet<UnreadResponses> waiting = new LinkedHashSet<>();
 
     private long bytes;
     private Future<?> sweeping;
@@ -41,8 +41,8 @@ public final class UnreadBudget {
     }
 
     /** What a connection of this thread has not taken, until it is closed. */
-    public UnreadAnswers open(Channel channel) {
-        UnreadAnswers answers = new UnreadAnswers(this, channel);
+    public UnreadResponses open(Channel channel) {
+        UnreadResponses answers = new UnreadResponses(this, channel);
         connections.add(answers);
         var unused = channel.closeFuture().addListener(closed -> answers.end());
         return answers;
@@ -53,7 +53,7 @@ public final class UnreadBudget {
     }
 
     /** Whether a connection that leaves so much unread may be sent more. */
-    boolean hasRoom(long held, boolean isReader) {
+    boolean hasCapacity(long held, boolean isReader) {
         boolean isFirst = held == 0 && isReader;
         return isFirst ? bytes < READERS_FACTOR * bytesMax : bytes < bytesMax && held < bytesMax / CONNECTIONS_MIN;
     }
@@ -61,8 +61,8 @@ public final class UnreadBudget {
     void grown(long length) {
         bytes += length;
         if (bytes > CLOSE_FACTOR * bytesMax) {
-            UnreadAnswers most = null;
-            for (UnreadAnswers connection : connections) {
+            UnreadResponses most = null;
+            for (UnreadResponses connection : connections) {
                 most = most == null || connection.held() > most.held() ? connection : most;
             }
             most.close();
@@ -75,8 +75,8 @@ public final class UnreadBudget {
         if (waiting.isEmpty()) {
             return;
         }
-        for (UnreadAnswers connection : List.copyOf(waiting)) {
-            if (connection.goOn()) {
+        for (UnreadResponses connection : List.copyOf(waiting)) {
+            if (connection.resume()) {
                 waiting.remove(connection);
                 if (connection.isWaiting()) {
                     waiting.add(connection);
@@ -86,22 +86,22 @@ public final class UnreadBudget {
     }
 
     /** Something waits for this connection. */
-    void await(UnreadAnswers connection) {
+    void await(UnreadResponses connection) {
         waiting.add(connection);
         sweepLater(connection);
     }
 
-    void awaitNoMore(UnreadAnswers connection) {
+    void awaitNoMore(UnreadResponses connection) {
         waiting.remove(connection);
     }
 
-    void left(UnreadAnswers connection) {
+    void left(UnreadResponses connection) {
         connections.remove(connection);
         waiting.remove(connection);
     }
 
     /** Looks after this connection, and the others. */
-    void sweepLater(UnreadAnswers connection) {
+    void sweepLater(UnreadResponses connection) {
         if (sweeping == null || sweeping.isDone()) {
             sweeping = connection
                     .eventLoop()
@@ -113,7 +113,7 @@ public final class UnreadBudget {
     /** Closes those that stand still, if there is need. */
     void sweep() {
         boolean isNeeded = false;
-        for (UnreadAnswers connection : List.copyOf(connections)) {
+        for (UnreadResponses connection : List.copyOf(connections)) {
             int still = connection.stillSweeps();
             boolean isInTheWay = bytes >= bytesMax && !waiting.isEmpty();
             if ((still >= STILL_SWEEPS_MAX && isInTheWay)

@@ -3,8 +3,8 @@ package io.stele.gateway.service;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.stele.gateway.authpb.Permission;
-import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Method;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.AuthDisableResponse;
 import io.stele.gateway.etcdserverpb.AuthEnableResponse;
 import io.stele.gateway.etcdserverpb.AuthGrpc;
@@ -191,13 +191,13 @@ public final class AuthService {
                 .build();
     }
 
-    private void authenticate(AuthenticateRequest request, Answer<AuthenticateResponse> answer) {
+    private void authenticate(AuthenticateRequest request, ResponseSink<AuthenticateResponse> answer) {
         NodeCalls node = calls.get();
         node.ask(node.writer().authenticate(request.getName(), request.getPassword()), answer, AuthReader::token);
     }
 
     /** A hash that came with the request is not looked at, as at etcd. */
-    private void addUser(AuthUserAddRequest request, Answer<AuthUserAddResponse> answer) {
+    private void addUser(AuthUserAddRequest request, ResponseSink<AuthUserAddResponse> answer) {
         Function<String, AuthChangeRequest> change =
                 hash -> AuthChangeRequest.password(AuthChange.USER_ADD, request.getName(), hash);
         Function<AuthReader.Reply, AuthUserAddResponse> response = reply ->
@@ -210,7 +210,8 @@ public final class AuthService {
     }
 
     /** Without a password the hash that came with the request is taken, as etcd does; none is one that nothing fits. */
-    private void changePassword(AuthUserChangePasswordRequest request, Answer<AuthUserChangePasswordResponse> answer) {
+    private void changePassword(
+            AuthUserChangePasswordRequest request, ResponseSink<AuthUserChangePasswordResponse> answer) {
         Function<String, AuthChangeRequest> change =
                 hash -> AuthChangeRequest.password(AuthChange.USER_PASSWORD, request.getName(), hash);
         Function<AuthReader.Reply, AuthUserChangePasswordResponse> response =
@@ -233,7 +234,7 @@ public final class AuthService {
 
     private <R> void withHash(
             String password,
-            Answer<R> answer,
+            ResponseSink<R> answer,
             Function<String, AuthChangeRequest> change,
             Function<AuthReader.Reply, R> response) {
         NodeCalls node = calls.get();
@@ -246,7 +247,7 @@ public final class AuthService {
                 answer::fail);
     }
 
-    private <R> void send(Answer<R> answer, AuthChangeRequest change, Function<AuthReader.Reply, R> response) {
+    private <R> void send(ResponseSink<R> answer, AuthChangeRequest change, Function<AuthReader.Reply, R> response) {
         if (!answer.isOver()) {
             NodeCalls node = calls.get();
             node.ask(

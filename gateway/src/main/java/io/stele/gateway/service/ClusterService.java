@@ -1,7 +1,7 @@
 package io.stele.gateway.service;
 
-import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Method;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.ClusterGrpc;
 import io.stele.gateway.etcdserverpb.Member;
 import io.stele.gateway.etcdserverpb.MemberAddRequest;
@@ -39,7 +39,7 @@ public final class ClusterService {
                 Method.of(ClusterGrpc.getMemberPromoteMethod(), this::promote));
     }
 
-    private void list(MemberListRequest request, Answer<MemberListResponse> answer) {
+    private void list(MemberListRequest request, ResponseSink<MemberListResponse> answer) {
         NodeCalls node = calls.get();
         LearnerGate.pass(
                 node,
@@ -56,7 +56,7 @@ public final class ClusterService {
                                         .build())));
     }
 
-    private void add(MemberAddRequest request, Answer<MemberAddResponse> answer) {
+    private void add(MemberAddRequest request, ResponseSink<MemberAddResponse> answer) {
         NodeCalls node = calls.get();
         MemberChange change = request.getIsLearner() ? MemberChange.ADD_LEARNER : MemberChange.ADD;
         node.ask(
@@ -70,7 +70,7 @@ public final class ClusterService {
                 }));
     }
 
-    private void remove(MemberRemoveRequest request, Answer<MemberRemoveResponse> answer) {
+    private void remove(MemberRemoveRequest request, ResponseSink<MemberRemoveResponse> answer) {
         change(
                 MemberChange.REMOVE,
                 request.getID(),
@@ -82,7 +82,7 @@ public final class ClusterService {
                         .build());
     }
 
-    private void update(MemberUpdateRequest request, Answer<MemberUpdateResponse> answer) {
+    private void update(MemberUpdateRequest request, ResponseSink<MemberUpdateResponse> answer) {
         change(
                 MemberChange.UPDATE,
                 request.getID(),
@@ -94,7 +94,7 @@ public final class ClusterService {
                         .build());
     }
 
-    private void promote(MemberPromoteRequest request, Answer<MemberPromoteResponse> answer) {
+    private void promote(MemberPromoteRequest request, ResponseSink<MemberPromoteResponse> answer) {
         change(
                 MemberChange.PROMOTE,
                 request.getID(),
@@ -110,7 +110,7 @@ public final class ClusterService {
             MemberChange change,
             long memberId,
             List<String> peerUrls,
-            Answer<R> answer,
+            ResponseSink<R> answer,
             BiFunction<ResponseHeader, List<Member>, R> response) {
         NodeCalls node = calls.get();
         node.ask(

@@ -2,8 +2,8 @@ package io.stele.gateway.service;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Method;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.RequestOp;
@@ -46,7 +46,7 @@ public final class ElectionService {
                 Method.of(ElectionGrpc.getResignMethod(), this::resign));
     }
 
-    private void campaign(CampaignRequest request, Answer<CampaignResponse> answer) {
+    private void campaign(CampaignRequest request, ResponseSink<CampaignResponse> answer) {
         Recipe recipe = new Recipe(calls.get(), answer.caller(), answer::fail);
         answer.onCancel(recipe::abandon);
         recipe.lease(request.getLease(), lease -> {
@@ -82,13 +82,13 @@ public final class ElectionService {
                                 .getValue()
                                 .equals(request.getValue());
                 if (isOther) {
-                    recipe.onFailure(status -> standDown(leader, answer, status));
+                    recipe.onFailure(status -> withdraw(leader, answer, status));
                     recipe.txn(proclamation(leader, request.getValue()), done -> {
                         if (done.getSucceeded()) {
                             recipe.onFailure(answer::fail);
                             placedAt.accept(done.getHeader());
                         } else {
-                            standDown(leader, answer, NOT_LEADER);
+                            withdraw(leader, answer, NOT_LEADER);
                         }
                     });
                 } else {
@@ -99,7 +99,7 @@ public final class ElectionService {
     }
 
     /** Gives the place in the queue up, if it is still the same one, then answers. */
-    private void standDown(LeaderKey leader, Answer<CampaignResponse> answer, Status why) {
+    private void withdraw(LeaderKey leader, ResponseSink<CampaignResponse> answer, Status why) {
         new Recipe(calls.get(), answer.caller(), status -> answer.fail(why))
                 .txn(resignation(leader), done -> answer.fail(why));
     }
@@ -115,7 +115,7 @@ public final class ElectionService {
                 .build();
     }
 
-    private void proclaim(ProclaimRequest request, Answer<ProclaimResponse> answer) {
+    private void proclaim(ProclaimRequest request, ResponseSink<ProclaimResponse> answer) {
         if (!request.hasLeader()) {
             answer.fail(NO_LEADER_GIVEN);
             return;
@@ -132,7 +132,7 @@ public final class ElectionService {
                 });
     }
 
-    private void resign(ResignRequest request, Answer<ResignResponse> answer) {
+    private void resign(ResignRequest request, ResponseSink<ResignResponse> answer) {
         if (!request.hasLeader()) {
             answer.fail(NO_LEADER_GIVEN);
             return;
@@ -149,7 +149,7 @@ public final class ElectionService {
         return Recipe.leave(leader.getKey(), leader.getRev());
     }
 
-    private void leader(LeaderRequest request, Answer<LeaderResponse> answer) {
+    private void leader(LeaderRequest request, ResponseSink<LeaderResponse> answer) {
         new Recipe(calls.get(), answer.caller(), answer::fail).range(first(request.getName()), found -> {
             if (found.getKvsCount() == 0) {
                 answer.fail(NO_LEADER);
@@ -168,7 +168,7 @@ public final class ElectionService {
     }
 
     /** Who leads, then everyone who does, and what each proclaims. */
-    private void observe(LeaderRequest request, Answer<LeaderResponse> answer) {
+    private void observe(LeaderRequest request, ResponseSink<LeaderResponse> answer) {
         Recipe recipe = new Recipe(calls.get(), answer.caller(), answer::fail);
         answer.onCancel(recipe::abandon);
         answer.onReady(recipe::unpause);
@@ -176,13 +176,13 @@ public final class ElectionService {
     }
 
     /** Who does not read is told less: of the changes meanwhile those that came with the last one are kept here. */
-    private static void pauseUnlessReady(Recipe recipe, Answer<LeaderResponse> answer) {
+    private static void pauseUnlessReady(Recipe recipe, ResponseSink<LeaderResponse> answer) {
         if (!answer.isReady()) {
             recipe.pause();
         }
     }
 
-    private static void observeLeader(ByteString name, Recipe recipe, Answer<LeaderResponse> answer) {
+    private static void observeLeader(ByteString name, Recipe recipe, ResponseSink<LeaderResponse> answer) {
         recipe.range(first(name), found -> {
             long next = found.getHeader().getRevision() + 1;
             if (found.getKvsCount() == 0) {

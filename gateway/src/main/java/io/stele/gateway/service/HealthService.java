@@ -1,8 +1,8 @@
 package io.stele.gateway.service;
 
 import io.grpc.Status;
-import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Method;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.health.HealthCheckRequest;
 import io.stele.gateway.health.HealthCheckResponse;
 import io.stele.gateway.health.HealthGrpc;
@@ -20,7 +20,7 @@ public final class HealthService {
                 Method.of(HealthGrpc.getWatchMethod(), this::watch));
     }
 
-    private void check(HealthCheckRequest request, Answer<HealthCheckResponse> answer) {
+    private void check(HealthCheckRequest request, ResponseSink<HealthCheckResponse> answer) {
         if (request.getService().isEmpty()) {
             answer.reply(SERVING);
         } else {
@@ -29,7 +29,7 @@ public final class HealthService {
     }
 
     /** Tells how it is, and would tell when that changes. */
-    private void watch(HealthCheckRequest request, Answer<HealthCheckResponse> answer) {
+    private void watch(HealthCheckRequest request, ResponseSink<HealthCheckResponse> answer) {
         answer.send(
                 request.getService().isEmpty()
                         ? SERVING

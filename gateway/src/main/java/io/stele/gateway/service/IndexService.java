@@ -1,7 +1,7 @@
 package io.stele.gateway.service;
 
-import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Method;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.node.IndexMessages;
 import io.stele.gateway.node.NodeCalls;
@@ -38,22 +38,22 @@ public final class IndexService {
         return List.of(Method.of(WireMarshaller.of(LabelIndexGrpc.getSelectWatchMethod()), this::watch));
     }
 
-    private void create(IndexCreateRequest request, Answer<IndexResponse> answer) {
+    private void create(IndexCreateRequest request, ResponseSink<IndexResponse> answer) {
         NodeCalls node = calls.get();
         node.ask(IndexMessages.create(node.writer(), request), answer, IndexMessages::indexes);
     }
 
-    private void drop(IndexDropRequest request, Answer<IndexResponse> answer) {
+    private void drop(IndexDropRequest request, ResponseSink<IndexResponse> answer) {
         NodeCalls node = calls.get();
         node.ask(IndexMessages.drop(node.writer(), request), answer, IndexMessages::indexes);
     }
 
-    private void list(IndexListRequest unused, Answer<IndexResponse> answer) {
+    private void list(IndexListRequest unused, ResponseSink<IndexResponse> answer) {
         NodeCalls node = calls.get();
         node.ask(IndexMessages.list(node.writer()), answer, IndexMessages::indexes);
     }
 
-    private void select(SelectRequest request, Answer<WireMessage> answer) {
+    private void select(SelectRequest request, ResponseSink<WireMessage> answer) {
         RangeRequest extent = RangeRequest.newBuilder()
                 .setRangeEnd(request.getRangeEnd())
                 .setLimit(request.getLimit())
@@ -62,7 +62,7 @@ public final class IndexService {
         new RangeCall(calls.get(), answer).start(extent, out -> IndexMessages.select(out, request));
     }
 
-    private void watch(SelectWatchRequest request, Answer<WireMessage> answer) {
+    private void watch(SelectWatchRequest request, ResponseSink<WireMessage> answer) {
         new WatchCall(calls.get(), answer)
                 .createOnly((out, requireLeader) -> IndexMessages.watch(out, request, requireLeader));
     }

@@ -34,7 +34,7 @@ public final class KeyWait implements LocalHandler {
     private final NodeCalls node;
     private final Caller caller;
     private final Consumer<Status> failure;
-    private final NodeConnection lane;
+    private final NodeConnection dedicated;
     private final MessageSequence sequence = new MessageSequence();
     private final WatchEventDecoder event = new WatchEventDecoder();
     private Consumer<Change> onChange;
@@ -44,7 +44,7 @@ public final class KeyWait implements LocalHandler {
         this.node = node;
         this.caller = caller;
         this.failure = failure;
-        lane = node.openLane(this);
+        dedicated = node.openDedicatedConnection(this);
     }
 
     void start(ByteString key, ByteString rangeEnd, long fromRevision, Consumer<Change> then) {
@@ -59,7 +59,7 @@ public final class KeyWait implements LocalHandler {
     /** {@code onCreated}: hears how far the member was when the watch began. */
     public void start(WatchCreateRequest request, Consumer<ResponseHeader> onCreated, Consumer<Change> then) {
         onChange = then;
-        var unused = lane.call(caller, node.writer().watchCreate(request, false), new ReplyHandler() {
+        var unused = dedicated.call(caller, node.writer().watchCreate(request, false), new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
                 if (reply.templateId() == WatchCanceledReplyDecoder.TEMPLATE_ID) {
@@ -80,16 +80,16 @@ public final class KeyWait implements LocalHandler {
 
     public void close() {
         isClosed = true;
-        lane.close();
+        dedicated.close();
     }
 
     /** From here on changes stay with the node, but for those that came with the last one. */
     public void pause() {
-        lane.pause();
+        dedicated.pause();
     }
 
     public void unpause() {
-        lane.unpause();
+        dedicated.unpause();
     }
 
     private void onCanceled(MessageSequence message) {

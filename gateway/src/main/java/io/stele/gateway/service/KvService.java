@@ -1,7 +1,7 @@
 package io.stele.gateway.service;
 
-import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Method;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.CompactionRequest;
 import io.stele.gateway.etcdserverpb.CompactionResponse;
 import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
@@ -39,11 +39,11 @@ public final class KvService {
                 Method.of(KVGrpc.getCompactMethod(), this::compact));
     }
 
-    private void range(RangeRequest request, Answer<WireMessage> answer) {
+    private void range(RangeRequest request, ResponseSink<WireMessage> answer) {
         new RangeCall(calls.get(), answer).start(request);
     }
 
-    private void rangeStream(RangeRequest request, Answer<WireMessage> answer) {
+    private void rangeStream(RangeRequest request, ResponseSink<WireMessage> answer) {
         NodeCalls node = calls.get();
         Runnable start = () -> new RangeStreamCall(node, answer).start(request);
         if (request.getSerializable()) { // others are the node's to refuse
@@ -53,17 +53,17 @@ public final class KvService {
         }
     }
 
-    private void put(PutRequest request, Answer<WireMessage> answer) {
+    private void put(PutRequest request, ResponseSink<WireMessage> answer) {
         NodeCalls node = calls.get();
         node.ask(node.writer().put(request), answer, ReplyReader::put);
     }
 
-    private void deleteRange(DeleteRangeRequest request, Answer<DeleteRangeResponse> answer) {
+    private void deleteRange(DeleteRangeRequest request, ResponseSink<DeleteRangeResponse> answer) {
         NodeCalls node = calls.get();
         node.ask(node.writer().deleteRange(request), answer, ReplyReader::deleteRange);
     }
 
-    private void txn(TxnRequest request, Answer<TxnResponse> answer) {
+    private void txn(TxnRequest request, ResponseSink<TxnResponse> answer) {
         NodeCalls node = calls.get();
         RequestWriter written = node.writer().txn(request);
         if (written == null) {
@@ -73,7 +73,7 @@ public final class KvService {
         node.ask(written, answer, ReplyReader::txn);
     }
 
-    private void compact(CompactionRequest request, Answer<CompactionResponse> answer) {
+    private void compact(CompactionRequest request, ResponseSink<CompactionResponse> answer) {
         NodeCalls node = calls.get();
         node.ask(node.writer().compact(request), answer, ReplyReader::compact);
     }

@@ -2,9 +2,9 @@ package io.stele.gateway.service;
 
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
-import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.Requests;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.node.NodeCalls;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class LeaderGate {
         return new Method<>(method.descriptor(), answer -> open(method, answer));
     }
 
-    private <Q, R> Requests<Q> open(Method<Q, R> method, Answer<R> answer) {
+    private <Q, R> Requests<Q> open(Method<Q, R> method, ResponseSink<R> answer) {
         Requests<Q> requests = method.opener().apply(answer);
         if (!"true".equals(answer.metadata(WANTED))) {
             return requests;
@@ -62,10 +62,10 @@ public final class LeaderGate {
     /** Holds the request back until a leader is known. */
     private final class Guarded<Q, R> implements Requests<Q> {
         private final Requests<Q> requests;
-        private final Answer<R> answer;
+        private final ResponseSink<R> answer;
         private boolean hasRequest;
 
-        Guarded(Requests<Q> requests, Answer<R> answer) {
+        Guarded(Requests<Q> requests, ResponseSink<R> answer) {
             this.requests = requests;
             this.answer = answer;
         }

@@ -1,7 +1,7 @@
 package io.stele.gateway.service;
 
 import io.grpc.Status;
-import io.stele.gateway.call.Answer;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.Statuses;
@@ -23,7 +23,7 @@ public final class LeaderMonitor {
 
     private final NodeCalls node;
     private final int electionTimeoutMs;
-    private final List<Answer<?>> streams = new ArrayList<>();
+    private final List<ResponseSink<?>> streams = new ArrayList<>();
     private int misses;
     private boolean isScheduled;
 
@@ -33,7 +33,7 @@ public final class LeaderMonitor {
     }
 
     /** Looks after a stream until it is over. */
-    void add(Answer<?> stream) {
+    void add(ResponseSink<?> stream) {
         streams.add(stream);
         schedule();
     }
@@ -47,7 +47,7 @@ public final class LeaderMonitor {
 
     private void look() {
         isScheduled = false;
-        streams.removeIf(Answer::isOver);
+        streams.removeIf(ResponseSink::isOver);
         if (streams.isEmpty()) {
             misses = 0;
             return;
@@ -55,7 +55,7 @@ public final class LeaderMonitor {
         ask(node, failure -> {
             misses = failure == null ? 0 : misses + 1;
             if (misses >= MISSES_MAX) {
-                List<Answer<?>> ended = List.copyOf(streams);
+                List<ResponseSink<?>> ended = List.copyOf(streams);
                 streams.clear();
                 ended.forEach(stream -> stream.abort(failure));
             }

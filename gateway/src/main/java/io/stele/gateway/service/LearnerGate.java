@@ -1,7 +1,7 @@
 package io.stele.gateway.service;
 
 import io.grpc.Status;
-import io.stele.gateway.call.Answer;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.Statuses;
@@ -18,7 +18,7 @@ final class LearnerGate {
     private LearnerGate() {}
 
     /** Goes on where this member is no learner, else refuses. */
-    static void pass(NodeCalls node, Answer<?> answer, Runnable then) {
+    static void pass(NodeCalls node, ResponseSink<?> answer, Runnable then) {
         var unused = node.connection().call(Caller.PROBE, node.writer().status(), new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {

@@ -1,9 +1,9 @@
 package io.stele.gateway.service;
 
 import io.grpc.Status;
-import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.Requests;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.LeaseGrantRequest;
 import io.stele.gateway.etcdserverpb.LeaseGrantResponse;
 import io.stele.gateway.etcdserverpb.LeaseGrpc;
@@ -42,33 +42,33 @@ public final class LeaseService {
                 Method.of(LeaseGrpc.getLeaseLeasesMethod(), this::leases));
     }
 
-    private void grant(LeaseGrantRequest request, Answer<LeaseGrantResponse> answer) {
+    private void grant(LeaseGrantRequest request, ResponseSink<LeaseGrantResponse> answer) {
         NodeCalls node = calls.get();
         node.ask(node.writer().leaseGrant(request.getID(), request.getTTL()), answer, LeaseReader::grant);
     }
 
-    private void revoke(LeaseRevokeRequest request, Answer<LeaseRevokeResponse> answer) {
+    private void revoke(LeaseRevokeRequest request, ResponseSink<LeaseRevokeResponse> answer) {
         NodeCalls node = calls.get();
         node.ask(node.writer().leaseRevoke(request.getID()), answer, LeaseReader::revoke);
     }
 
-    private void timeToLive(LeaseTimeToLiveRequest request, Answer<LeaseTimeToLiveResponse> answer) {
+    private void timeToLive(LeaseTimeToLiveRequest request, ResponseSink<LeaseTimeToLiveResponse> answer) {
         NodeCalls node = calls.get();
         node.ask(node.writer().leaseTimeToLive(request.getID(), request.getKeys()), answer, LeaseReader::timeToLive);
     }
 
-    private void leases(LeaseLeasesRequest request, Answer<LeaseLeasesResponse> answer) {
+    private void leases(LeaseLeasesRequest request, ResponseSink<LeaseLeasesResponse> answer) {
         NodeCalls node = calls.get();
         node.ask(node.writer().leases(), answer, LeaseReader::leases);
     }
 
     /** One stream of renewals: an answer for each request, in whatever order the node answers. */
     private final class KeepAlives implements Requests<LeaseKeepAliveRequest> {
-        private final Answer<LeaseKeepAliveResponse> answer;
+        private final ResponseSink<LeaseKeepAliveResponse> answer;
         private int openCount;
         private boolean hasEnded;
 
-        KeepAlives(Answer<LeaseKeepAliveResponse> answer) {
+        KeepAlives(ResponseSink<LeaseKeepAliveResponse> answer) {
             this.answer = answer;
         }
 

@@ -2,8 +2,8 @@ package io.stele.gateway.service;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Method;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.gateway.etcdserverpb.TxnResponse;
@@ -29,7 +29,7 @@ public final class LockService {
                 Method.of(LockGrpc.getLockMethod(), this::lock), Method.of(LockGrpc.getUnlockMethod(), this::unlock));
     }
 
-    private void lock(LockRequest request, Answer<LockResponse> answer) {
+    private void lock(LockRequest request, ResponseSink<LockResponse> answer) {
         Recipe recipe = new Recipe(calls.get(), answer.caller(), answer::fail);
         answer.onCancel(recipe::abandon);
         recipe.lease(request.getLease(), lease -> {
@@ -55,7 +55,7 @@ public final class LockService {
     }
 
     /** Who cannot wait any longer stands in nobody's way: first the place in the queue goes, then the answer. */
-    private void leave(ByteString key, long createRevision, Answer<LockResponse> answer, Status why) {
+    private void leave(ByteString key, long createRevision, ResponseSink<LockResponse> answer, Status why) {
         new Recipe(calls.get(), answer.caller(), status -> answer.fail(why))
                 .txn(Recipe.leave(key, createRevision), done -> answer.fail(why));
     }
@@ -73,7 +73,7 @@ public final class LockService {
     }
 
     /** The lease may have ended while it waited. */
-    private static void confirm(Recipe recipe, Answer<LockResponse> answer, ByteString key) {
+    private static void confirm(Recipe recipe, ResponseSink<LockResponse> answer, ByteString key) {
         recipe.range(RangeRequest.newBuilder().setKey(key).build(), own -> {
             if (own.getKvsCount() == 0) {
                 answer.fail(Status.UNKNOWN.withDescription("mutex: session is expired"));
@@ -83,11 +83,11 @@ public final class LockService {
         });
     }
 
-    private static void locked(Answer<LockResponse> answer, ResponseHeader header, ByteString key) {
+    private static void locked(ResponseSink<LockResponse> answer, ResponseHeader header, ByteString key) {
         answer.reply(LockResponse.newBuilder().setHeader(header).setKey(key).build());
     }
 
-    private void unlock(UnlockRequest request, Answer<UnlockResponse> answer) {
+    private void unlock(UnlockRequest request, ResponseSink<UnlockResponse> answer) {
         new Recipe(calls.get(), answer.caller(), answer::fail)
                 .delete(
                         request.getKey(),

@@ -1,8 +1,8 @@
 package io.stele.gateway.service;
 
 import io.grpc.Status;
-import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Method;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.AlarmRequest;
 import io.stele.gateway.etcdserverpb.AlarmResponse;
 import io.stele.gateway.etcdserverpb.AlarmType;
@@ -26,7 +26,7 @@ import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.StatusReader;
 import io.stele.gateway.node.Statuses;
 import io.stele.transport.ApiError;
-import io.stele.transport.client.FaceContext;
+import io.stele.transport.client.FrontEndContext;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -35,7 +35,7 @@ public final class MaintenanceService {
     private final Supplier<NodeCalls> calls;
     private final String version;
 
-    public MaintenanceService(Supplier<NodeCalls> calls, FaceContext context) {
+    public MaintenanceService(Supplier<NodeCalls> calls, FrontEndContext context) {
         this.calls = calls;
         version = context.serverVersion();
     }
@@ -52,12 +52,12 @@ public final class MaintenanceService {
                 Method.of(MaintenanceGrpc.getDowngradeMethod(), this::downgrade));
     }
 
-    private void status(StatusRequest request, Answer<StatusResponse> answer) {
+    private void status(StatusRequest request, ResponseSink<StatusResponse> answer) {
         NodeCalls node = calls.get();
         node.ask(node.writer().status(), answer, (reader, reply) -> StatusReader.read(reader, reply, version));
     }
 
-    private void alarm(AlarmRequest request, Answer<AlarmResponse> answer) {
+    private void alarm(AlarmRequest request, ResponseSink<AlarmResponse> answer) {
         if (request.getAction() == AlarmRequest.AlarmAction.UNRECOGNIZED
                 || request.getAlarm() == AlarmType.UNRECOGNIZED) {
             answer.fail(Statuses.of(ApiError.UNIMPLEMENTED));
@@ -71,27 +71,27 @@ public final class MaintenanceService {
     }
 
     /** Space is given back while the node serves: there is nothing to wait for. Has no header, as etcd's has none. */
-    private void defragment(DefragmentRequest request, Answer<DefragmentResponse> answer) {
+    private void defragment(DefragmentRequest request, ResponseSink<DefragmentResponse> answer) {
         NodeCalls node = calls.get();
         node.ask(node.writer().defragment(), answer, (reader, reply) -> DefragmentResponse.getDefaultInstance());
     }
 
     /** Over all versions that are kept, as of now: equal wherever the state is, whatever its pages look like. */
-    private void hash(HashRequest request, Answer<HashResponse> answer) {
+    private void hash(HashRequest request, ResponseSink<HashResponse> answer) {
         NodeCalls node = calls.get();
         node.ask(node.writer().hashKv(0), answer, MaintenanceReader::hash);
     }
 
-    private void hashKv(HashKVRequest request, Answer<HashKVResponse> answer) {
+    private void hashKv(HashKVRequest request, ResponseSink<HashKVResponse> answer) {
         NodeCalls node = calls.get();
         node.ask(node.writer().hashKv(request.getRevision()), answer, MaintenanceReader::hashKv);
     }
 
-    private void snapshot(SnapshotRequest request, Answer<SnapshotResponse> answer) {
+    private void snapshot(SnapshotRequest request, ResponseSink<SnapshotResponse> answer) {
         new SnapshotCall(calls.get(), answer, StatusReader.minor(version)).start();
     }
 
-    private void moveLeader(MoveLeaderRequest request, Answer<MoveLeaderResponse> answer) {
+    private void moveLeader(MoveLeaderRequest request, ResponseSink<MoveLeaderResponse> answer) {
         NodeCalls node = calls.get();
         node.ask(
                 node.writer().moveLeader(request.getTargetID()),
@@ -100,7 +100,7 @@ public final class MaintenanceService {
     }
 
     /** The node refuses to validate or enable a downgrade. Cancel clears one that an earlier release recorded. */
-    private void downgrade(DowngradeRequest request, Answer<DowngradeResponse> answer) {
+    private void downgrade(DowngradeRequest request, ResponseSink<DowngradeResponse> answer) {
         if (request.getAction() == DowngradeRequest.DowngradeAction.UNRECOGNIZED) {
             answer.fail(Status.UNKNOWN.withDescription("etcdserver: unknown method"));
             return;

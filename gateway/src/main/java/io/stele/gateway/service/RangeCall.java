@@ -3,7 +3,7 @@ package io.stele.gateway.service;
 import io.grpc.Status;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.concurrent.ScheduledFuture;
-import io.stele.gateway.call.Answer;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.node.AssemblyBudget;
 import io.stele.gateway.node.NodeCalls;
@@ -40,19 +40,19 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
     static final long STALLED_SECONDS = 20;
 
     private final NodeCalls node;
-    private final Answer<WireMessage> answer;
+    private final ResponseSink<WireMessage> answer;
     private final RangeWriter writer = new RangeWriter(ByteBufAllocator.DEFAULT);
     private final RangeReplyDecoder decoder = new RangeReplyDecoder();
     private RangeRequest request;
     private UnaryOperator<RequestWriter> write;
     private NodeConnection asked;
     private long correlationId;
-    private NodeConnection lane;
+    private NodeConnection dedicated;
     private AssemblyBudget.Share share;
     private ScheduledFuture<?> stalling;
     private int budgeted;
 
-    RangeCall(NodeCalls node, Answer<WireMessage> answer) {
+    RangeCall(NodeCalls node, ResponseSink<WireMessage> answer) {
         this.node = node;
         this.answer = answer;
     }
@@ -78,37 +78,37 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
 
     private void ask(boolean isShort) {
         if (!isShort) {
-            lane = node.openLane();
+            dedicated = node.openDedicatedConnection();
         }
-        asked = isShort ? node.connection() : lane;
+        asked = isShort ? node.connection() : dedicated;
         correlationId = asked.call(answer.caller(), write.apply(node.writer()), this);
-        if (lane != null && !answer.isOver()) {
+        if (dedicated != null && !answer.isOver()) {
             share = node.budget().begin(this);
         }
     }
 
     @Override
     public void pause() {
-        if (lane != null) {
-            lane.pause();
+        if (dedicated != null) {
+            dedicated.pause();
         }
     }
 
     @Override
     public void unpause() {
-        if (lane != null) {
-            lane.unpause();
+        if (dedicated != null) {
+            dedicated.unpause();
         }
     }
 
     @Override
     public void giveUp() {
-        answer.room().hangUp();
+        answer.reservation().closeUnlessRead();
     }
 
     @Override
     public void onRangePart(MessageSequence part) {
-        if (lane == null && !request.getRangeEnd().isEmpty()) {
+        if (dedicated == null && !request.getRangeEnd().isEmpty()) {
             // A few pairs, but long ones: it begins again where it can be held back.
             asked.forget(correlationId, true);
             ask(false);
@@ -139,16 +139,16 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
         writer.pairs(reply, decoder.kvCount());
         grown();
         WireMessage message = writer.end(header, more, count);
-        if (lane == null && !answer.room().suffices(message.length(), () -> ask(true))) {
+        if (dedicated == null && !answer.reservation().suffices(message.length(), () -> ask(true))) {
             message.close();
             return;
         }
-        if (lane == null || message.length() <= SMALL_ANSWER_BYTES) {
+        if (dedicated == null || message.length() <= SMALL_ANSWER_BYTES) {
             answer.reply(message);
             leave();
             return;
         }
-        answer.room().holdList();
+        answer.reservation().holdList();
         answer.send(message);
         answer.onReady(this::sent);
         answer.onCancel(this::leave);
@@ -168,9 +168,9 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
 
     /** Gives connection and budget back; once. */
     private void leave() {
-        if (lane != null) {
-            NodeConnection left = lane;
-            lane = null;
+        if (dedicated != null) {
+            NodeConnection left = dedicated;
+            dedicated = null;
             if (share != null) {
                 share.end();
             }

@@ -2,7 +2,7 @@ package io.stele.gateway.service;
 
 import io.grpc.Status;
 import io.netty.buffer.ByteBufAllocator;
-import io.stele.gateway.call.Answer;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.NodeConnection;
@@ -20,13 +20,13 @@ import io.stele.transport.codec.RangeReplyDecoder;
  */
 final class RangeStreamCall implements ReplyHandler {
     private final NodeCalls node;
-    private final Answer<WireMessage> answer;
+    private final ResponseSink<WireMessage> answer;
     private final ByteBufAllocator allocator = ByteBufAllocator.DEFAULT;
     private final RangeWriter writer = new RangeWriter(allocator);
     private final RangeReplyDecoder decoder = new RangeReplyDecoder();
-    private NodeConnection lane;
+    private NodeConnection dedicated;
 
-    RangeStreamCall(NodeCalls node, Answer<WireMessage> answer) {
+    RangeStreamCall(NodeCalls node, ResponseSink<WireMessage> answer) {
         this.node = node;
         this.answer = answer;
     }
@@ -38,8 +38,8 @@ final class RangeStreamCall implements ReplyHandler {
             return;
         }
 
-        NodeConnection opened = node.openLane();
-        lane = opened;
+        NodeConnection opened = node.openDedicatedConnection();
+        dedicated = opened;
         answer.onCancel(opened::close);
         answer.onReady(opened::unpause);
         var unused = opened.call(answer.caller(), node.writer().range(request), this);
@@ -74,7 +74,7 @@ final class RangeStreamCall implements ReplyHandler {
         writer.pairs(part, decoder.kvCount());
         answer.send(writer.part().nested(allocator));
         if (!answer.isReady()) {
-            lane.pause();
+            dedicated.pause();
         }
     }
 
@@ -86,12 +86,12 @@ final class RangeStreamCall implements ReplyHandler {
         var header = node.reader().header(decoder.revision(), decoder.raftTerm());
         writer.pairs(reply, decoder.kvCount());
         answer.reply(writer.end(header, more, count).nested(allocator));
-        lane.close();
+        dedicated.close();
     }
 
     @Override
     public void onFailure(Status status) {
         answer.fail(status);
-        lane.close();
+        dedicated.close();
     }
 }

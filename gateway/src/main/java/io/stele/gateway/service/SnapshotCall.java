@@ -3,7 +3,7 @@ package io.stele.gateway.service;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
-import io.stele.gateway.call.Answer;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.SnapshotResponse;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.NodeConnection;
@@ -17,20 +17,20 @@ final class SnapshotCall implements ReplyHandler {
     private static final int DIGEST_BYTES = 32;
 
     private final NodeCalls node;
-    private final Answer<SnapshotResponse> answer;
+    private final ResponseSink<SnapshotResponse> answer;
     private final String version;
     private final SnapshotReplyDecoder decoder = new SnapshotReplyDecoder();
-    private NodeConnection lane;
+    private NodeConnection dedicated;
 
-    SnapshotCall(NodeCalls node, Answer<SnapshotResponse> answer, String version) {
+    SnapshotCall(NodeCalls node, ResponseSink<SnapshotResponse> answer, String version) {
         this.node = node;
         this.answer = answer;
         this.version = version;
     }
 
     void start() {
-        NodeConnection opened = node.openLane();
-        lane = opened;
+        NodeConnection opened = node.openDedicatedConnection();
+        dedicated = opened;
         answer.onCancel(opened::close);
         answer.onReady(opened::unpause);
         var unused = opened.call(answer.caller(), node.writer().snapshot(), this);
@@ -40,7 +40,7 @@ final class SnapshotCall implements ReplyHandler {
     public void onRangePart(MessageSequence part) {
         answer.send(response(part));
         if (!answer.isReady()) {
-            lane.pause();
+            dedicated.pause();
         }
     }
 
@@ -56,7 +56,7 @@ final class SnapshotCall implements ReplyHandler {
         answer.reply(last.toBuilder()
                 .setBlob(last.getBlob().substring(Math.max(0, digestAt)))
                 .build());
-        lane.close();
+        dedicated.close();
     }
 
     private SnapshotResponse response(MessageSequence reply) {
@@ -75,6 +75,6 @@ final class SnapshotCall implements ReplyHandler {
     @Override
     public void onFailure(Status status) {
         answer.fail(status);
-        lane.close();
+        dedicated.close();
     }
 }

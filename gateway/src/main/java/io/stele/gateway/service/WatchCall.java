@@ -2,8 +2,8 @@ package io.stele.gateway.service;
 
 import io.grpc.Status;
 import io.netty.buffer.ByteBufAllocator;
-import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Requests;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.etcdserverpb.WatchResponse;
@@ -52,9 +52,9 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
             + " MiB; list the keys again and restart the watch";
 
     private final NodeCalls node;
-    private final Answer<WireMessage> answer;
+    private final ResponseSink<WireMessage> answer;
     private final boolean requireLeader;
-    private final NodeConnection lane;
+    private final NodeConnection dedicated;
     private final Long2ObjectHashMap<Watch> watches = new Long2ObjectHashMap<>();
     private final EventsWriter writer = new EventsWriter(ByteBufAllocator.DEFAULT);
     private final MessageSequence sequence = new MessageSequence();
@@ -85,14 +85,14 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         }
     }
 
-    WatchCall(NodeCalls node, Answer<WireMessage> answer) {
+    WatchCall(NodeCalls node, ResponseSink<WireMessage> answer) {
         this.node = node;
         this.answer = answer;
         requireLeader = "true".equals(answer.metadata(LeaderGate.WANTED));
-        lane = node.openLane(this);
-        flow = new WatchFlow(node, answer, lane);
+        dedicated = node.openDedicatedConnection(this);
+        flow = new WatchFlow(node, answer, dedicated);
         answer.onReady(() -> {
-            flow.goOn(pendingBytes);
+            flow.resume(pendingBytes);
             endIfOver();
         });
         answer.onCancel(this::leave);
@@ -106,7 +106,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     }
 
     private void leave() {
-        lane.close();
+        dedicated.close();
         watches.values().forEach(this::drop);
         watches.clear();
         flow.end();
@@ -121,7 +121,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
             case CREATE_REQUEST -> create(request.getCreateRequest());
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
             case PROGRESS_REQUEST ->
-                lane.call(answer.caller(), node.writer().watchProgress(), onReply(this::onProgress));
+                dedicated.call(answer.caller(), node.writer().watchProgress(), onReply(this::onProgress));
             case REQUESTUNION_NOT_SET -> {
                 // ignored, as etcd does
             }
@@ -151,12 +151,12 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
 
     private void create(RequestWriter request, Watch watch) {
         creatingCount++;
-        lane.call(answer.caller(), request, new ReplyHandler() {
+        dedicated.call(answer.caller(), request, new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
                 creatingCount--;
                 onCreated(reply, watch);
-                releaseUnusedLane();
+                releaseUnusedConnection();
             }
 
             @Override
@@ -168,20 +168,20 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
             public void onError(Status status, long revision, long raftTerm) {
                 creatingCount--;
                 onNotCreated(status, revision, raftTerm);
-                releaseUnusedLane();
+                releaseUnusedConnection();
             }
         });
     }
 
     /** The watch may be on its way still: the node takes both in their order, and what it never had is ignored. */
     private void cancel(long watchId) {
-        lane.call(answer.caller(), node.writer().watchCancel(watchId), onReply(this::onCanceled));
+        dedicated.call(answer.caller(), node.writer().watchCancel(watchId), onReply(this::onCanceled));
     }
 
     /** A client that may not watch must not use up the node's connections. The next request opens a new one. */
-    private void releaseUnusedLane() {
-        if (!hasHadWatch && lane.isIdle()) {
-            lane.close();
+    private void releaseUnusedConnection() {
+        if (!hasHadWatch && dedicated.isIdle()) {
+            dedicated.close();
         }
     }
 
@@ -191,7 +191,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
             @Override
             public void onReply(MessageSequence reply) {
                 handler.accept(reply);
-                releaseUnusedLane();
+                releaseUnusedConnection();
             }
 
             @Override

@@ -1,7 +1,7 @@
 package io.stele.gateway.service;
 
 import io.netty.util.concurrent.ScheduledFuture;
-import io.stele.gateway.call.Answer;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.node.AssemblyBudget;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.NodeConnection;
@@ -21,8 +21,8 @@ final class WatchFlow implements AssemblyBudget.Assembly {
     private static final int REQUESTS_AHEAD_MAX = 256;
 
     private final NodeCalls node;
-    private final Answer<WireMessage> answer;
-    private final NodeConnection lane;
+    private final ResponseSink<WireMessage> answer;
+    private final NodeConnection dedicated;
     /** What the caller was not ready for. One frame of the node's may be for thousands of watches. */
     private final ArrayDeque<WireMessage> unsent = new ArrayDeque<>();
 
@@ -35,10 +35,10 @@ final class WatchFlow implements AssemblyBudget.Assembly {
     /** While the caller is to take what the share is for; else null. */
     private ScheduledFuture<?> stalling;
 
-    WatchFlow(NodeCalls node, Answer<WireMessage> answer, NodeConnection lane) {
+    WatchFlow(NodeCalls node, ResponseSink<WireMessage> answer, NodeConnection dedicated) {
         this.node = node;
         this.answer = answer;
-        this.lane = lane;
+        this.dedicated = dedicated;
     }
 
     boolean isAllSent() {
@@ -68,12 +68,12 @@ final class WatchFlow implements AssemblyBudget.Assembly {
             hand(message);
         } else {
             unsent.add(message);
-            lane.pause();
+            dedicated.pause();
         }
     }
 
     /** The caller is ready for more. */
-    void goOn(long pendingBytes) {
+    void resume(long pendingBytes) {
         while (!unsent.isEmpty() && answer.isReady()) {
             hand(unsent.poll());
         }
@@ -97,28 +97,28 @@ final class WatchFlow implements AssemblyBudget.Assembly {
             leave();
         } else if (share != null && (stalling != null || pendingBytes == 0)) {
             long rest = Math.min(keptBytes, pendingBytes);
-            answer.room().end();
+            answer.reservation().end();
             giveBack();
             if (rest > 0) {
                 keep(rest);
             }
         }
-        holdBackOrGoOn();
+        updateBackPressure();
     }
 
     private void leave() {
         if (stalling == null) {
             stalling = node.eventLoop().schedule(share::stall, RangeCall.STALLED_SECONDS, TimeUnit.SECONDS);
-            answer.room().holdList();
+            answer.reservation().holdList();
             share.complete();
         }
     }
 
-    private void holdBackOrGoOn() {
+    private void updateBackPressure() {
         if (isHeldBack || stalling != null || !unsent.isEmpty()) {
-            lane.pause();
+            dedicated.pause();
         } else {
-            lane.unpause();
+            dedicated.unpause();
         }
     }
 
@@ -146,17 +146,17 @@ final class WatchFlow implements AssemblyBudget.Assembly {
     @Override
     public void pause() {
         isHeldBack = true;
-        lane.pause();
+        dedicated.pause();
     }
 
     @Override
     public void unpause() {
         isHeldBack = false;
-        holdBackOrGoOn();
+        updateBackPressure();
     }
 
     @Override
     public void giveUp() {
-        answer.room().hangUp();
+        answer.reservation().closeUnlessRead();
     }
 }

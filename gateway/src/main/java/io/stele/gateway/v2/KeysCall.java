@@ -23,12 +23,12 @@ final class KeysCall implements HttpSite.Opened {
     private static final long TTL_SECONDS_MAX = 9_000_000_000L;
 
     private final KeysRequest request;
-    private final KeysAnswer answer;
+    private final KeysSink answer;
     private final KeysStats stats;
     private final NodeCalls node;
     private final Caller caller;
     private final String version;
-    private final NodeQuestions questions;
+    private final NodeRequests requests;
     private final long deadlineNs = System.nanoTime() + CHANGE_NS_MAX;
     private long lease;
     private long expiresMs;
@@ -36,14 +36,14 @@ final class KeysCall implements HttpSite.Opened {
     private KeyWait wait;
     private boolean hasBegun;
 
-    KeysCall(KeysRequest request, KeysAnswer answer, KeysStats stats, NodeCalls node, Caller caller, String version) {
+    KeysCall(KeysRequest request, KeysSink answer, KeysStats stats, NodeCalls node, Caller caller, String version) {
         this.request = request;
         this.answer = answer;
         this.stats = stats;
         this.node = node;
         this.caller = caller;
         this.version = version;
-        questions = new NodeQuestions(node, caller, this::onFailure);
+        requests = new NodeRequests(node, caller, this::onFailure);
     }
 
     @Override
@@ -54,7 +54,7 @@ final class KeysCall implements HttpSite.Opened {
             read();
         } else if (request.ttlSeconds() >= 0) {
             long seconds = Math.min(request.ttlSeconds(), TTL_SECONDS_MAX);
-            questions.grant(Math.max(1, seconds), granted -> {
+            requests.grant(Math.max(1, seconds), granted -> {
                 lease = granted;
                 expiresMs = System.currentTimeMillis() + TimeUnit.SECONDS.toMillis(seconds);
                 look();
@@ -67,7 +67,7 @@ final class KeysCall implements HttpSite.Opened {
     @Override
     public void cancel() {
         answer.cancel();
-        questions.abandon();
+        requests.abandon();
         if (wait != null) {
             endWait();
         }
@@ -81,7 +81,7 @@ final class KeysCall implements HttpSite.Opened {
             endWait();
         }
         if (lease != 0 && Statuses.isAuthFailure(status)) {
-            questions.revoke(lease); // the write was refused, so no key is attached
+            requests.revoke(lease); // the write was refused, so no key is attached
         }
         if (hasBegun) {
             answer.finish("");
@@ -98,7 +98,7 @@ final class KeysCall implements HttpSite.Opened {
     /** Answers, with where the cluster is by then. */
     private void send(int status, String json, long index) {
         stats.onDone(request.action(), true);
-        questions.responseHeaders(version, member -> answer.send(status, json, index, member));
+        requests.responseHeaders(version, member -> answer.send(status, json, index, member));
     }
 
     // ---- reads
@@ -111,7 +111,7 @@ final class KeysCall implements HttpSite.Opened {
         for (RequestOp.Builder read : txn.getSuccessBuilderList()) {
             read.getRequestRangeBuilder().setSerializable(!request.quorum());
         }
-        questions.txn(txn.build(), response -> {
+        requests.txn(txn.build(), response -> {
             try {
                 onRead(response);
             } catch (KeysException e) {
@@ -142,7 +142,7 @@ final class KeysCall implements HttpSite.Opened {
     private boolean list(RangeResponse part, long revision) {
         listing.add(part.getKvsList());
         if (listing.isTooLong()) {
-            questions.abandon();
+            requests.abandon();
             fail(new KeysException(KeysError.RAFT_INTERNAL, "directory is too long to be listed", revision));
             return false;
         }
@@ -154,13 +154,13 @@ final class KeysCall implements HttpSite.Opened {
             return;
         }
         if (page.getMore()) {
-            questions.range(
+            requests.range(
                     listing.next().setRevision(revision).setSerializable(true).build(),
                     part -> list(part, revision),
                     next -> onPage(next, revision));
         } else {
             if (listing.leftover() != null) {
-                questions.execute(Change.sweep(listing.leftover()));
+                requests.execute(Change.sweep(listing.leftover()));
             }
             send(200, listing.end(), revision);
         }
@@ -172,7 +172,7 @@ final class KeysCall implements HttpSite.Opened {
         TxnRequest reads = TxnRequest.newBuilder()
                 .addAllSuccess(State.reads(request.path()))
                 .build();
-        questions.txn(reads, response -> decide(response.getResponsesList(), response));
+        requests.txn(reads, response -> decide(response.getResponsesList(), response));
     }
 
     private void decide(List<ResponseOp> reads, TxnResponse response) {
@@ -185,15 +185,15 @@ final class KeysCall implements HttpSite.Opened {
             change = Change.of(request, state, lease, expiresMs);
         } catch (KeysException e) {
             if (lease != 0) {
-                questions.revoke(lease);
+                requests.revoke(lease);
             }
             fail(e);
             return;
         }
         if (change.leftover() != null) {
-            questions.txn(Change.sweep(change.leftover()), swept -> look());
+            requests.txn(Change.sweep(change.leftover()), swept -> look());
         } else {
-            questions.txn(change.txn(), done -> {
+            requests.txn(change.txn(), done -> {
                 if (done.getSucceeded()) {
                     onChanged(change, done.getHeader().getRevision());
                 } else {
@@ -206,7 +206,7 @@ final class KeysCall implements HttpSite.Opened {
     private void onChanged(Change change, long revision) {
         Node previous = change.previous();
         if (previous != null && previous.lease() != 0) {
-            questions.revoke(previous.lease());
+            requests.revoke(previous.lease());
         }
         Action action = request.action();
         boolean isNew = action == Action.CREATE || (action == Action.SET && previous == null);
@@ -219,7 +219,7 @@ final class KeysCall implements HttpSite.Opened {
     // ---- waits
 
     private void await() {
-        questions.history(version, (member, compacted) -> {
+        requests.history(version, (member, compacted) -> {
             long index = request.waitIndex();
             if (index != 0 && index < compacted) {
                 fail(cleared(compacted, member.getHeader().getRevision()));
@@ -232,7 +232,7 @@ final class KeysCall implements HttpSite.Opened {
     private void await(StatusResponse member) {
         stats.onWaitBegun();
         wait = new KeyWait(node, caller, this::onFailure);
-        Wait events = new Wait(request, questions, wait, this::onEvent);
+        Wait events = new Wait(request, requests, wait, this::onEvent);
         wait.start(
                 events.watch(),
                 created -> {

@@ -15,18 +15,18 @@ import java.util.stream.Collectors;
 
 /** Who the members are and how they are, as version 2 tells it: to be read only. */
 final class MemberPages {
-    private final KeysAnswer answer;
+    private final KeysSink answer;
     private final KeysStats stats;
     private final String memberName;
     private final String version;
-    private final NodeQuestions questions;
+    private final NodeRequests requests;
 
-    MemberPages(NodeCalls node, Caller caller, KeysAnswer answer, KeysStats stats, String memberName, String version) {
+    MemberPages(NodeCalls node, Caller caller, KeysSink answer, KeysStats stats, String memberName, String version) {
         this.answer = answer;
         this.stats = stats;
         this.memberName = memberName;
         this.version = version;
-        questions = new NodeQuestions(node, caller, this::onFailure);
+        requests = new NodeRequests(node, caller, this::onFailure);
     }
 
     private void onFailure(Status status) {
@@ -57,20 +57,20 @@ final class MemberPages {
 
     private void answer(String path) {
         switch (path) {
-            case "/v2/stats/store" -> questions.status(version, allowed -> answer.json(200, stats.json()));
-            case "/v2/stats/self" -> questions.status(version, status -> answer.json(200, self(status)));
+            case "/v2/stats/store" -> requests.status(version, allowed -> answer.json(200, stats.json()));
+            case "/v2/stats/self" -> requests.status(version, status -> answer.json(200, self(status)));
             case "/v2/stats/leader" ->
-                questions.status(version, status -> questions.members(members -> leader(status, members)));
+                requests.status(version, status -> requests.members(members -> leader(status, members)));
             case "/v2/members/leader" ->
-                questions.status(version, status -> questions.members(members -> leading(status, members)));
+                requests.status(version, status -> requests.members(members -> leading(status, members)));
             case "/v2/machines" ->
-                questions.members(members -> answer.text(
+                requests.members(members -> answer.text(
                         200,
                         members.stream()
                                 .flatMap(member -> member.getClientURLsList().stream())
                                 .collect(Collectors.joining(", "))));
             default ->
-                questions.members(members -> answer.json(
+                requests.members(members -> answer.json(
                         200,
                         members.stream()
                                 .map(MemberPages::member)

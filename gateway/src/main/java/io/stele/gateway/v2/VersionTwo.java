@@ -36,7 +36,7 @@ public final class VersionTwo implements HttpSite {
 
     @Override
     public Opened open(HttpCall call) {
-        KeysAnswer answer = new KeysAnswer(call);
+        KeysSink answer = new KeysSink(call);
         String path = call.uri().path();
         String clean = clean(path);
         if (!clean.equals(path)) {
@@ -55,11 +55,11 @@ public final class VersionTwo implements HttpSite {
 
     @Override
     public Opened refuse(HttpCall call, Status failure) {
-        KeysAnswer answer = new KeysAnswer(call);
+        KeysSink answer = new KeysSink(call);
         return begin(answer, () -> answer.fail(KeysException.of(failure), clusterId()));
     }
 
-    private Opened keys(HttpCall call, KeysAnswer answer, String path) {
+    private Opened keys(HttpCall call, KeysSink answer, String path) {
         HttpMethod method = call.request().method();
         if (method.equals(HttpMethod.OPTIONS)) {
             return begin(answer, () -> answer.text(200, ""));
@@ -81,7 +81,7 @@ public final class VersionTwo implements HttpSite {
     }
 
     /** Every step of the request, its clean-up included, runs with the caller's own permissions. */
-    private Opened afterLogin(HttpCall call, KeysAnswer answer, Function<Caller, Opened> open) {
+    private Opened afterLogin(HttpCall call, KeysSink answer, Function<Caller, Opened> open) {
         HttpLogin login = new HttpLogin(calls.get(), call);
         return new Opened() {
             private Opened request;
@@ -142,7 +142,7 @@ public final class VersionTwo implements HttpSite {
         return path.endsWith("/") && clean.length() > 1 ? clean + '/' : clean;
     }
 
-    static Opened begin(KeysAnswer answer, Runnable task) {
+    static Opened begin(KeysSink answer, Runnable task) {
         return new Opened() {
             @Override
             public void start() {

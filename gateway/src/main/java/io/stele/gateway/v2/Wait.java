@@ -13,15 +13,15 @@ import java.util.function.Consumer;
  */
 final class Wait {
     private final KeysRequest request;
-    private final NodeQuestions questions;
+    private final NodeRequests requests;
     private final KeyWait changes;
     private final Consumer<String> onEvent;
     private final ArrayDeque<KeyWait.Change> waiting = new ArrayDeque<>();
     private boolean isAsking;
 
-    Wait(KeysRequest request, NodeQuestions questions, KeyWait changes, Consumer<String> onEvent) {
+    Wait(KeysRequest request, NodeRequests requests, KeyWait changes, Consumer<String> onEvent) {
         this.request = request;
-        this.questions = questions;
+        this.requests = requests;
         this.changes = changes;
         this.onEvent = onEvent;
     }
@@ -68,7 +68,7 @@ final class Wait {
 
     private void removed(KeyWait.Change change) {
         long revision = change.pair().getModRevision();
-        questions.key(at(KeyPath.REMOVAL_KEY, revision), response -> {
+        requests.key(at(KeyPath.REMOVAL_KEY, revision), response -> {
             boolean isMeant = response.getKvsCount() > 0 && response.getKvs(0).getModRevision() == revision;
             KeyPath path = KeyPath.ofNode(change.pair().getKey());
             Removal removal =
@@ -80,7 +80,7 @@ final class Wait {
                 Action action = isSwept ? Action.EXPIRE : removal.action();
                 removed(action, change.previous() == null ? null : Node.decode(change.previous()), revision);
             } else {
-                questions.key(at(removal.path().key(), revision - 1), before -> {
+                requests.key(at(removal.path().key(), revision - 1), before -> {
                     Node node = before.getKvsCount() == 0 ? null : Node.decode(before.getKvs(0));
                     removed(removal.action(), node, revision);
                 });

@@ -94,7 +94,7 @@ public final class EventsWriter {
                 + WireBuffer.fieldLength(transition)
                 + WireBuffer.bytesLength(pairLength)
                 + WireBuffer.bytesLength(previousLength);
-        out.room(1 + WireBuffer.varintLength(length) + length);
+        out.reservation(1 + WireBuffer.varintLength(length) + length);
         out.tag(TAG_EVENT);
         out.varint(length);
         out.field(TAG_TYPE, type);

@@ -50,7 +50,7 @@ final class PairWriter {
                 decoder.version(),
                 decoder.lease());
         int length = length();
-        out.room(1 + varintLength(length) + length);
+        out.reservation(1 + varintLength(length) + length);
         out.tag(TAG_PAIR);
         out.varint(length);
         write(out);

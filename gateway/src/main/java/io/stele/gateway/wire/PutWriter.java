@@ -31,7 +31,7 @@ public final class PutWriter {
         long revision = decoder.revision();
         long raftTerm = decoder.raftTerm();
         WireBuffer out = new WireBuffer(ByteBufAllocator.DEFAULT);
-        out.room(HEADER_LENGTH_MAX);
+        out.reservation(HEADER_LENGTH_MAX);
         out.tag(TAG_HEADER);
         out.varint(fieldLength(clusterId) + fieldLength(memberId) + fieldLength(revision) + fieldLength(raftTerm));
         out.field(TAG_CLUSTER_ID, clusterId);

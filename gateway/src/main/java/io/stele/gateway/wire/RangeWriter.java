@@ -38,7 +38,7 @@ public final class RangeWriter {
 
     /** Ends the message, which is the caller's from here on. */
     public WireMessage end(ResponseHeader header, boolean more, long count) {
-        out.room(TAIL_LENGTH_MAX);
+        out.reservation(TAIL_LENGTH_MAX);
         out.message(TAG_HEADER, header.toByteArray());
         out.field(TAG_MORE, more ? 1 : 0);
         out.field(TAG_COUNT, count);

@@ -7,7 +7,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Protobuf's form of fields, written into pieces of memory. What is 0 or empty is left out, as protobuf does.
- * {@link #room} comes before what it makes room for, which is then in one piece.
+ * {@link #reservation} comes before what it makes room for, which is then in one piece.
  */
 final class WireBuffer {
     private static final int PIECE_LENGTH_MIN = 512;
@@ -44,7 +44,7 @@ final class WireBuffer {
         pieceLength = Math.min(PIECE_LENGTH_MAX, Math.max(PIECE_LENGTH_MIN, length));
     }
 
-    void room(int length) {
+    void reservation(int length) {
         if (piece != null && piece.writableBytes() >= length) {
             return;
         }

@@ -16,10 +16,10 @@ import io.grpc.protobuf.ProtoUtils;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Headers;
-import io.stele.gateway.call.Answer;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.call.Requests;
+import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.grpc.EmbeddedClient.Response;
 import java.io.ByteArrayOutputStream;
@@ -42,7 +42,7 @@ class GrpcServerTest {
             PutRequest.newBuilder().setLease(13).build();
 
     private final List<PutRequest> requests = new ArrayList<>();
-    private final List<Answer<PutRequest>> answers = new ArrayList<>();
+    private final List<ResponseSink<PutRequest>> answers = new ArrayList<>();
     private final MethodTable methods = methods();
     private final EmbeddedClient client = new EmbeddedClient(methods, WINDOW);
     private boolean takesMore = true;
@@ -144,7 +144,7 @@ class GrpcServerTest {
     @Test
     void shouldReportReadinessWhenTheClientHasTakenAStreamsMessages() {
         int stream = client.open(headers(STREAM));
-        Answer<PutRequest> answer = answers.get(0);
+        ResponseSink<PutRequest> answer = answers.get(0);
         List<Boolean> ready = new ArrayList<>();
         answer.onReady(() -> ready.add(answer.isReady()));
         answer.send(message(2 * WINDOW));
@@ -264,7 +264,7 @@ class GrpcServerTest {
         assertEquals(2, cancelCount);
         client.close();
         assertEquals(3, cancelCount);
-        assertTrue(answers.stream().allMatch(Answer::isOver));
+        assertTrue(answers.stream().allMatch(ResponseSink::isOver));
     }
 
     @Test
@@ -366,7 +366,7 @@ class GrpcServerTest {
         return table;
     }
 
-    private Requests<PutRequest> stream(Answer<PutRequest> answer) {
+    private Requests<PutRequest> stream(ResponseSink<PutRequest> answer) {
         note(answer);
         return new Requests<>() {
             @Override
@@ -386,7 +386,7 @@ class GrpcServerTest {
         };
     }
 
-    private void note(Answer<PutRequest> answer) {
+    private void note(ResponseSink<PutRequest> answer) {
         answers.add(answer);
         answer.onCancel(() -> cancelCount++);
     }

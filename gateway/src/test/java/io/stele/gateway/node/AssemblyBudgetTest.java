@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class AssemblyBudgetTest {
     private final AssemblyBudget budget = new AssemblyBudget(100);
 
-    private static final class Answer implements AssemblyBudget.Assembly {
+    private static final class ResponseSink implements AssemblyBudget.Assembly {
         private boolean isPaused;
         private boolean hasGivenUp;
 
@@ -31,9 +31,9 @@ class AssemblyBudgetTest {
         }
     }
 
-    private final Answer first = new Answer();
-    private final Answer second = new Answer();
-    private final Answer third = new Answer();
+    private final ResponseSink first = new ResponseSink();
+    private final ResponseSink second = new ResponseSink();
+    private final ResponseSink third = new ResponseSink();
     private final AssemblyBudget.Share firstShare = budget.begin(first);
     private final AssemblyBudget.Share secondShare = budget.begin(second);
 
@@ -68,9 +68,9 @@ class AssemblyBudgetTest {
 
     @Test
     void shouldNotLetTooManyBegin() {
-        List<Answer> begun = new ArrayList<>();
+        List<ResponseSink> begun = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
-            Answer answer = new Answer();
+            ResponseSink answer = new ResponseSink();
             AssemblyBudget.Share share = budget.begin(answer);
             if (!answer.isPaused) {
                 begun.add(answer);
@@ -112,9 +112,9 @@ class AssemblyBudgetTest {
 
     @Test
     void shouldNotPileUpWhatIsTakenVerySlowly() {
-        List<Answer> slow = new ArrayList<>();
+        List<ResponseSink> slow = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
-            Answer answer = new Answer();
+            ResponseSink answer = new ResponseSink();
             AssemblyBudget.Share share = budget.begin(answer);
             share.grow(250);
             share.complete();

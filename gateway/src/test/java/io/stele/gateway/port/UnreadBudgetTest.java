@@ -17,23 +17,23 @@ class UnreadBudgetTest {
     private final UnreadBudget budget = new UnreadBudget(BUDGET);
     private final EmbeddedChannel first = new EmbeddedChannel();
     private final EmbeddedChannel second = new EmbeddedChannel();
-    private final UnreadAnswers firstAnswers = open(first);
-    private final UnreadAnswers secondAnswers = open(second);
+    private final UnreadResponses firstAnswers = open(first);
+    private final UnreadResponses secondAnswers = open(second);
     private final List<String> asked = new ArrayList<>();
 
-    private UnreadAnswers open(EmbeddedChannel channel) {
-        UnreadAnswers answers = budget.open(channel);
+    private UnreadResponses open(EmbeddedChannel channel) {
+        UnreadResponses answers = budget.open(channel);
         channel.pipeline().addLast(answers);
         return answers;
     }
 
-    private static UnreadAnswers.Room hold(UnreadAnswers answers, int length) {
-        UnreadAnswers.Room room = answers.open();
+    private static UnreadResponses.Reservation hold(UnreadResponses answers, int length) {
+        UnreadResponses.Reservation room = answers.open();
         room.hold(length);
         return room;
     }
 
-    private boolean suffices(UnreadAnswers answers, int length, String name) {
+    private boolean suffices(UnreadResponses answers, int length, String name) {
         return answers.open().suffices(length, () -> asked.add(name));
     }
 
@@ -45,7 +45,7 @@ class UnreadBudgetTest {
 
     @Test
     void shouldLetOnlyThoseWaitWhoLeaveMuchUnread() {
-        UnreadAnswers.Room held = hold(firstAnswers, LONG);
+        UnreadResponses.Reservation held = hold(firstAnswers, LONG);
         assertFalse(suffices(firstAnswers, LONG, "again"));
         assertFalse(suffices(firstAnswers, LONG, "and again"));
         assertTrue(suffices(firstAnswers, 100, ""), "short answers do not wait");
@@ -58,8 +58,8 @@ class UnreadBudgetTest {
 
     @Test
     void shouldNotAskAgainForWhatIsWantedNoMore() {
-        UnreadAnswers.Room held = hold(firstAnswers, LONG);
-        UnreadAnswers.Room left = firstAnswers.open();
+        UnreadResponses.Reservation held = hold(firstAnswers, LONG);
+        UnreadResponses.Reservation left = firstAnswers.open();
         assertFalse(left.suffices(LONG, () -> asked.add("left")));
         assertFalse(suffices(firstAnswers, LONG, "again"));
         left.end();
@@ -70,7 +70,7 @@ class UnreadBudgetTest {
     @Test
     void shouldServeThoseWhoReadWhileOthersFillTheBudget() {
         hold(secondAnswers, LONG).end();
-        UnreadAnswers.Room held = hold(firstAnswers, BUDGET);
+        UnreadResponses.Reservation held = hold(firstAnswers, BUDGET);
         assertTrue(suffices(secondAnswers, LONG, ""));
         assertFalse(suffices(open(new EmbeddedChannel()), LONG, "stranger"));
         held.end();

@@ -13,16 +13,16 @@ import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.etcdserverpb.WatchResponse;
 import io.stele.gateway.node.NodeCalls;
-import io.stele.gateway.port.UnreadAnswers;
 import io.stele.gateway.port.UnreadBudget;
+import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLinkContext;
-import io.stele.transport.client.FaceContext;
 import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.FrontEndContext;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.WatchCanceledReplyEncoder;
@@ -68,7 +68,7 @@ class LongRevisionsTest implements ClientHandler {
             .connectionQueueBytesMax(QUEUE_BYTES_MAX));
     private final EventLoop thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
     private final NodeCalls calls = new NodeCalls(
-            new FaceContext(link, 1, 1, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}),
+            new FrontEndContext(link, 1, 1, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}),
             thread,
             THREADS);
     /** Of each watch, whose id is its place here. */
@@ -224,8 +224,8 @@ class LongRevisionsTest implements ClientHandler {
     }
 
     /** Takes one message after the other. */
-    private final class Reader extends StubAnswer {
-        private final UnreadAnswers.Room room =
+    private final class Reader extends StubSink {
+        private final UnreadResponses.Reservation room =
                 new UnreadBudget(1).open(new EmbeddedChannel()).open();
         private boolean isReady = true;
         private Runnable onReady;
@@ -273,7 +273,7 @@ class LongRevisionsTest implements ClientHandler {
         }
 
         @Override
-        public UnreadAnswers.Room room() {
+        public UnreadResponses.Reservation reservation() {
             return room;
         }
     }

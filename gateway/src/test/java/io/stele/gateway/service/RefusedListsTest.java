@@ -9,14 +9,14 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.node.NodeCalls;
-import io.stele.gateway.port.UnreadAnswers;
+import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLinkContext;
-import io.stele.transport.client.FaceContext;
 import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.FrontEndContext;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.codec.KeyValueEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
@@ -42,7 +42,7 @@ class RefusedListsTest implements ClientHandler {
             .connectionsMax(LISTS_MAX));
     private final EventLoop thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
     private final NodeCalls calls = new NodeCalls(
-            new FaceContext(link, 1, 1, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}), thread, 1);
+            new FrontEndContext(link, 1, 1, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}), thread, 1);
     private final CompletableFuture<Status> failure = new CompletableFuture<>();
     private final ExpandableArrayBuffer part = new ExpandableArrayBuffer(VALUE_LENGTH + 256);
     private long asker;
@@ -121,7 +121,7 @@ class RefusedListsTest implements ClientHandler {
     }
 
     /** Only how it fails counts. */
-    private final class Failure extends StubAnswer {
+    private final class Failure extends StubSink {
         @Override
         public void send(WireMessage message) {
             throw new AssertionError("there was no end");
@@ -143,7 +143,7 @@ class RefusedListsTest implements ClientHandler {
         }
 
         @Override
-        public UnreadAnswers.Room room() {
+        public UnreadResponses.Reservation reservation() {
             throw new AssertionError("nothing is sent");
         }
     }

@@ -10,15 +10,15 @@ import io.netty.channel.nio.NioIoHandler;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.gateway.etcdserverpb.WatchRequest;
 import io.stele.gateway.node.NodeCalls;
-import io.stele.gateway.port.UnreadAnswers;
+import io.stele.gateway.port.UnreadResponses;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.ApiError;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.client.Caller;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLinkContext;
-import io.stele.transport.client.FaceContext;
 import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.FrontEndContext;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.WatchCanceledReplyEncoder;
@@ -43,7 +43,7 @@ class RefusedWatchesTest implements ClientHandler {
             .connectionsMax(STREAMS_MAX + 1));
     private final EventLoop thread = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
     private final NodeCalls calls = new NodeCalls(
-            new FaceContext(link, 1, 1, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}), thread, 1);
+            new FrontEndContext(link, 1, 1, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}), thread, 1);
     private final CompletableFuture<Status> failure = new CompletableFuture<>();
 
     @AfterEach
@@ -120,7 +120,7 @@ class RefusedWatchesTest implements ClientHandler {
     }
 
     /** Only how it ends counts. */
-    private final class Failure extends StubAnswer {
+    private final class Failure extends StubSink {
         private boolean isCreated;
 
         @Override
@@ -148,7 +148,7 @@ class RefusedWatchesTest implements ClientHandler {
         }
 
         @Override
-        public UnreadAnswers.Room room() {
+        public UnreadResponses.Reservation reservation() {
             return null; // nothing is long
         }
     }

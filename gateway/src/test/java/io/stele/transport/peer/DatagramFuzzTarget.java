@@ -50,7 +50,7 @@ public final class DatagramFuzzTarget implements FuzzTarget {
 
     @Override
     public List<byte[]> seeds() {
-        int sessionId = new PeerSessions(PEER).outgoing(OWN.memberId(), PeerLane.URGENT, 0);
+        int sessionId = new PeerSessions(PEER).outgoing(OWN.memberId(), StreamKind.URGENT, 0);
         byte[] data = new byte[2 * FRAME_LENGTH];
         for (int at = 0; at < data.length; at += FRAME_LENGTH) {
             DataHeaderFlyweight header = new DataHeaderFlyweight();
@@ -65,7 +65,7 @@ public final class DatagramFuzzTarget implements FuzzTarget {
         new SetupFlyweight(new UnsafeBuffer(setup))
                 .sessionId(sessionId)
                 .streamId(1)
-                .termLength(PeerDriver.termLength(PeerLane.URGENT))
+                .termLength(PeerDriver.termLength(StreamKind.URGENT))
                 .mtuLength(1408)
                 .headerType(HeaderFlyweight.HDR_TYPE_SETUP)
                 .frameLength(setup.length);

@@ -165,7 +165,7 @@ final class SpaceCommand implements Callable<Integer> {
                 Figures.time(outcome.ownPutNs()),
                 putMax == null ? "" : " (wanted: " + Figures.time(putMax.toNanos()) + ")",
                 Figures.time(outcome.putNs()),
-                Figures.time(outcome.forceNs()),
+                Figures.time(outcome.fsyncNs()),
                 Figures.time(outcome.restNs())));
         return outcome.reached() && !isSlow ? 0 : 1;
     }

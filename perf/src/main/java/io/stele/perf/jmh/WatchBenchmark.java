@@ -117,7 +117,7 @@ public class WatchBenchmark {
 
     private final class Output implements WatchOutput {
         @Override
-        public boolean hasRoom(long connectionId) {
+        public boolean hasCapacity(long connectionId) {
             return true;
         }
 

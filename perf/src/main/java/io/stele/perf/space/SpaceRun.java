@@ -52,11 +52,11 @@ public final class SpaceRun {
      * @param putNs     slowest put meanwhile, from send to reply.
      * @param ownPutNs  slowest put of the seconds in which no bare force of the same disk took half as long: that
      *                  one's slowness is the store's.
-     * @param forceNs   slowest bare force meanwhile.
+     * @param fsyncNs   slowest bare force meanwhile.
      * @param restNs    slowest bare force afterwards, for as long, while nothing was asked of the store.
      */
     public record Outcome(
-            double seconds, double ratio, boolean reached, long putNs, long ownPutNs, long forceNs, long restNs) {}
+            double seconds, double ratio, boolean reached, long putNs, long ownPutNs, long fsyncNs, long restNs) {}
 
     private final Target target;
     private final LoadRunner runner;
@@ -143,7 +143,7 @@ public final class SpaceRun {
         long beginNs = System.nanoTime();
         Histogram puts = new Histogram(3);
         long ownPutNs = 0;
-        long forceNs = 0;
+        long fsyncNs = 0;
         lines.accept(
                 "compacted; live bytes " + Figures.bytes(kept.keyCount() * pair) + ", puts at " + plan.rate() + "/s");
         while (true) {
@@ -162,18 +162,18 @@ public final class SpaceRun {
                     Figures.bytes(directory.withoutFixed()),
                     ratio,
                     Figures.time(puts.getMaxValue()),
-                    Figures.time(forceNs)));
+                    Figures.time(fsyncNs)));
             boolean reached = ratio <= plan.ratio();
             if (reached || seconds >= plan.seconds()) {
                 TimeUnit.MILLISECONDS.sleep((long) (1000 * Math.min(seconds, REST_SECONDS_MAX)));
-                return new Outcome(seconds, ratio, reached, puts.getMaxValue(), ownPutNs, forceNs, disk.slowestNs());
+                return new Outcome(seconds, ratio, reached, puts.getMaxValue(), ownPutNs, fsyncNs, disk.slowestNs());
             }
             Histogram second = aSecondOfPuts(kept);
-            long slowestForceNs = disk.slowestNs();
-            if (slowestForceNs < second.getMaxValue() / 2) {
+            long slowestFsyncNs = disk.slowestNs();
+            if (slowestFsyncNs < second.getMaxValue() / 2) {
                 ownPutNs = Math.max(ownPutNs, second.getMaxValue());
             }
-            forceNs = Math.max(forceNs, slowestForceNs);
+            fsyncNs = Math.max(fsyncNs, slowestFsyncNs);
             puts.add(second);
         }
     }

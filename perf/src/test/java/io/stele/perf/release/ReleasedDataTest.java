@@ -22,7 +22,7 @@ import io.stele.server.cli.Main;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
 import io.stele.server.machine.FeatureLevel;
-import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.PageStore;
@@ -76,7 +76,7 @@ class ReleasedDataTest {
         try (FileStore files = DiskFileStore.openExisting(data)) {
             assertEquals(
                     1,
-                    new Stamp(PageStore.readStamp(files, "pages")).leaseCount(),
+                    new MachineMetadata(PageStore.readUserMetadata(files, "pages")).leaseCount(),
                     "the second half is in the WAL only");
         }
         assertServesEverything(release, data);

@@ -8,7 +8,7 @@ import io.stele.server.machine.index.Index;
 import io.stele.server.machine.index.IndexCatalog;
 import io.stele.server.machine.record.MachineLimits;
 import io.stele.server.node.DirectoryVersions;
-import io.stele.server.node.state.StateExchange;
+import io.stele.server.node.state.SnapshotInstall;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageCheck;
@@ -47,8 +47,8 @@ public final class DirectoryCheck {
         part("versions", () -> DirectoryVersions.check(files, FeatureLevel.CURRENT));
         part("superblock", this::checkSuperblock);
         part("WAL", this::checkLog);
-        boolean pagesAreSound = part("pages", this::checkPages);
-        if (pagesAreSound) {
+        boolean pagesAreIntact = part("pages", this::checkPages);
+        if (pagesAreIntact) {
             part("state", this::checkState);
         }
         return problems;
@@ -82,7 +82,7 @@ public final class DirectoryCheck {
         report.problems().forEach(problem -> problems.add("WAL: " + problem));
         walFirst = report.firstIndex();
         walLast = report.lastIndex();
-        if (report.isSound()) {
+        if (report.isIntact()) {
             progress.accept("WAL: " + report.recordCount() + " records in " + report.segmentCount()
                     + " segments, entries " + walFirst + " to " + walLast);
         }
@@ -111,7 +111,7 @@ public final class DirectoryCheck {
                 progress.accept("index " + each.name() + ": " + catalog.indexedCount(each) + " of "
                         + catalog.keyCount(each) + " keys indexed, " + catalog.unparsableCount(each) + " unparsable");
             }
-            boolean startsOver = StateExchange.logStartsOver(machine, walLast, machine.appliedTerm());
+            boolean startsOver = SnapshotInstall.logStartsOver(machine, walLast, machine.appliedTerm());
             if (!startsOver && (walFirst > machine.appliedIndex() + 1 || walLast < machine.appliedIndex())) {
                 problems.add("state: the pages end at entry " + machine.appliedIndex() + ", but the WAL holds entries "
                         + walFirst + " to " + walLast);

@@ -86,13 +86,13 @@ final class ImportCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         PrintWriter err = spec.commandLine().getErr();
         try {
-            Takeover.checkEmpty(directory);
+            DataImport.checkEmpty(directory);
             try (KeySource source = provider().open(endpoint, credentials(), revision, tls())) {
                 say(out, source.description() + ": " + source.keyCount() + " keys at revision " + source.revision());
                 if (user != null || certFile != null) {
                     say(out, AUTH_NOT_COPIED);
                 }
-                say(out, new Takeover(source, cluster(), line -> say(out, line)).run(directory));
+                say(out, new DataImport(source, cluster(), line -> say(out, line)).run(directory));
             }
             return 0;
         } catch (KeySourceException e) {

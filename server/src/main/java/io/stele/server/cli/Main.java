@@ -1,6 +1,6 @@
 package io.stele.server.cli;
 
-import io.stele.server.NoPlaceException;
+import io.stele.server.MemberRejectedException;
 import io.stele.server.Server;
 import io.stele.server.WalDamageException;
 import io.stele.server.config.ConfigException;
@@ -12,7 +12,7 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
 import io.stele.server.config.Version;
 import io.stele.server.node.agent.FailStop;
-import io.stele.server.node.member.WentBackException;
+import io.stele.server.node.member.RollbackDetectedException;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.client.DirectMemory;
@@ -61,7 +61,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
             CheckCommand.class,
             SnapshotCommand.class,
             ImportCommand.class,
-            RehearseCommand.class
+            CdsTrainingCommand.class
         },
         versionProvider = VersionText.class,
         sortOptions = false)
@@ -179,7 +179,7 @@ public final class Main implements Callable<Integer> {
         if (isOutOfResources(e)) {
             return OUT_OF_RESOURCES;
         }
-        if (e instanceof NoPlaceException) {
+        if (e instanceof MemberRejectedException) {
             return NO_PLACE;
         }
         return e instanceof StorageException storage && storage.kind() != StorageException.Kind.FOREIGN
@@ -366,7 +366,7 @@ public final class Main implements Callable<Integer> {
         if (isOutOfResources(cause)) {
             return OUT_OF_RESOURCES;
         }
-        return cause instanceof WentBackException || cause instanceof WalDamageException
+        return cause instanceof RollbackDetectedException || cause instanceof WalDamageException
                 ? FAILED
                 : FailStop.STORAGE_FAILURE;
     }

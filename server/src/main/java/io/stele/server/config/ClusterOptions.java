@@ -103,8 +103,8 @@ final class ClusterOptions {
                     + " IP address in --initial-advertise-peer-urls that is not loopback. Other gates have no effect.")
     private String featureGates;
 
-    /** {@code isFounded}: whether the member is already bootstrapped, in which case discovery is skipped. */
-    ClusterConfig toConfig(String name, boolean isFounded) {
+    /** {@code isBootstrapped}: whether the member is already bootstrapped, in which case discovery is skipped. */
+    ClusterConfig toConfig(String name, boolean isBootstrapped) {
         if (!initialClusterState.matches("new|existing")) {
             throw new ConfigException(
                     "--initial-cluster-state must be new or existing, got '" + initialClusterState + "'");
@@ -121,19 +121,19 @@ final class ClusterOptions {
                 ? ListenUrl.parseList("--initial-advertise-peer-urls", advertisePeerUrls)
                 : listen;
         List<InitialMember> members = List.of(new InitialMember(name, advertise));
-        if (isListed && !isFounded) {
+        if (isListed && !isBootstrapped) {
             members = InitialMember.parseList("--initial-cluster", initialCluster);
         } else if (isListed) {
             List<InitialMember> listed = membersIfUsable(name);
             joins |= listed.isEmpty();
             members = listed.isEmpty() ? members : listed;
-        } else if (isByDns && !isFounded) {
+        } else if (isByDns && !isBootstrapped) {
             members = new DnsCluster("dns:", SearchList.ofHost()).find(discoverySrv, discoverySrvName, name, advertise);
         }
         for (InitialMember member : members) {
             // As in etcd, the two flags must agree only when a cluster is bootstrapped.
             if (member.name().equals(name)
-                    && (isFounded || joins || (!isSet(advertisePeerUrls) && isWildcard(listen)))) {
+                    && (isBootstrapped || joins || (!isSet(advertisePeerUrls) && isWildcard(listen)))) {
                 advertise = member.peerUrls();
             }
         }
@@ -142,7 +142,7 @@ final class ClusterOptions {
                 listen,
                 advertise,
                 members,
-                joins || (isByDns && isFounded),
+                joins || (isByDns && isBootstrapped),
                 new MemberRules(maxLearners, strictReconfigCheck),
                 forceNewCluster,
                 peerMtu,

@@ -73,7 +73,7 @@ public final class ServerOptions {
     private Integer electionTimeoutMs;
 
     @Mixin
-    private final FaceOptions faces = new FaceOptions();
+    private final FrontEndOptions faces = new FrontEndOptions();
 
     @Mixin
     private final TlsOptions tls = new TlsOptions();

@@ -208,8 +208,8 @@ final class TlsOptions {
                 .trustedCaFile(path(trustedCaFile))
                 .clientCertAuth(clientCertAuth)
                 .crlFile(path(clientCrlFile))
-                .allowedCommonNames(FaceOptions.names(clientCertAllowedCn))
-                .allowedHostnames(FaceOptions.names(clientCertAllowedHostname))
+                .allowedCommonNames(FrontEndOptions.names(clientCertAllowedCn))
+                .allowedHostnames(FrontEndOptions.names(clientCertAllowedHostname))
                 .autoTls(autoTls)
                 .build();
         checkAllowedNames(settings, "--client-cert-allowed-", "--trusted-ca-file");
@@ -224,8 +224,8 @@ final class TlsOptions {
                 .trustedCaFile(path(peerTrustedCaFile))
                 .clientCertAuth(peerClientCertAuth)
                 .crlFile(path(peerCrlFile))
-                .allowedCommonNames(FaceOptions.names(peerCertAllowedCn))
-                .allowedHostnames(FaceOptions.names(peerCertAllowedHostname))
+                .allowedCommonNames(FrontEndOptions.names(peerCertAllowedCn))
+                .allowedHostnames(FrontEndOptions.names(peerCertAllowedHostname))
                 .skipClientSanVerification(peerSkipClientSanVerification)
                 .autoTls(peerAutoTls)
                 .build();
@@ -247,7 +247,7 @@ final class TlsOptions {
         return TlsSettings.builder()
                 .versionMin(min)
                 .versionMax(max)
-                .cipherSuites(FaceOptions.names(cipherSuites))
+                .cipherSuites(FrontEndOptions.names(cipherSuites))
                 .selfSignedValidityYears(Math.max(1, selfSignedCertValidity));
     }
 

@@ -1,6 +1,6 @@
 package io.stele.server.machine;
 
-import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.MachineMetadata;
 
 /**
  * Versions of what is replicated: log entries, state and digest rules. The cluster's level is part of the state, only
@@ -23,7 +23,7 @@ public final class FeatureLevel {
     public static final int AUTHENTICATED_DATAGRAMS = 3;
 
     /** The highest level that this build supports. */
-    public static final int CURRENT = Stamp.FEATURE_LEVEL_MAX;
+    public static final int CURRENT = MachineMetadata.FEATURE_LEVEL_MAX;
 
     private FeatureLevel() {}
 }

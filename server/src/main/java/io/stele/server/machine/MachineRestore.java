@@ -3,8 +3,8 @@ package io.stele.server.machine;
 import io.stele.server.machine.auth.AuthTable;
 import io.stele.server.machine.auth.TokenTable;
 import io.stele.server.machine.cluster.MemberTable;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.MemberRecord;
-import io.stele.server.machine.record.Stamp;
 import io.stele.server.machine.record.StateDigest;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
@@ -19,7 +19,7 @@ public final class MachineRestore {
 
     /** The newest revision of a store that no state machine is using. */
     public static long revision(PageStore store) {
-        return new Stamp(store.stamp()).revision();
+        return new MachineMetadata(store.userMetadata()).revision();
     }
 
     /**
@@ -37,16 +37,16 @@ public final class MachineRestore {
             cursor.key().buffer().getBytes(cursor.key().offset(), key);
             system.remove(new UnsafeBuffer(key), 0, key.length);
         }
-        Stamp stamp = new Stamp(store.stamp());
-        stamp.revision(Math.addExact(stamp.revision(), revisionBump));
+        MachineMetadata metadata = new MachineMetadata(store.userMetadata());
+        metadata.revision(Math.addExact(metadata.revision(), revisionBump));
         if (marksCompacted) {
-            stamp.compactRevision(stamp.revision());
+            metadata.compactRevision(metadata.revision());
         }
         StateDigest digest = new StateDigest();
-        digest.load(stamp.digestLow(), stamp.digestHigh());
+        digest.load(metadata.digestLow(), metadata.digestHigh());
         new TokenTable(new AuthTable(store, digest)).removeAll();
-        stamp.digest(digest.low(), digest.high());
+        metadata.digest(digest.low(), digest.high());
         MemberTable.in(store).begin(members);
-        stamp.installed();
+        metadata.installed();
     }
 }

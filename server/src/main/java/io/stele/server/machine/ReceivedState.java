@@ -6,10 +6,10 @@ import io.stele.server.machine.index.IndexTotals;
 import io.stele.server.machine.record.KeyDescriptor;
 import io.stele.server.machine.record.LeaseDescriptor;
 import io.stele.server.machine.record.LeaseRecord;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.RevisionDescriptor;
 import io.stele.server.machine.record.RevisionView;
 import io.stele.server.machine.record.SessionDescriptor;
-import io.stele.server.machine.record.Stamp;
 import io.stele.server.machine.record.StateDigest;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
@@ -123,27 +123,27 @@ public final class ReceivedState {
     /** Called after the last entry and the stamp. Returns why this is not the state at the given index, or null. */
     public String problem(long logIndex, long logTerm) {
 
-        Stamp stamp;
+        MachineMetadata metadata;
         try {
-            stamp = new Stamp(store.stamp());
+            metadata = new MachineMetadata(store.userMetadata());
         } catch (IllegalStateException e) {
             return e.getMessage();
         }
         if (malformed != null) { // after the version check: the records of a newer level may look malformed
             return malformed;
         }
-        if (stamp.appliedIndex() != logIndex || stamp.appliedTerm() != logTerm) {
-            return "the state is at log index " + stamp.appliedIndex() + " of term " + stamp.appliedTerm();
+        if (metadata.appliedIndex() != logIndex || metadata.appliedTerm() != logTerm) {
+            return "the state is at log index " + metadata.appliedIndex() + " of term " + metadata.appliedTerm();
         }
-        if (stamp.digestLow() != digest.low() || stamp.digestHigh() != digest.high()) {
+        if (metadata.digestLow() != digest.low() || metadata.digestHigh() != digest.high()) {
             return "its digest does not match the received data";
         }
         if (keysWithValue != keyCount) {
             return "of " + keyCount + " keys only " + keysWithValue + " have a value that matches its hash";
         }
-        if (stamp.leaseCount() != leaseCount) {
-            return leaseCount + " leases were received, expected " + stamp.leaseCount();
+        if (metadata.leaseCount() != leaseCount) {
+            return leaseCount + " leases were received, expected " + metadata.leaseCount();
         }
-        return indexes.problem(stamp);
+        return indexes.problem(metadata);
     }
 }

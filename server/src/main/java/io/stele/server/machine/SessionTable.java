@@ -11,8 +11,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.stele.server.machine.auth.TokenTable;
 import io.stele.server.machine.kv.KeySpace;
 import io.stele.server.machine.kv.ReplyEncoder;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.SessionDescriptor;
-import io.stele.server.machine.record.Stamp;
 import io.stele.server.machine.record.StateDigest;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.server.machine.request.RequestType;
@@ -66,7 +66,7 @@ final class SessionTable {
     private final BTree tree;
     private final Cursor cursor;
     private final StateDigest digest;
-    private final Stamp stamp;
+    private final MachineMetadata metadata;
     private final Slice slice = new Slice();
     private final UnsafeBuffer key = KeySpace.scratch(KEY_LENGTH);
     private final UnsafeBuffer tile = KeySpace.scratch(TILE_LENGTH);
@@ -86,7 +86,7 @@ final class SessionTable {
         tree = store.tree(TreeIds.SESSIONS);
         cursor = tree.cursor();
         this.digest = digest;
-        stamp = new Stamp(store.stamp());
+        metadata = new MachineMetadata(store.userMetadata());
     }
 
     long count() {
@@ -269,7 +269,7 @@ final class SessionTable {
 
     /** Forgets the sessions that were used longest ago, of those that have no owner or the one with the most. */
     private void evict() {
-        String largest = stamp.featureLevel() < TokenTable.FAIR_EVICTION_LEVEL ? null : largestOwner();
+        String largest = metadata.featureLevel() < TokenTable.FAIR_EVICTION_LEVEL ? null : largestOwner();
         victimCount = 0;
         long id = 0;
         long used = 0;

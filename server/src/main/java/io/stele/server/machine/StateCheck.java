@@ -7,12 +7,12 @@ import io.stele.server.machine.kv.CompactedVersions;
 import io.stele.server.machine.kv.KeySpace;
 import io.stele.server.machine.kv.VersionChain;
 import io.stele.server.machine.record.Bytes;
-import io.stele.server.machine.record.GraveDescriptor;
 import io.stele.server.machine.record.KeyDescriptor;
 import io.stele.server.machine.record.RevisionDescriptor;
 import io.stele.server.machine.record.RevisionView;
 import io.stele.server.machine.record.SessionDescriptor;
 import io.stele.server.machine.record.StateDigest;
+import io.stele.server.machine.record.TombstoneDescriptor;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.Slice;
@@ -50,7 +50,7 @@ public final class StateCheck {
     public static List<String> run(StateMachine machine) {
         StateCheck check = new StateCheck(machine);
         check.checkKeys();
-        check.checkGraves();
+        check.checkTombstones();
         check.checkRevisions();
         check.checkCompacted();
         check.checkLeases();
@@ -109,11 +109,11 @@ public final class StateCheck {
                 key);
     }
 
-    private void checkGraves() {
-        Cursor cursor = space.graves.cursor();
+    private void checkTombstones() {
+        Cursor cursor = space.tombstones.cursor();
         for (boolean on = cursor.first(); on; on = cursor.next()) {
             Slice key = cursor.key();
-            GraveDescriptor.decode(cursor.value(), record);
+            TombstoneDescriptor.decode(cursor.value(), record);
             expect(!cursor.counted(), "deleted key is counted", key);
             expect(!space.keys.get(key.buffer(), key.offset(), key.length(), null), "key is live and deleted", key);
             if (contentExists(record.modRevision, record.modSubRevision, key)) {

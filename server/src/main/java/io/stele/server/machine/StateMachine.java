@@ -23,24 +23,24 @@ import io.stele.server.machine.kv.LeaseVisitor;
 import io.stele.server.machine.kv.LookupCount;
 import io.stele.server.machine.kv.OperationCounts;
 import io.stele.server.machine.kv.Operations;
-import io.stele.server.machine.kv.Pulse;
 import io.stele.server.machine.kv.RangeQuery;
 import io.stele.server.machine.kv.RangeScan;
 import io.stele.server.machine.kv.RecentCompactions;
 import io.stele.server.machine.kv.RemovalCount;
 import io.stele.server.machine.kv.ReplyEncoder;
 import io.stele.server.machine.kv.SlicedRead;
-import io.stele.server.machine.kv.SortRoom;
+import io.stele.server.machine.kv.SortBudget;
 import io.stele.server.machine.kv.Txn;
 import io.stele.server.machine.kv.VersionSummary;
+import io.stele.server.machine.kv.YieldHook;
 import io.stele.server.machine.lease.LeaseObserver;
 import io.stele.server.machine.lease.LeaseOperations;
 import io.stele.server.machine.record.KeyDescriptor;
 import io.stele.server.machine.record.LeaseRecord;
 import io.stele.server.machine.record.MachineLimits;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.RevisionView;
 import io.stele.server.machine.record.SessionDescriptor;
-import io.stele.server.machine.record.Stamp;
 import io.stele.server.machine.record.StateDigest;
 import io.stele.server.machine.request.Permission;
 import io.stele.server.machine.request.RequestType;
@@ -79,7 +79,7 @@ public final class StateMachine {
 
     private final PageStore store;
     private final MachineLimits limits;
-    private final Stamp stamp;
+    private final MachineMetadata metadata;
     private final StateDigest digest = new StateDigest();
     private final LeaseTable leases;
     private final OperationCounts counts = new OperationCounts();
@@ -101,7 +101,7 @@ public final class StateMachine {
     private final Txn txn;
     private final Compactor compactor;
     private final RequestCheck requestCheck;
-    private final SortRoom sortRoom;
+    private final SortBudget sortBudget;
     private final List<RangeScan> openScans = new ArrayList<>();
     private final List<RangeScan> spareScans = new ArrayList<>();
     private final Consumer<RangeScan> takeBack = this::release;
@@ -114,7 +114,7 @@ public final class StateMachine {
     /** Holds a reply that a session must store when no client waits on this member. */
     private final ReplyEncoder unsent = new ReplyEncoder();
 
-    private Pulse pulse = Pulse.NONE;
+    private YieldHook yieldHook = YieldHook.NONE;
     private final RemovalCount removals;
     private final LookupCount lookups;
     private LongSupplier historyHold = () -> Long.MAX_VALUE;
@@ -126,30 +126,30 @@ public final class StateMachine {
     public StateMachine(PageStore store, KeyIndex index, MachineLimits limits) {
         this.store = store;
         this.limits = limits;
-        stamp = new Stamp(store.stamp());
-        stamp.requireLevelAtMost(limits.featureLevelMax());
-        digest.load(stamp.digestLow(), stamp.digestHigh());
-        leases = new LeaseTable(store, stamp, digest);
+        metadata = new MachineMetadata(store.userMetadata());
+        metadata.requireLevelAtMost(limits.featureLevelMax());
+        digest.load(metadata.digestLow(), metadata.digestHigh());
+        leases = new LeaseTable(store, metadata, digest);
         members = new MemberTable(store);
         alarms = new AlarmTable(store);
         alarmRules = new AlarmRules(alarms);
         downgrade = new DowngradeTarget(store);
         systemOperations = new SystemOperations(alarms, downgrade);
         sessions = new SessionTable(store, digest);
-        space = new KeySpace(store, index, stamp, digest, leases);
+        space = new KeySpace(store, index, metadata, digest, leases);
         useNewestFormat();
-        indexes = new Indexes(store, space, stamp, digest, limits);
+        indexes = new Indexes(store, space, metadata, digest, limits);
         authTable = new AuthTable(store, digest);
         tokens = new TokenTable(authTable);
-        authorizer = new Authorizer(authTable, new LeaseTable(store, stamp, digest));
+        authorizer = new Authorizer(authTable, new LeaseTable(store, metadata, digest));
         auth = new AuthOperations(authTable, tokens, space);
         operations = new Operations(space, leases, counts);
         leaseOperations = new LeaseOperations(leases, space, operations, counts);
-        sortRoom = new SortRoom(limits.sortedRowsMax());
+        sortBudget = new SortBudget(limits.sortedRowsMax());
         // A transaction's reply is stored, so it must not depend on other reads on this member.
-        SortRoom txnSortRoom = new SortRoom(limits.sortedRowsMax());
-        txn = new Txn(space, leases, operations, new RangeScan(space, limits, txnSortRoom));
-        compactor = new Compactor(space, stamp);
+        SortBudget txnSortBudget = new SortBudget(limits.sortedRowsMax());
+        txn = new Txn(space, leases, operations, new RangeScan(space, limits, txnSortBudget));
+        compactor = new Compactor(space, metadata);
         removals = new RemovalCount(space, leases);
         lookups = new LookupCount(space);
         requestCheck = new RequestCheck(limits, KeyDescriptor.keyLengthMax(store.keyLengthMax()), leases);
@@ -157,7 +157,7 @@ public final class StateMachine {
 
     /** The feature level of the state in a store; throws UnsupportedVersionException if this build cannot read it. */
     public static int featureLevel(PageStore state) {
-        return new Stamp(state.stamp()).featureLevel();
+        return new MachineMetadata(state.userMetadata()).featureLevel();
     }
 
     /** Has a store that is being filled write the newest page format that its feature level allows. */
@@ -169,7 +169,7 @@ public final class StateMachine {
 
     /** The cluster's feature level as of the applied index. */
     public int featureLevel() {
-        return stamp.featureLevel();
+        return metadata.featureLevel();
     }
 
     public AuthTable auth() {
@@ -189,7 +189,7 @@ public final class StateMachine {
     }
 
     public long appliedIndex() {
-        return stamp.appliedIndex();
+        return metadata.appliedIndex();
     }
 
     public OperationCounts counts() {
@@ -197,17 +197,17 @@ public final class StateMachine {
     }
 
     public long appliedTerm() {
-        return stamp.appliedTerm();
+        return metadata.appliedTerm();
     }
 
     /** The newest revision; 1 when nothing was ever written. */
     public long revision() {
-        return stamp.revision();
+        return metadata.revision();
     }
 
     /** The oldest readable revision; -1 before the first compaction. */
     public long compactRevision() {
-        return stamp.compactRevision();
+        return metadata.compactRevision();
     }
 
     /** Whether a physical compaction at this revision has finished removing its versions. */
@@ -225,11 +225,11 @@ public final class StateMachine {
     }
 
     /** Sets the hook that is called repeatedly during a long apply. */
-    public void pulse(Pulse value) {
-        pulse = value;
-        operations.pulse(value);
-        auth.pulse(value);
-        tokens.pulse(value);
+    public void yieldHook(YieldHook value) {
+        yieldHook = value;
+        operations.yieldHook(value);
+        auth.yieldHook(value);
+        tokens.yieldHook(value);
     }
 
     /** Creates a reader of past changes. */
@@ -243,11 +243,11 @@ public final class StateMachine {
 
     /** Low half of a digest of live keys, leases, indexes, members and alarms: equal at equal applied indexes. */
     public long digestLow() {
-        return stamp.digestLow() + systemDigestLow();
+        return metadata.digestLow() + systemDigestLow();
     }
 
     public long digestHigh() {
-        return stamp.digestHigh() + systemDigestHigh();
+        return metadata.digestHigh() + systemDigestHigh();
     }
 
     /** The part of the digest that is recomputed whenever it changes. */
@@ -294,12 +294,12 @@ public final class StateMachine {
 
     /** Marks the state in a store as installed from another member's snapshot. */
     public static void markInstalled(PageStore received) {
-        new Stamp(received.stamp()).installed();
+        new MachineMetadata(received.userMetadata()).installed();
     }
 
     /** The applied index at which this state was installed from a snapshot; 0 if it never was. */
     public long installedIndex() {
-        return stamp.installedIndex();
+        return metadata.installedIndex();
     }
 
     public MemberTable members() {
@@ -355,9 +355,9 @@ public final class StateMachine {
      */
     public void apply(
             long logIndex, long term, byte entryType, DirectBuffer buffer, int offset, int length, ReplyEncoder reply) {
-        if (logIndex != stamp.appliedIndex() + 1) {
+        if (logIndex != metadata.appliedIndex() + 1) {
             throw new IllegalStateException(
-                    "cannot apply entry " + logIndex + " at applied index " + stamp.appliedIndex());
+                    "cannot apply entry " + logIndex + " at applied index " + metadata.appliedIndex());
         }
         EntryLevel.require(entryType, buffer, offset, length, limits.featureLevelMax());
         if (entryType == COMMAND || entryType == PrincipalEntry.TYPE) {
@@ -370,7 +370,7 @@ public final class StateMachine {
         } else if (entryType == MEMBERSHIP) {
             members.apply(buffer, offset, length);
         }
-        stamp.applied(logIndex, term);
+        metadata.applied(logIndex, term);
     }
 
     /**
@@ -390,11 +390,11 @@ public final class StateMachine {
             case RANGE -> {
                 return readRange(sliceBytes, reply);
             }
-            case TXN -> executeTxn(offset, length, Pulse.NONE, reply);
+            case TXN -> executeTxn(offset, length, YieldHook.NONE, reply);
             case LEASE_TIME_TO_LIVE -> leaseOperations.readTimeToLive(sequence, -1, reply);
             case LEASE_LEASES -> {
                 LongPredicate isPermitted = leaseId -> authorizer.mayListLease(principal, leaseId);
-                SlicedRead scan = leaseOperations.readAll(sequence, isPermitted, sortRoom, limits.scanRowsPerSlice());
+                SlicedRead scan = leaseOperations.readAll(sequence, isPermitted, sortBudget, limits.scanRowsPerSlice());
                 return begin(scan, sliceBytes, reply);
             }
             case SELECT -> {
@@ -436,7 +436,7 @@ public final class StateMachine {
 
     /** Bytes of the compacted versions that wait until their leaves are worth copying. */
     public long compactedBytes() {
-        return stamp.compactedBytes();
+        return metadata.compactedBytes();
     }
 
     /** Bytes of the versions that were added since this state was opened. */
@@ -538,7 +538,7 @@ public final class StateMachine {
             case PUT -> executePut(reply);
             case DELETE_RANGE -> operations.deleteRange(sequence, reply, false);
             case TXN -> {
-                executeTxn(sequence.messageOffset(), length, pulse, reply);
+                executeTxn(sequence.messageOffset(), length, yieldHook, reply);
                 return;
             }
             case COMPACT -> executeCompact(reply);
@@ -567,7 +567,7 @@ public final class StateMachine {
     private void raiseFeatureLevel() {
         FeatureLevelRequestDecoder request = new FeatureLevelRequestDecoder()
                 .wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        stamp.featureLevel(Math.max(featureLevel(), request.level()));
+        metadata.featureLevel(Math.max(featureLevel(), request.level()));
         useNewestFormat();
     }
 
@@ -594,7 +594,7 @@ public final class StateMachine {
         }
     }
 
-    private void executeTxn(int offset, int length, Pulse beating, ReplyEncoder reply) {
+    private void executeTxn(int offset, int length, YieldHook beating, ReplyEncoder reply) {
         ApiError error = txn.prepare(sequence.buffer(), offset, length, beating);
         if (error == null) {
             txn.execute(offset, reply);
@@ -650,7 +650,7 @@ public final class StateMachine {
             return null;
         }
         RangeScan scan = spareScans.isEmpty()
-                ? new RangeScan(space, limits, sortRoom)
+                ? new RangeScan(space, limits, sortBudget)
                 : spareScans.remove(spareScans.size() - 1);
         scan.query().wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
         scan.onClose(takeBack);

@@ -4,8 +4,8 @@ import io.stele.index.AbsentKeyIndex;
 import io.stele.index.KeyIndex;
 import io.stele.server.machine.FeatureLevel;
 import io.stele.server.machine.RequestLevel;
+import io.stele.server.machine.StateBootstrap;
 import io.stele.server.machine.StateCheck;
-import io.stele.server.machine.StateFounding;
 import io.stele.server.machine.StateMachine;
 import io.stele.server.machine.auth.AuthImport;
 import io.stele.server.machine.kv.HistoryImport;
@@ -13,8 +13,8 @@ import io.stele.server.machine.kv.LeaseTable;
 import io.stele.server.machine.record.KeyDescriptor;
 import io.stele.server.machine.record.LeaseRecord;
 import io.stele.server.machine.record.MachineLimits;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.RevisionDescriptor;
-import io.stele.server.machine.record.Stamp;
 import io.stele.server.machine.record.StateDigest;
 import io.stele.storage.page.PageStore;
 import io.stele.transport.snapshot.SnapshotException;
@@ -32,7 +32,7 @@ final class StateConversion {
     private final EtcdDatabase database;
     private final PageStore store;
     private final Consumer<String> progress;
-    private final Stamp stamp;
+    private final MachineMetadata metadata;
     private final StateDigest digest = new StateDigest();
     private final LeaseTable leases;
     private final HistoryImport history;
@@ -45,19 +45,19 @@ final class StateConversion {
         this.database = database;
         this.store = store;
         this.progress = progress;
-        stamp = new Stamp(store.stamp());
-        leases = new LeaseTable(store, stamp, digest);
+        metadata = new MachineMetadata(store.userMetadata());
+        leases = new LeaseTable(store, metadata, digest);
         history = new HistoryImport(store);
     }
 
     void run() {
-        stamp.compactRevision(database.compactRevision());
+        metadata.compactRevision(database.compactRevision());
         database.leases(this::grant);
-        stamp.revision(database.versions(this::copy));
+        metadata.revision(database.versions(this::copy));
         history.finish(digest, leases, this::replaceMissingLease);
         copyAuth();
-        stamp.digest(digest.low(), digest.high());
-        stamp.applied(StateFounding.LOG_INDEX, StateFounding.TERM);
+        metadata.digest(digest.low(), digest.high());
+        metadata.applied(StateBootstrap.LOG_INDEX, StateBootstrap.TERM);
 
         database.versions(this::verify);
         try (KeyIndex index = new AbsentKeyIndex()) {
@@ -70,8 +70,8 @@ final class StateConversion {
     }
 
     private void grant(LeaseRecord lease) {
-        lease.grantedIndex = StateFounding.LOG_INDEX - 1;
-        lease.epoch = StateFounding.LOG_INDEX;
+        lease.grantedIndex = StateBootstrap.LOG_INDEX - 1;
+        lease.epoch = StateBootstrap.LOG_INDEX;
         leases.grant(lease);
     }
 
@@ -93,7 +93,7 @@ final class StateConversion {
         checkLength(version, "value", version.value().capacity(), valueLengthMax);
         if (RevisionDescriptor.HEADER_LENGTH_MAX + keyLength + version.value().capacity()
                 > RequestLevel.BASE_LENGTH_MAX) {
-            stamp.featureLevel(FeatureLevel.AUTH);
+            metadata.featureLevel(FeatureLevel.AUTH);
         }
         history.add(version);
         while (store.wantsBackgroundWork()) {
@@ -122,7 +122,7 @@ final class StateConversion {
             userCount++;
         });
         if (database.isAuthEnabled()) {
-            stamp.featureLevel(FeatureLevel.AUTH);
+            metadata.featureLevel(FeatureLevel.AUTH);
             require(auth.enable(), "authentication is enabled, but there is no root user with the root role");
         }
     }

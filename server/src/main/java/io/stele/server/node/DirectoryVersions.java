@@ -1,6 +1,6 @@
 package io.stele.server.node;
 
-import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.storage.page.PageStore;
@@ -25,7 +25,7 @@ public final class DirectoryVersions {
         if (files.exists(pages)) {
             checkLevel(
                     "file '" + pages + "'",
-                    new Stamp(PageStore.readStamp(files, pages)).featureLevel(),
+                    new MachineMetadata(PageStore.readUserMetadata(files, pages)).featureLevel(),
                     supportedLevel);
         }
     }

@@ -171,7 +171,7 @@ public final class Node implements AutoCloseable {
     }
 
     /** Requests a leadership transfer if this member leads; any thread. */
-    public void handOver() {
+    public void transferLeadership() {
         nodeAgent.transferLeadership();
     }
 

@@ -158,8 +158,8 @@ public final class NodeAgent implements Agent {
 
     private int apply() {
         int workCount = applier.doWork() + pipeline.afterApply(time.nanoTime());
-        if (pipeline.watchDelayNs() > 0) {
-            waker.sleepAtMost(pipeline.watchDelayNs());
+        if (pipeline.nextOutputDelayNs() > 0) {
+            waker.sleepAtMost(pipeline.nextOutputDelayNs());
         }
         return workCount;
     }
@@ -284,7 +284,7 @@ public final class NodeAgent implements Agent {
                 state.machine().revision(),
                 appliedIndex,
                 led,
-                transfer.leadsOthers(nowNs) || pipeline.hasRequestsOfEarlierTerm(),
+                transfer.isNeededAsLeader(nowNs) || pipeline.hasRequestsOfEarlierTerm(),
                 peers.isLongRemoved(nowNs),
                 traffic.isDuplicate());
     }
@@ -313,7 +313,7 @@ public final class NodeAgent implements Agent {
 
     /** Time until a cycle is due without a wake-up, at most {@code otherwise}. */
     public long dueNs(long otherwise) {
-        long delayNs = pipeline.watchDelayNs();
+        long delayNs = pipeline.nextOutputDelayNs();
         return delayNs > 0 ? Math.min(delayNs, otherwise) : otherwise;
     }
 
@@ -328,8 +328,8 @@ public final class NodeAgent implements Agent {
     }
 
     /** Leadership transfers for slowness; for tests. */
-    public long handOverCount() {
-        return transfer.handOverCount();
+    public long transferCount() {
+        return transfer.transferCount();
     }
 
     /** Closes the links, which belong to this thread. */

@@ -42,7 +42,7 @@ public final class NodeContext {
     long walRetainedBytes;
     long leaseCheckpointMs = TimeUnit.MINUTES.toMillis(5);
     long growthWindowNs = TimeUnit.SECONDS.toNanos(5);
-    boolean forcesForLoneWriter;
+    boolean allowsInlineFsync;
     RaftTrace trace = RaftTrace.NONE;
     long reserveBytes = -1;
     long ballastBytes = -1;
@@ -147,8 +147,8 @@ public final class NodeContext {
     }
 
     /** Whether the node's thread may fsync the WAL itself for a single writer; see {@link InlineFsync}. */
-    public NodeContext forcesForLoneWriter(boolean value) {
-        forcesForLoneWriter = value;
+    public NodeContext allowsInlineFsync(boolean value) {
+        allowsInlineFsync = value;
         return this;
     }
 
@@ -196,7 +196,7 @@ public final class NodeContext {
                 checkpointBytes == 0 ? config.checkpointBytes() : checkpointBytes,
                 walRetainedBytes,
                 leaseCheckpointMs,
-                forcesForLoneWriter,
+                allowsInlineFsync,
                 watchLimits);
     }
 }

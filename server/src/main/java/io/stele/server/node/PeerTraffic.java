@@ -140,8 +140,8 @@ final class PeerTraffic implements PeerHandler {
             case DigestProbeDecoder.TEMPLATE_ID -> corruptionCheck.onProbe(from, buffer, offset, length);
             case DigestReplyDecoder.TEMPLATE_ID -> corruptionCheck.onReply(from, buffer, offset, length);
             case DigestVerdictDecoder.TEMPLATE_ID -> corruptionCheck.onVerdict(from, buffer, offset, length);
-            case IntroductionDecoder.TEMPLATE_ID -> handshake.onIntroduction(from, buffer, offset, length, nowNs);
-            case NewcomerDecoder.TEMPLATE_ID -> provisionalPeers.onNewcomer(from, buffer, offset, length);
+            case IntroductionDecoder.TEMPLATE_ID -> handshake.onHandshake(from, buffer, offset, length, nowNs);
+            case NewcomerDecoder.TEMPLATE_ID -> provisionalPeers.onAnnouncement(from, buffer, offset, length);
             case StateRequestDecoder.TEMPLATE_ID -> recovery.onRequest(from, buffer, offset, length);
             default -> throw new MalformedMessageException("unknown message type");
         }
@@ -172,7 +172,7 @@ final class PeerTraffic implements PeerHandler {
                 diagnostics.onHeartbeat(message.flag());
             }
         } else if (message.type() == MessageType.PRE_VOTE || message.type() == MessageType.VOTE) {
-            tellRemoved(message, nowNs);
+            notifyRemovedMember(message, nowNs);
         }
     }
 
@@ -185,7 +185,7 @@ final class PeerTraffic implements PeerHandler {
     }
 
     /** A removed member campaigns until it learns that its removal is committed. The rejection carries that index. */
-    private void tellRemoved(Message campaign, long nowNs) {
+    private void notifyRemovedMember(Message campaign, long nowNs) {
         if (state.durableMemberChanges() != state.machine().members().changeCount()) {
             return; // after a power cut this member would need its vote again
         }
@@ -198,7 +198,7 @@ final class PeerTraffic implements PeerHandler {
     }
 
     @Override
-    public void onNewLife(long memberId) {
+    public void onPeerRestarted(long memberId) {
         LOG.info("member {} connected", peers.describe(memberId));
         peers.onPeerRestarted(memberId);
         sender.onPeerRestarted(memberId);
@@ -210,19 +210,19 @@ final class PeerTraffic implements PeerHandler {
     }
 
     @Override
-    public void onGone(long memberId) {
+    public void onPeerStopped(long memberId) {
         monitor.onStopped(memberId, time.nanoTime());
         log.onPeerStopped(memberId);
         pipeline.onPeerStopped(memberId);
     }
 
     @Override
-    public void onDoubted(long memberId) {
-        handshake.introduceAgain(memberId);
+    public void onChallenged(long memberId) {
+        handshake.resendHandshakes(memberId);
     }
 
     @Override
-    public void onTakenForClone(long memberId) {
+    public void onRejectedAsDuplicate(long memberId) {
         if (!isDuplicate) {
             isDuplicate = true;
             LOG.error(
@@ -233,7 +233,7 @@ final class PeerTraffic implements PeerHandler {
     }
 
     @Override
-    public void onStranger(long memberId) {
+    public void onUnknownPeer(long memberId) {
         if (time.nanoTime() - nextStrangerNs >= 0) {
             nextStrangerNs = time.nanoTime() + STRANGER_INTERVAL_NS;
             LOG.warn("ignoring messages from unknown or removed member {}", Long.toHexString(memberId));

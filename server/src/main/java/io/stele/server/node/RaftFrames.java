@@ -23,27 +23,27 @@ final class RaftFrames implements PeerHandler {
     }
 
     @Override
-    public void onNewLife(long memberId) {
-        handler.onNewLife(memberId);
+    public void onPeerRestarted(long memberId) {
+        handler.onPeerRestarted(memberId);
     }
 
     @Override
-    public void onStranger(long memberId) {
-        handler.onStranger(memberId);
+    public void onUnknownPeer(long memberId) {
+        handler.onUnknownPeer(memberId);
     }
 
     @Override
-    public void onGone(long memberId) {
-        handler.onGone(memberId);
+    public void onPeerStopped(long memberId) {
+        handler.onPeerStopped(memberId);
     }
 
     @Override
-    public void onDoubted(long memberId) {
-        handler.onDoubted(memberId);
+    public void onChallenged(long memberId) {
+        handler.onChallenged(memberId);
     }
 
     @Override
-    public void onTakenForClone(long memberId) {
-        handler.onTakenForClone(memberId);
+    public void onRejectedAsDuplicate(long memberId) {
+        handler.onRejectedAsDuplicate(memberId);
     }
 }

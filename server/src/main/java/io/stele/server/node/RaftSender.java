@@ -12,7 +12,7 @@ import io.stele.server.peer.MessageWriter;
 import io.stele.server.peer.PendingAppend;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.SendResult;
-import io.stele.transport.peer.PeerLane;
+import io.stele.transport.peer.StreamKind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +83,7 @@ final class RaftSender {
             roundTrips.onSent(message.term(), message.round(), nowNs);
         }
         writer.write(message);
-        peers.send(message.to(), PeerLane.URGENT, writer.buffer(), 0, writer.length());
+        peers.send(message.to(), StreamKind.URGENT, writer.buffer(), 0, writer.length());
     }
 
     private void append(Message message) {
@@ -143,7 +143,7 @@ final class RaftSender {
             boolean wanted = append.term() == log.status().term() && writer.writeAppend(append, log.reader());
             if (wanted) {
                 outbox.lastFrameLength = writer.length();
-                int result = peers.send(outbox.memberId, PeerLane.BULK, writer.buffer(), 0, writer.length());
+                int result = peers.send(outbox.memberId, StreamKind.BULK, writer.buffer(), 0, writer.length());
                 if (result == SendResult.BACK_PRESSURED) {
                     return workCount;
                 }

@@ -10,7 +10,7 @@ import io.stele.server.node.agent.SpaceGuard;
 import io.stele.server.node.log.RaftSetup;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.state.OpenState;
-import io.stele.server.node.state.StateExchange;
+import io.stele.server.node.state.SnapshotInstall;
 import io.stele.server.node.state.StateIntegrity;
 import io.stele.storage.file.BallastedFileStore;
 import io.stele.storage.file.DiskWrites;
@@ -48,7 +48,7 @@ final class StorageRecovery implements AutoCloseable {
     private BallastedFileStore files;
     private Superblock superblock;
     private NodeIdentity identity;
-    private StateExchange exchange;
+    private SnapshotInstall exchange;
     private Wal wal;
     private OpenState state;
     private List<MemberRecord> seedMembers = List.of();
@@ -63,7 +63,7 @@ final class StorageRecovery implements AutoCloseable {
             NodeIdentity identity,
             Superblock superblock,
             Wal wal,
-            StateExchange exchange,
+            SnapshotInstall exchange,
             OpenState state,
             SpaceGuard space,
             List<MemberRecord> seedMembers,
@@ -95,12 +95,12 @@ final class StorageRecovery implements AutoCloseable {
                 .withFeatureLevelMax(context.featureLevel)
                 .keySeed(context.seed)
                 .clusterVersion(Version.CLUSTER));
-        exchange = new StateExchange(
+        exchange = new SnapshotInstall(
                 files, context.files, pages -> context.pages.apply(pages.writes(writes)), context.index, limits);
         openLogAndState();
-        superblock.saveLife(superblock.life() + 1);
+        superblock.saveIncarnation(superblock.incarnation() + 1);
         if (config.cluster().forcesNew()) {
-            new ForcedCluster(superblock, wal, state).begin();
+            new ForceNewCluster(superblock, wal, state).begin();
         }
         bootstrap();
         wal.releaseTo(appliedIndex(), context.walRetainedBytes);
@@ -141,7 +141,7 @@ final class StorageRecovery implements AutoCloseable {
             seedMembers = context.joining.get().members();
             return;
         }
-        state.machine().members().begin(identity.founders(config.cluster()));
+        state.machine().members().begin(identity.initialMembers(config.cluster()));
         if (config.cluster().hasPeers()) {
             state.store().checkpoint();
         }
@@ -160,7 +160,7 @@ final class StorageRecovery implements AutoCloseable {
 
     private void openLogAndState() {
         StorageException logDamage = openLog();
-        StateExchange.clean(files);
+        SnapshotInstall.clean(files);
         StorageException stateDamage = openState();
         boolean isMismatched = false;
         if (logDamage == null && stateDamage == null) {
@@ -217,7 +217,7 @@ final class StorageRecovery implements AutoCloseable {
     /** Checks that the WAL continues from the page store's applied index without a gap; returns the damage, or null. */
     private StorageException gap() {
         long applied = state.machine().appliedIndex();
-        if (StateExchange.logStartsOver(state.machine(), wal.lastIndex(), wal.term(applied))) {
+        if (SnapshotInstall.logStartsOver(state.machine(), wal.lastIndex(), wal.term(applied))) {
             startOver();
         }
         return continuesState()
@@ -262,7 +262,7 @@ final class StorageRecovery implements AutoCloseable {
                 throw e;
             }
             LOG.info("no peer returned the member list ({}); using --initial-cluster", e.getMessage());
-            return identity.founders(cluster);
+            return identity.initialMembers(cluster);
         }
     }
 
@@ -271,7 +271,7 @@ final class StorageRecovery implements AutoCloseable {
         wal = null;
         WalSalvage salvage = WalSalvage.examine(files);
         boolean isEndKnown = salvage.lastIndex() != WalSalvage.UNKNOWN && !isMismatched;
-        pledge(
+        raiseVoteFloor(
                 isEndKnown ? salvage.lastIndex() : WalSalvage.UNKNOWN,
                 isEndKnown ? salvage.lastTerm() : superblock.term());
         salvage.cut();
@@ -289,10 +289,10 @@ final class StorageRecovery implements AutoCloseable {
     }
 
     /** Persists the vote floor, before any entry is discarded. */
-    private void pledge(long logIndex, long logTerm) {
-        long term = superblock.pledgeTerm();
-        if (logTerm > term || (logTerm == term && logIndex > superblock.pledgeIndex())) {
-            superblock.savePledge(logIndex, logTerm);
+    private void raiseVoteFloor(long logIndex, long logTerm) {
+        long term = superblock.voteFloorTerm();
+        if (logTerm > term || (logTerm == term && logIndex > superblock.voteFloorIndex())) {
+            superblock.saveVoteFloor(logIndex, logTerm);
         }
     }
 

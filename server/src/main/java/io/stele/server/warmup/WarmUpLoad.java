@@ -1,6 +1,6 @@
 package io.stele.server.warmup;
 
-import io.stele.transport.client.ClientFace;
+import io.stele.transport.client.FrontEnd;
 import io.stele.transport.client.SampleClient;
 import io.stele.transport.tls.TlsContext;
 import java.io.BufferedInputStream;
@@ -28,8 +28,8 @@ public final class WarmUpLoad implements AutoCloseable {
     /** Connects a client of each protocol; {@code tls} is null for plaintext. */
     public void connect(String host, int port, TlsContext tls) throws IOException {
         List<SampleClient> added = new ArrayList<>(List.of(new NativeSampleClient(clients.size())));
-        for (ClientFace face : ServiceLoader.load(ClientFace.class)) {
-            added.addAll(face.sampleClients(clients.size() + added.size()));
+        for (FrontEnd frontEnd : ServiceLoader.load(FrontEnd.class)) {
+            added.addAll(frontEnd.sampleClients(clients.size() + added.size()));
         }
         for (SampleClient client : added) {
             Socket plain = new Socket(host, port);

@@ -56,25 +56,25 @@ final class Dispatcher implements MatchHandler {
      * Delivers about {@code bytesMax} of the events from the pass's position up to {@code (untilMain, untilSub)}, which
      * must be ahead of it. Returns the bytes examined.
      */
-    int step(Pass pass, long untilMain, int untilSub, int bytesMax, long cycleNs) {
-        assert pass.isBefore(untilMain, untilSub);
+    int step(WatcherGroup group, long untilMain, int untilSub, int bytesMax, long cycleNs) {
+        assert group.isBefore(untilMain, untilSub);
         batch.bytesMax(bytesMax);
         nowNs = cycleNs;
         parsedBytes = 0;
-        if (log.has(pass.main)) {
-            log.fill(batch, pass.main, pass.sub, untilMain, untilSub);
+        if (log.has(group.main)) {
+            log.fill(batch, group.main, group.sub, untilMain, untilSub);
         } else {
-            slices.at(pass.main, pass.sub).fill(batch, pass.main, pass.sub, untilMain, untilSub);
+            slices.at(group.main, group.sub).fill(batch, group.main, group.sub, untilMain, untilSub);
         }
         if (batch.count() == 0) {
-            throw new IllegalStateException("no event at " + pass.main + "." + pass.sub);
+            throw new IllegalStateException("no event at " + group.main + "." + group.sub);
         }
         try {
             int count = 0;
             while (count < batch.count() && matchCount < MATCHES_MAX) {
-                match(pass, count++);
+                match(group, count++);
             }
-            flush(pass, count);
+            flush(group, count);
         } finally {
             forgetMatches();
             // Only now: a pass must not gain watchers or move back in the middle of a step.
@@ -108,7 +108,7 @@ final class Dispatcher implements MatchHandler {
         matchCount = 0;
     }
 
-    private void match(Pass pass, int number) {
+    private void match(WatcherGroup group, int number) {
         event = number;
         main = batch.main(number);
         sub = batch.sub(number);
@@ -119,7 +119,7 @@ final class Dispatcher implements MatchHandler {
         }
         batch.buffer().getBytes(batch.keyOffset(number), key, 0, length);
         selectors.onNextEvent();
-        pass.match(key, length, this);
+        group.match(key, length, this);
         long parsed = selectors.takeParsedBytes();
         parsedBytes += parsed;
         matchCount += (int) (parsed / PARSED_BYTES_PER_MATCH);
@@ -142,65 +142,66 @@ final class Dispatcher implements MatchHandler {
                 continue;
             }
             WatchSession session = watcher.session;
-            Lane lane = watcher.options.previous() ? session.withPrevious : session.plain;
+            MatchList matches = watcher.options.previous() ? session.withPrevious : session.plain;
             if (session.plain.count() == 0 && session.withPrevious.count() == 0) {
                 touched.add(session);
             }
-            lane.add(event, watcher, (byte) flags);
+            matches.add(event, watcher, (byte) flags);
             matchCount++;
         }
     }
 
     /** Writes what was matched, and moves the pass past it. */
-    private void flush(Pass pass, int endEvent) {
+    private void flush(WatcherGroup group, int endEvent) {
         servedCount += touched.size();
         isRefused = !touched.isEmpty();
         for (int i = 0; i < touched.size(); i++) {
             WatchSession session = touched.get(i);
-            boolean hasRoom = output.hasRoom(session.connectionId);
-            hasRoom = write(pass, session, false, endEvent, hasRoom);
-            write(pass, session, true, endEvent, hasRoom);
+            boolean hasCapacity = output.hasCapacity(session.connectionId);
+            hasCapacity = write(group, session, false, endEvent, hasCapacity);
+            write(group, session, true, endEvent, hasCapacity);
         }
         boolean isLast = batch.isLast(endEvent - 1);
-        pass.moveTo(batch.main(endEvent - 1) + (isLast ? 1 : 0), isLast ? 0 : batch.sub(endEvent - 1) + 1);
-        closeOpen(pass);
+        group.moveTo(batch.main(endEvent - 1) + (isLast ? 1 : 0), isLast ? 0 : batch.sub(endEvent - 1) + 1);
+        closeOpen(group);
     }
 
     /** Returns whether the session still has room. */
-    private boolean write(Pass pass, WatchSession session, boolean previous, int endEvent, boolean hasRoom) {
-        Lane lane = previous ? session.withPrevious : session.plain;
-        if (lane.count() == 0) {
-            return hasRoom;
+    private boolean write(
+            WatcherGroup group, WatchSession session, boolean previous, int endEvent, boolean hasCapacity) {
+        MatchList matches = previous ? session.withPrevious : session.plain;
+        if (matches.count() == 0) {
+            return hasCapacity;
         }
-        int unsent = hasRoom ? writer.write(pass, session, previous, batch, endEvent, nowNs) : 0;
+        int unsent = hasCapacity ? writer.write(group, session, previous, batch, endEvent, nowNs) : 0;
         isRefused &= unsent == 0;
         if (unsent != FrameWriter.ALL_SENT) {
-            for (int i = unsent; i < lane.count(); i++) {
-                leaveBehind(pass, lane.watcher(i), lane.event(i));
+            for (int i = unsent; i < matches.count(); i++) {
+                markUnsynced(group, matches.watcher(i), matches.event(i));
             }
         }
-        lane.clear();
+        matches.clear();
         return unsent == FrameWriter.ALL_SENT;
     }
 
-    private void leaveBehind(Pass pass, Watcher watcher, int firstUnsent) {
-        if (watcher.pass != pass) {
+    private void markUnsynced(WatcherGroup group, Watcher watcher, int firstUnsent) {
+        if (watcher.group != group) {
             return; // unsynced since an earlier event
         }
-        pass.remove(watcher);
+        group.remove(watcher);
         watcher.startMain = batch.main(firstUnsent);
         watcher.startSub = batch.sub(firstUnsent);
         leftBehind.add(watcher);
     }
 
     /** Tells watchers with an open revision that it is complete. Those on a full connection are told later. */
-    void closeOpen(Pass pass) {
-        ArrayList<Watcher> open = pass.open;
+    void closeOpen(WatcherGroup group) {
+        ArrayList<Watcher> open = group.open;
         int kept = 0;
         for (int i = 0; i < open.size(); i++) {
             Watcher watcher = open.get(i);
-            boolean isOpen = watcher.pass == pass && watcher.openRevision != 0;
-            if (isOpen && (watcher.openRevision >= pass.main || !writer.close(watcher))) {
+            boolean isOpen = watcher.group == group && watcher.openRevision != 0;
+            if (isOpen && (watcher.openRevision >= group.main || !writer.close(watcher))) {
                 open.set(kept++, watcher);
             }
         }

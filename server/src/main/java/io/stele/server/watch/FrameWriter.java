@@ -41,8 +41,8 @@ final class FrameWriter {
     private MutableDirectBuffer frame = new ExpandableDirectByteBuffer(FIRST_LENGTH);
     private int length;
 
-    private Pass pass;
-    private Lane lane;
+    private WatcherGroup group;
+    private MatchList matches;
     private EventBatch batch;
     private boolean withPrevious;
     /** The batch ends within this revision. */
@@ -65,18 +65,18 @@ final class FrameWriter {
      * Sends what a lane has of a batch up to before {@code endEvent}. Returns the first match that could not be sent,
      * or {@link #ALL_SENT}.
      */
-    int write(Pass forPass, WatchSession session, boolean previous, EventBatch of, int endEvent, long nowNs) {
-        pass = forPass;
-        lane = previous ? session.withPrevious : session.plain;
+    int write(WatcherGroup forPass, WatchSession session, boolean previous, EventBatch of, int endEvent, long nowNs) {
+        group = forPass;
+        matches = previous ? session.withPrevious : session.plain;
         batch = of;
         withPrevious = previous;
         incompleteMain = batch.isLast(endEvent - 1) ? NONE : batch.main(endEvent - 1);
         long countedMain = NONE;
         runEvents = 0;
         int i = 0;
-        while (i < lane.count()) {
-            int event = lane.event(i);
-            int next = Math.min(lane.endOfEvent(i), i + TARGETS_MAX);
+        while (i < matches.count()) {
+            int event = matches.event(i);
+            int next = Math.min(matches.endOfEvent(i), i + TARGETS_MAX);
             if (runEvents > 0 && !goesOn(i, next, event) && !endRun(session, nowNs)) {
                 return runFrom;
             }
@@ -108,18 +108,18 @@ final class FrameWriter {
     /** How many events of a revision each watcher is to get; those of one revision follow each other in the lane. */
     private void countPending(int from, long main) {
         int to = from;
-        while (to < lane.count() && batch.main(lane.event(to)) == main) {
-            lane.watcher(to++).pendingCount = 0;
+        while (to < matches.count() && batch.main(matches.event(to)) == main) {
+            matches.watcher(to++).pendingCount = 0;
         }
         for (int i = from; i < to; i++) {
-            lane.watcher(i).pendingCount++;
+            matches.watcher(i).pendingCount++;
         }
     }
 
     private boolean goesOn(int from, int to, int event) {
         return length + lengthOf(event) <= frameBytes
                 && (runRestOf == NONE || runRestOf == batch.main(event))
-                && lane.isSame(runFrom, runTo, from, to);
+                && matches.isSame(runFrom, runTo, from, to);
     }
 
     private int lengthOf(int event) {
@@ -130,11 +130,11 @@ final class FrameWriter {
         runFrom = from;
         runTo = to;
         runRestOf = NONE;
-        long main = batch.main(lane.event(from));
+        long main = batch.main(matches.event(from));
         begin(to - from);
         for (int i = from; i < to; i++) {
-            putId(i - from, lane.watcher(i).watchId);
-            if (lane.watcher(i).openRevision == main) {
+            putId(i - from, matches.watcher(i).watchId);
+            if (matches.watcher(i).openRevision == main) {
                 runRestOf = main;
             }
         }
@@ -144,7 +144,7 @@ final class FrameWriter {
         int previousLength = withPrevious ? batch.previousLength(event) : 0;
         frame = LongBuffer.expanded(frame, length, batch.wireLength(event) + previousLength);
         frame.putBytes(length, batch.buffer(), batch.wireOffset(event), batch.wireLength(event));
-        byte addedFlags = EventFlagsEncoder.previous(lane.flags(from), previousLength > 0);
+        byte addedFlags = EventFlagsEncoder.previous(matches.flags(from), previousLength > 0);
         if (addedFlags != 0) {
             int flagsAt = length + EventRecordDescriptor.WIRE_FLAGS;
             frame.putByte(flagsAt, (byte) (frame.getByte(flagsAt) | addedFlags));
@@ -156,7 +156,7 @@ final class FrameWriter {
         }
         if (!batch.isOnly(event)) {
             for (int i = from; i < to; i++) {
-                lane.watcher(i).pendingCount--;
+                matches.watcher(i).pendingCount--;
             }
         }
         lastEvent = event;
@@ -172,11 +172,11 @@ final class FrameWriter {
         }
         runEvents = 0;
         for (int i = runFrom; i < runTo; i++) {
-            Watcher watcher = lane.watcher(i);
+            Watcher watcher = matches.watcher(i);
             watcher.sentNs = nowNs;
             if (isFragment) {
                 if (watcher.openRevision == 0) {
-                    pass.open.add(watcher);
+                    group.open.add(watcher);
                 }
                 watcher.openRevision = main;
             } else {
@@ -188,7 +188,7 @@ final class FrameWriter {
 
     private boolean isAnyPending() {
         for (int i = runFrom; i < runTo; i++) {
-            if (lane.watcher(i).pendingCount > 0) {
+            if (matches.watcher(i).pendingCount > 0) {
                 return true;
             }
         }

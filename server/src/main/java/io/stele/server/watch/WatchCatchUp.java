@@ -18,9 +18,9 @@ final class WatchCatchUp {
     private static final int WATCHER_BYTES = 64;
 
     private final ArrayList<WatchSession> sessions = new ArrayList<>();
-    private final Pass live;
+    private final WatcherGroup live;
     private final WatchOutput output;
-    private final Consumer<Pass> beforeStep;
+    private final Consumer<WatcherGroup> beforeStep;
     private int next;
     private boolean hasServed;
 
@@ -28,7 +28,7 @@ final class WatchCatchUp {
     private int askedInVain;
 
     /** {@code beforeStep} ends the watches of a pass whose events are gone. */
-    WatchCatchUp(Pass live, WatchOutput output, Consumer<Pass> beforeStep) {
+    WatchCatchUp(WatcherGroup live, WatchOutput output, Consumer<WatcherGroup> beforeStep) {
         this.live = live;
         this.output = output;
         this.beforeStep = beforeStep;
@@ -68,11 +68,11 @@ final class WatchCatchUp {
         for (; remaining > 0 && bytes < bytesMax; remaining--) {
             next = next + 1 >= sessions.size() ? 0 : next + 1;
             WatchSession session = sessions.get(next);
-            for (int i = session.passes.size() - 1; i >= 0 && output.hasRoom(session.connectionId); i--) {
+            for (int i = session.groups.size() - 1; i >= 0 && output.hasCapacity(session.connectionId); i--) {
                 int bytesLeft = Math.max(1, bytesMax - bytes);
-                bytes += serve(session, session.passes.get(i), dispatcher, bytesLeft, nowNs);
+                bytes += serve(session, session.groups.get(i), dispatcher, bytesLeft, nowNs);
             }
-            if (session.passes.isEmpty()) {
+            if (session.groups.isEmpty()) {
                 session.isCatchingUp = false;
                 sessions.remove(next);
                 next--;
@@ -88,26 +88,26 @@ final class WatchCatchUp {
         return mayOthers ? 1 : 0;
     }
 
-    private int serve(WatchSession session, Pass pass, Dispatcher dispatcher, int bytesMax, long nowNs) {
-        beforeStep.accept(pass);
-        dispatcher.closeOpen(pass);
-        if (pass.count() == 0) {
-            session.passes.remove(pass);
+    private int serve(WatchSession session, WatcherGroup group, Dispatcher dispatcher, int bytesMax, long nowNs) {
+        beforeStep.accept(group);
+        dispatcher.closeOpen(group);
+        if (group.count() == 0) {
+            session.groups.remove(group);
             return 0;
         }
-        Pass ahead = session.next(pass);
-        Pass goal = ahead != null && ahead.isBefore(live.main, live.sub) ? ahead : live;
+        WatcherGroup ahead = session.next(group);
+        WatcherGroup goal = ahead != null && ahead.isBefore(live.main, live.sub) ? ahead : live;
         int bytes = 1;
         boolean isRefused = false; // if other replies fill the connection, it wakes the node once it drains
-        if (pass.isBefore(goal.main, goal.sub)) {
-            bytes += dispatcher.step(pass, goal.main, goal.sub, bytesMax, nowNs);
+        if (group.isBefore(goal.main, goal.sub)) {
+            bytes += dispatcher.step(group, goal.main, goal.sub, bytesMax, nowNs);
             isRefused = dispatcher.isRefused();
         }
         hasServed |= !isRefused;
-        if (pass.isAt(goal.main, goal.sub)) {
-            bytes += WATCHER_BYTES * pass.mergeInto(goal, MERGED_AT_ONCE);
-            if (pass.count() == 0) {
-                session.passes.remove(pass);
+        if (group.isAt(goal.main, goal.sub)) {
+            bytes += WATCHER_BYTES * group.mergeInto(goal, MERGED_AT_ONCE);
+            if (group.count() == 0) {
+                session.groups.remove(group);
             }
         }
         return bytes;

@@ -49,7 +49,7 @@ public final class WatchHub {
     private final long seed;
     private final EventLog log;
     private final HistorySlices slices;
-    private final Pass live;
+    private final WatcherGroup live;
     private final WatchCatchUp catchUp;
     private final Dispatcher dispatcher;
     private final WatchReplies replies;
@@ -81,7 +81,7 @@ public final class WatchHub {
         this.seed = seed;
         log = new EventLog(limits.logBytes, limits.logRevisionsMax);
         slices = new HistorySlices(limits);
-        live = new Pass(null, machine.revision() + 1, 0, seed);
+        live = new WatcherGroup(null, machine.revision() + 1, 0, seed);
         catchUp = new WatchCatchUp(live, output, this::leaveCompacted);
         dispatcher = new Dispatcher(log, slices, limits, output, catchUp);
         replies = new WatchReplies(output);
@@ -249,7 +249,7 @@ public final class WatchHub {
         if (watcher.options.progressNotify()) {
             watcher.progressNs = nowNs;
             if (awaitingProgress.size() > 2 * watchCount) {
-                awaitingProgress.removeIf(ended -> ended.pass == null);
+                awaitingProgress.removeIf(ended -> ended.group == null);
             }
             awaitingProgress.add(watcher);
         }
@@ -277,23 +277,23 @@ public final class WatchHub {
         long delivered = Math.min(live.main - 1, machine.revision());
         boolean isSynced = delivered == machine.revision();
         if (session != null) {
-            for (int i = 0; i < session.passes.size(); i++) {
-                Pass pass = session.passes.get(i);
-                delivered = Math.min(delivered, beforeOpen(pass, session, pass.main - 1));
+            for (int i = 0; i < session.groups.size(); i++) {
+                WatcherGroup group = session.groups.get(i);
+                delivered = Math.min(delivered, beforeOpen(group, session, group.main - 1));
             }
             delivered = beforeOpen(live, session, delivered);
             isSynced &= delivered == machine.revision()
-                    && session.passes.isEmpty()
+                    && session.groups.isEmpty()
                     && !session.startsAfter(machine.revision() + 1);
         }
         replies.progress(connectionId, correlationId, delivered, WatchReplies.NO_WATCH, isSynced);
     }
 
     /** Lowers the progress revision below any revision that is still open for one of the session's watchers. */
-    private static long beforeOpen(Pass pass, WatchSession session, long delivered) {
+    private static long beforeOpen(WatcherGroup group, WatchSession session, long delivered) {
         long before = delivered;
-        for (int i = 0; i < pass.open.size(); i++) {
-            Watcher watcher = pass.open.get(i);
+        for (int i = 0; i < group.open.size(); i++) {
+            Watcher watcher = group.open.get(i);
             if (watcher.session == session && watcher.openRevision != 0) {
                 before = Math.min(before, watcher.openRevision - 1);
             }
@@ -318,13 +318,13 @@ public final class WatchHub {
     }
 
     private long deliveredTo(Watcher watcher) {
-        long next = Math.max(watcher.pass.main, watcher.startMain);
+        long next = Math.max(watcher.group.main, watcher.startMain);
         long delivered = watcher.openRevision == 0 ? next - 1 : Math.min(next, watcher.openRevision) - 1;
         return Math.min(delivered, machine.revision());
     }
 
     private boolean isSynced(Watcher watcher) {
-        return watcher.pass == live
+        return watcher.group == live
                 && live.main > machine.revision()
                 && watcher.openRevision == 0
                 && watcher.startMain <= machine.revision() + 1;
@@ -416,7 +416,7 @@ public final class WatchHub {
         if (live.main == end && live.open.isEmpty() && awaitingProgress.isEmpty()) {
             return 0;
         }
-        int steps = restingNs(nowNs) > 0 ? 0 : handOut(nowNs);
+        int steps = restingNs(nowNs) > 0 ? 0 : deliverNow(nowNs);
         return steps + notifyProgress(nowNs);
     }
 
@@ -426,7 +426,7 @@ public final class WatchHub {
     }
 
     /** Like {@link #deliver}, without batching. */
-    public int handOut(long nowNs) {
+    public int deliverNow(long nowNs) {
         endUnauthorized();
         long end = machine.revision() + 1;
         int steps = 0;
@@ -469,11 +469,11 @@ public final class WatchHub {
                 && workCount < PROGRESS_STEPS_MAX) {
             Watcher watcher = awaitingProgress.poll();
             workCount++;
-            if (watcher.pass == null) {
+            if (watcher.group == null) {
                 continue;
             }
             boolean wasQuiet = nowNs - watcher.sentNs >= limits.progressIntervalNs;
-            if (wasQuiet && isSynced(watcher) && output.hasRoom(watcher.session.connectionId)) {
+            if (wasQuiet && isSynced(watcher) && output.hasCapacity(watcher.session.connectionId)) {
                 replies.progress(
                         watcher.session.connectionId, WatchReplies.PUSHED, machine.revision(), watcher.watchId, true);
                 watcher.sentNs = nowNs;
@@ -488,43 +488,43 @@ public final class WatchHub {
      * Advances a pass whose next events are compacted and no longer in the event log, cancelling the watches that
      * needed them.
      */
-    private void leaveCompacted(Pass pass) {
-        if (pass.hasSelectors() && pass.main <= machine.historyBegin()) {
-            endSelectorsWithoutHistory(pass);
+    private void leaveCompacted(WatcherGroup group) {
+        if (group.hasSelectors() && group.main <= machine.historyBegin()) {
+            endSelectorsWithoutHistory(group);
         }
-        long compactRevision = isLive(pass) ? machine.historyBegin() : machine.compactRevision();
-        if (pass.main > compactRevision || log.has(pass.main)) {
+        long compactRevision = isLive(group) ? machine.historyBegin() : machine.compactRevision();
+        if (group.main > compactRevision || log.has(group.main)) {
             return;
         }
-        if (pass.main < compactRevision) {
-            endCompacted(pass, compactRevision);
-            pass.moveTo(compactRevision, 0);
+        if (group.main < compactRevision) {
+            endCompacted(group, compactRevision);
+            group.moveTo(compactRevision, 0);
         }
         // Nothing was changed at this revision where a state was imported, or restored with later revisions.
         long next = history.firstFrom(compactRevision);
         if (next > compactRevision) {
-            pass.moveTo(next, 0);
+            group.moveTo(next, 0);
         }
     }
 
     @SuppressWarnings("ReferenceEquality")
-    private boolean isLive(Pass pass) {
-        return pass == live;
+    private boolean isLive(WatcherGroup group) {
+        return group == live;
     }
 
     /** The event log may still have their next events, but the versions that those replaced are gone. */
-    private void endSelectorsWithoutHistory(Pass pass) {
-        for (int i = pass.count() - 1; i >= 0; i--) {
-            Watcher watcher = pass.member(i);
+    private void endSelectorsWithoutHistory(WatcherGroup group) {
+        for (int i = group.count() - 1; i >= 0; i--) {
+            Watcher watcher = group.member(i);
             if (watcher.selection != null && watcher.startMain <= machine.historyBegin()) {
                 end(watcher, machine.compactRevision() + 1, COMPACTED);
             }
         }
     }
 
-    private void endCompacted(Pass pass, long compactRevision) {
-        for (int i = pass.count() - 1; i >= 0; i--) {
-            Watcher watcher = pass.member(i);
+    private void endCompacted(WatcherGroup group, long compactRevision) {
+        for (int i = group.count() - 1; i >= 0; i--) {
+            Watcher watcher = group.member(i);
             if (watcher.startMain < compactRevision) {
                 end(watcher, compactRevision + (watcher.selection == null ? 0 : 1), COMPACTED);
             }
@@ -545,7 +545,7 @@ public final class WatchHub {
     }
 
     private void drop(Watcher watcher) {
-        watcher.pass.remove(watcher);
+        watcher.group.remove(watcher);
         watchCount--;
         watcher.quota.count--;
         selectorWatchCount -= watcher.selection == null ? 0 : 1;

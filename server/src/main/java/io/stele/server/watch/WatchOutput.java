@@ -6,7 +6,7 @@ import org.agrona.DirectBuffer;
 public interface WatchOutput {
 
     /** Whether the connection can be sent events: what was sent before has mostly been taken. */
-    boolean hasRoom(long connectionId);
+    boolean hasCapacity(long connectionId);
 
     /** Sends a frame, or does nothing and returns false: there is no room now. */
     boolean send(long connectionId, DirectBuffer buffer, int offset, int length);

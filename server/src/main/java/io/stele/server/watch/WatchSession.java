@@ -15,11 +15,11 @@ final class WatchSession {
     final long connectionId;
 
     /** The matches of the current batch: this list without previous values, the next with them. */
-    final Lane plain = new Lane();
+    final MatchList plain = new MatchList();
 
-    final Lane withPrevious = new Lane();
+    final MatchList withPrevious = new MatchList();
 
-    final ArrayList<Pass> passes = new ArrayList<>();
+    final ArrayList<WatcherGroup> groups = new ArrayList<>();
 
     /** Whether the hub's round of sessions that catch up includes it. */
     boolean isCatchingUp;
@@ -79,23 +79,23 @@ final class WatchSession {
 
     /** Assigns an unsynced watcher to a pass. */
     void join(Watcher watcher) {
-        Pass nearest = null;
-        Pass furthestBack = null;
-        for (int i = 0; i < passes.size(); i++) {
-            Pass pass = passes.get(i);
-            boolean comesBy = !Position.isBefore(watcher.startMain, watcher.startSub, pass.main, pass.sub);
-            if (comesBy && (nearest == null || nearest.isBefore(pass.main, pass.sub))) {
-                nearest = pass;
+        WatcherGroup nearest = null;
+        WatcherGroup furthestBack = null;
+        for (int i = 0; i < groups.size(); i++) {
+            WatcherGroup group = groups.get(i);
+            boolean comesBy = !Position.isBefore(watcher.startMain, watcher.startSub, group.main, group.sub);
+            if (comesBy && (nearest == null || nearest.isBefore(group.main, group.sub))) {
+                nearest = group;
             }
-            if (furthestBack == null || pass.isBefore(furthestBack.main, furthestBack.sub)) {
-                furthestBack = pass;
+            if (furthestBack == null || group.isBefore(furthestBack.main, furthestBack.sub)) {
+                furthestBack = group;
             }
         }
         choose(watcher, nearest, furthestBack).add(watcher);
     }
 
-    private Pass choose(Watcher watcher, Pass nearest, Pass furthestBack) {
-        boolean isFull = passes.size() >= PASSES_MAX;
+    private WatcherGroup choose(Watcher watcher, WatcherGroup nearest, WatcherGroup furthestBack) {
+        boolean isFull = groups.size() >= PASSES_MAX;
         if (nearest != null && (isFull || watcher.startMain - nearest.main <= WAIT_REVISIONS_MAX)) {
             return nearest;
         }
@@ -103,19 +103,19 @@ final class WatchSession {
             furthestBack.goBackTo(watcher.startMain, watcher.startSub);
             return furthestBack;
         }
-        Pass pass = new Pass(this, watcher.startMain, watcher.startSub, seed);
-        passes.add(pass);
-        return pass;
+        WatcherGroup group = new WatcherGroup(this, watcher.startMain, watcher.startSub, seed);
+        groups.add(group);
+        return group;
     }
 
     /** The pass after this one, with the fewest events between; null if there is none. */
-    Pass next(Pass before) {
-        Pass next = null;
-        for (int i = 0; i < passes.size(); i++) {
-            Pass pass = passes.get(i);
-            boolean isAfter = pass != before && before.isBefore(pass.main, pass.sub);
-            if (isAfter && (next == null || pass.isBefore(next.main, next.sub))) {
-                next = pass;
+    WatcherGroup next(WatcherGroup before) {
+        WatcherGroup next = null;
+        for (int i = 0; i < groups.size(); i++) {
+            WatcherGroup group = groups.get(i);
+            boolean isAfter = group != before && before.isBefore(group.main, group.sub);
+            if (isAfter && (next == null || group.isBefore(next.main, next.sub))) {
+                next = group;
             }
         }
         return next;

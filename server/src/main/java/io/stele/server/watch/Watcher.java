@@ -29,7 +29,7 @@ final class Watcher {
     int startSub;
 
     /** The pass that reads for it; null once it has ended. */
-    Pass pass;
+    WatcherGroup group;
 
     /** Where the pass's index holds it. */
     WatcherList list;

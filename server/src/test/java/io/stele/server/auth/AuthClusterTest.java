@@ -37,7 +37,7 @@ import io.stele.transport.codec.PermissionType;
 import io.stele.transport.codec.WatchCanceledReplyDecoder;
 import io.stele.transport.codec.WatchCreatedReplyDecoder;
 import io.stele.transport.codec.WatchEventsDecoder;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -52,7 +52,7 @@ class AuthClusterTest {
     private static final DirectBuffer PUT = AuthRequests.of(Request.put("k", "v"));
     private static final DirectBuffer GET = AuthRequests.of(Request.get("k"));
 
-    private final SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR);
+    private final SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR);
     private final Member leader = cluster.leader();
     private final Member follower = cluster.follower();
 
@@ -173,7 +173,7 @@ class AuthClusterTest {
 
     @Test
     void shouldAcknowledgeAnAuthChangeOnlyWhenTheMemberEnforcesIt() {
-        follower.restFromForcing(TimeUnit.MILLISECONDS.toNanos(100));
+        follower.pauseFsync(TimeUnit.MILLISECONDS.toNanos(100));
         assertNull(ask(follower, ROOT, change(AuthChange.USER_DELETE, "u", "")));
         assertNull(follower.node.machine().auth().user("u".getBytes(UTF_8)));
     }

@@ -3,7 +3,7 @@ package io.stele.server.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stele.server.WalDamageException;
-import io.stele.server.node.member.WentBackException;
+import io.stele.server.node.member.RollbackDetectedException;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;
 import java.io.IOException;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ExitCodeTest {
     @Test
     void shouldLetAMemberStartAgainThatWentBackInTime() {
-        assertEquals(1, Main.exitCode(new WentBackException("with its machine")));
+        assertEquals(1, Main.exitCode(new RollbackDetectedException("with its machine")));
         assertEquals(70, Main.exitCode(new IllegalStateException("anything else")));
     }
 

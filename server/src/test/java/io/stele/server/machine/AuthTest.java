@@ -111,7 +111,7 @@ class AuthTest {
             apply(AuthChange.USER_GRANT, "u" + i, "r", "");
         }
         int[] beats = {0};
-        fixture.machine().pulse(() -> beats[0]++);
+        fixture.machine().yieldHook(() -> beats[0]++);
         assertEquals(DONE, apply(AuthChange.ROLE_DELETE, "r", "", ""));
         assertEquals(users, beats[0]);
     }

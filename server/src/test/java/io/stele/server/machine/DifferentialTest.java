@@ -13,8 +13,8 @@ import io.stele.server.machine.model.ReferenceModel;
 import io.stele.server.machine.model.Reply;
 import io.stele.server.machine.model.Request;
 import io.stele.server.machine.model.RequestGenerator;
-import io.stele.server.machine.record.GraveDescriptor;
 import io.stele.server.machine.record.MachineLimits;
+import io.stele.server.machine.record.TombstoneDescriptor;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.Cursor;
 import io.stele.transport.ApiError;
@@ -136,11 +136,11 @@ class DifferentialTest {
             fixture.settle();
             fixture.check();
         }
-        Cursor graves = fixture.store().tree(TreeIds.GRAVES).cursor();
-        KeyRecord grave = new KeyRecord();
-        for (boolean on = graves.first(); on; on = graves.next()) {
-            GraveDescriptor.decode(graves.value(), grave);
-            assertEquals(model.compactRevision(), grave.modRevision, "seed " + seed);
+        Cursor tombstones = fixture.store().tree(TreeIds.TOMBSTONES).cursor();
+        KeyRecord tombstone = new KeyRecord();
+        for (boolean on = tombstones.first(); on; on = tombstones.next()) {
+            TombstoneDescriptor.decode(tombstones.value(), tombstone);
+            assertEquals(model.compactRevision(), tombstone.modRevision, "seed " + seed);
         }
         assertEquals(all, fixture.ask(Request.range("\0", "\0")), "seed " + seed);
     }

@@ -15,8 +15,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.index.HeapKeyIndex;
 import io.stele.server.machine.model.Request;
 import io.stele.server.machine.record.MachineLimits;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.MemberRecord;
-import io.stele.server.machine.record.Stamp;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.server.machine.request.Availability;
 import io.stele.server.machine.request.Permission;
@@ -70,7 +70,10 @@ class FeatureLevelTest {
     @Test
     void shouldOnlyRiseAndSurviveARestore() {
         assertEquals(0, fixture.machine().digestLow(), "level 1 adds nothing to the digest");
-        assertEquals(0x0002_454C_4554_5353L, fixture.store().stamp().getLong(0, LITTLE_ENDIAN), "the released format");
+        assertEquals(
+                0x0002_454C_4554_5353L,
+                fixture.store().userMetadata().getLong(0, LITTLE_ENDIAN),
+                "the released format");
         fixture.applyAs(null, level(2));
         fixture.applyAs(null, level(1));
         assertNotEquals(0, fixture.machine().digestLow());
@@ -184,7 +187,7 @@ class FeatureLevelTest {
     void shouldNotTakeANewerStateForADamagedOne() {
         ReceivedState received = new ReceivedState(fixture.store());
         received.onEntry(TreeIds.SESSIONS, new UnsafeBuffer(new byte[2]), 0, 1, 1, 1);
-        new Stamp(fixture.store().stamp()).featureLevel(FeatureLevel.CURRENT + 1);
+        new MachineMetadata(fixture.store().userMetadata()).featureLevel(FeatureLevel.CURRENT + 1);
         assertThrows(UnsupportedVersionException.class, () -> received.problem(0, 0));
     }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.stele.index.KeyRecord;
 import io.stele.server.machine.model.Reply;
 import io.stele.server.machine.model.Request;
-import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.Cursor;
@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 class StateCheckTest {
     @Test
     void shouldFindAnEntryMissingFromAnyTree() {
-        for (int tree : new int[] {TreeIds.KEYS, TreeIds.REVISIONS, TreeIds.GRAVES, TreeIds.LEASES, TreeIds.SESSIONS}) {
+        for (int tree :
+                new int[] {TreeIds.KEYS, TreeIds.REVISIONS, TreeIds.TOMBSTONES, TreeIds.LEASES, TreeIds.SESSIONS}) {
             try (MachineFixture fixture = loaded()) {
                 removeFirst(fixture.store().tree(tree));
                 assertFalse(StateCheck.run(fixture.machine()).isEmpty(), "tree " + tree);
@@ -55,8 +56,8 @@ class StateCheckTest {
     @Test
     void shouldFindADigestThatIsAnotherState() {
         try (MachineFixture fixture = loaded()) {
-            Stamp stamp = new Stamp(fixture.store().stamp());
-            stamp.digest(stamp.digestLow() + 1, stamp.digestHigh());
+            MachineMetadata metadata = new MachineMetadata(fixture.store().userMetadata());
+            metadata.digest(metadata.digestLow() + 1, metadata.digestHigh());
             assertEquals(List.of("digest differs from that of the data"), StateCheck.run(fixture.machine()));
         }
     }

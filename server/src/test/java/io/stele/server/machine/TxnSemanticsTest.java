@@ -45,7 +45,7 @@ class TxnSemanticsTest {
             fixture.ask(Request.put("k" + i, "v" + i * 7919 % keys));
         }
         int[] beats = {0};
-        fixture.machine().pulse(() -> beats[0]++);
+        fixture.machine().yieldHook(() -> beats[0]++);
         fixture.ask(txn(List.of(new Request.Compare("k", "l", VERSION, EQUAL, 1, "")), List.of(Request.put("a", ""))));
         assertTrue(beats[0] >= keys / 512, beats[0] + " beats for a comparison");
         long newest = fixture.machine().revision();
@@ -74,7 +74,7 @@ class TxnSemanticsTest {
             puts.add(Request.put("k" + i, "v"));
         }
         int[] beats = {0};
-        fixture.machine().pulse(() -> beats[0]++);
+        fixture.machine().yieldHook(() -> beats[0]++);
         fixture.ask(txn(List.of(), puts));
         assertTrue(beats[0] >= 100, beats[0] + " beats");
     }

@@ -13,7 +13,7 @@ import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.StatusReplyDecoder;
 import io.stele.transport.codec.StatusRequestEncoder;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,7 @@ final class AlarmTest {
 
     @Test
     void shouldRefuseOnAllMembersWhatGoesBeyondTheQuotaUntilSpaceIsFreedAndTheAlarmLifted() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR, QUOTA)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR, QUOTA)) {
             SimCluster.Member leader = cluster.leader();
             String answer = fill(leader);
             assertEquals(NO_SPACE, answer);
@@ -56,7 +56,7 @@ final class AlarmTest {
 
     @Test
     void shouldRefuseWhatExceedsOnlyTheFollowersQuota() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member follower = cluster.follower();
             cluster.quotaBytes = 1;
@@ -70,7 +70,7 @@ final class AlarmTest {
 
     @Test
     void shouldKeepAlarmsOverARestart() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member member = cluster.leader();
             assertEquals("ok", ask(member, alarm(RAISE, AlarmTable.NO_SPACE, 7)));
             long low = member.node.machine().digestLow();
@@ -86,7 +86,7 @@ final class AlarmTest {
 
     @Test
     void shouldChangeNothingWhileThereIsACorruptAlarm() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member member = cluster.leader();
             assertEquals("ok", member.putNow("a", "1"));
             assertEquals("ok", ask(member, alarm(RAISE, AlarmTable.CORRUPT, member.id())));
@@ -104,7 +104,7 @@ final class AlarmTest {
 
     @Test
     void shouldSayOfItselfThatTheDiskIsNearlyFullAndRaiseNoAlarmForAllMembers() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.reserveBytes = 1024 * 1024;
             SimCluster.Member member = cluster.follower();
             member.stop();

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.config.AutoCompaction;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("slow")
 class AutoCompactionTest {
-    private final SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR);
+    private final SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR);
     private SimCluster.Member node;
 
     @AfterEach

@@ -3,7 +3,7 @@ package io.stele.server.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +17,7 @@ final class CheckpointPaceTest {
 
     @Test
     void shouldKeepAdmittingWritesWhileACheckpointMakesNoProgress() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member member = cluster.leader();
             member.checkpointStepNs = TimeUnit.MINUTES.toNanos(1);
             long slowestNs = 0;
@@ -35,7 +35,7 @@ final class CheckpointPaceTest {
     @Test
     void shouldDelayWritesRatherThanLetTheLogRunAway() {
         for (int batchCount : new int[] {70, 100, 130}) {
-            try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+            try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
                 SimCluster.Member member = cluster.leader();
                 member.checkpointStepNs = TimeUnit.MILLISECONDS.toNanos(200);
                 int putCount = 0;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.consensus.Role;
 import io.stele.server.machine.StateCheck;
-import io.stele.transport.peer.PeerLane;
+import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.ForwardedRequestDecoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 final class ClusterTest {
     @Test
     void shouldElectOneLeaderAndReplicate() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("a", "1"));
             for (SimCluster.Member member : cluster.members) {
@@ -39,14 +39,14 @@ final class ClusterTest {
     /** It has been elected, and its first entry stays on the way: it can confirm no read. */
     @Test
     void shouldNotLetAReadWaitWithoutEndForALeaderThatCannotCommit() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member first = cluster.leader();
             assertEquals("ok", first.putNow("a", "1"));
             cluster.rounds(100);
             first.kill();
             List<SimCluster.Member> others =
                     cluster.members.stream().filter(m -> m != first).toList();
-            others.forEach(member -> member.restFromForcing(30_000_000_000L));
+            others.forEach(member -> member.pauseFsync(30_000_000_000L));
             cluster.until(
                     "led", () -> others.stream().anyMatch(m -> m.node.raft().role() == Role.LEADER));
             SimCluster.Member follower = others.stream()
@@ -61,7 +61,7 @@ final class ClusterTest {
 
     @Test
     void shouldTakeWritesAtAnyMember() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member follower = cluster.follower();
             assertEquals("ok", follower.putNow("a", "1"));
             assertEquals("1", cluster.leader().getNow("a", true));
@@ -72,7 +72,7 @@ final class ClusterTest {
 
     @Test
     void shouldGoOnWithoutTheLeaderAndTakeItBack() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member first = cluster.leader();
             assertEquals("ok", first.putNow("a", "1"));
             SimCluster.Member witness = cluster.follower();
@@ -96,7 +96,7 @@ final class ClusterTest {
 
     @Test
     void shouldAnswerNothingWithoutAQuorum() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("a", "1"));
             for (SimCluster.Member member : cluster.members) {
@@ -118,14 +118,14 @@ final class ClusterTest {
     @Tag("slow")
     void shouldLiveThroughBadWeather() {
         Random random = new Random(5);
-        SimPeerWeather storm = new SimPeerWeather() {
+        SimPeerFaults storm = new SimPeerFaults() {
             @Override
-            public long delayNs(long from, long to, PeerLane lane, int length) {
+            public long delayNs(long from, long to, StreamKind streamKind, int length) {
                 return random.nextInt(10) == 0 ? -1 : random.nextInt(4_000_000);
             }
 
             @Override
-            public boolean repeats(long from, long to, PeerLane lane, int length) {
+            public boolean repeats(long from, long to, StreamKind streamKind, int length) {
                 return random.nextInt(10) == 0;
             }
 
@@ -159,7 +159,7 @@ final class ClusterTest {
 
     @Test
     void shouldBringAMemberUpToDateByASnapshot() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member late = cluster.follower();
             assertEquals("ok", late.putNow("old", "1"));
             late.kill();
@@ -187,7 +187,7 @@ final class ClusterTest {
     @Tag("slow")
     void shouldSurviveACrashAtAnyMomentOfASnapshot() {
         for (int cycles = 1; cycles <= 16; cycles++) {
-            try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+            try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
                 SimCluster.Member late = cluster.follower();
                 assertEquals("ok", late.putNow("old", "1"));
                 late.kill();
@@ -211,7 +211,7 @@ final class ClusterTest {
 
     @Test
     void shouldDropWhatAPeerHasCutOff() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member follower = cluster.follower();
             cluster.garbler = ClusterTest::cutOff;
             assertEquals("etcdserver: request timed out", follower.putNow("a", "1"));

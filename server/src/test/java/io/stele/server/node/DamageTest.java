@@ -14,7 +14,7 @@ import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageCheck;
 import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.WalCheck;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
@@ -134,7 +134,7 @@ final class DamageTest {
     /** What a deposed leader had appended comes to light again where the record is damaged that cut it off. */
     @Test
     void shouldNotTakeEntriesOfADeposedLeaderForThoseThatItsStateHolds() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             SimCluster.Member deposed = cluster.leader();
             assertEquals("ok", deposed.putNow("k1", "first"));
@@ -254,7 +254,7 @@ final class DamageTest {
     /** Only it has the longest log, and while it may not lead nobody can. */
     @Test
     void shouldBeLedByAMemberWithoutAStateUntilAnotherHasItsLog() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             cluster.follower().kill();
             SimCluster.Member ahead = cluster.leader();
@@ -325,7 +325,7 @@ final class DamageTest {
             logs(victim).forEach(victim.disk::lose);
             victim.disk.lose("wal.headers");
             victim.start();
-            cluster.until("it owes nothing", () -> !victim.node.raft().isPledged());
+            cluster.until("it owes nothing", () -> !victim.node.raft().hasVoteFloor());
             leader.kill();
             assertNotSame(leader, cluster.leader());
         }
@@ -334,7 +334,7 @@ final class DamageTest {
     @Test
     void shouldStopWhenThereIsNobodyElse() {
         for (String file : List.of("pages", "log")) {
-            try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+            try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
                 SimCluster.Member alone = cluster.leader();
                 for (int i = 0; i < ENTRIES; i++) {
                     assertEquals("ok", alone.putNow("k" + i, "value-" + i));
@@ -352,7 +352,7 @@ final class DamageTest {
     }
 
     private static SimCluster filled() {
-        SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR);
+        SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR);
         cluster.expectsFences = true;
         SimCluster.Member leader = cluster.leader();
         for (int i = 0; i < ENTRIES; i++) {
@@ -398,7 +398,7 @@ final class DamageTest {
         cluster.until(
                 "healed",
                 () -> !healed.node.isFenced()
-                        && !healed.node.raft().isPledged()
+                        && !healed.node.raft().hasVoteFloor()
                         && healed.node.machine().appliedIndex()
                                 == leader.node.machine().appliedIndex());
         healed.getNow("k1", true); // meets damage that no request has met yet

@@ -3,7 +3,7 @@ package io.stele.server.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import org.junit.jupiter.api.Test;
 
 /** What hosts say of processes that have ended, and what members make of it. Heartbeats come each 10 ms here. */
@@ -12,13 +12,13 @@ final class DeadLeaderTest {
 
     @Test
     void shouldNotWaitForALeaderWhoseHostSaysThatItIsGone() {
-        SimPeerWeather weather = new SimPeerWeather() {
+        SimPeerFaults networkFaults = new SimPeerFaults() {
             @Override
-            public boolean saysGone(long from, long to, boolean isThere) {
+            public boolean reportsPortUnreachable(long from, long to, boolean isThere) {
                 return !isThere;
             }
         };
-        try (SimCluster cluster = new SimCluster(3, weather)) {
+        try (SimCluster cluster = new SimCluster(3, networkFaults)) {
             for (int kill = 0; kill < 10; kill++) {
                 SimCluster.Member leader = cluster.leader();
                 assertEquals("ok", cluster.follower().putNow("k" + kill, "v"));
@@ -36,13 +36,13 @@ final class DeadLeaderTest {
 
     @Test
     void shouldGoOnFollowingALeaderThatIsHeardWhateverIsSaidOfIt() {
-        SimPeerWeather weather = new SimPeerWeather() {
+        SimPeerFaults networkFaults = new SimPeerFaults() {
             @Override
-            public boolean saysGone(long from, long to, boolean isThere) {
+            public boolean reportsPortUnreachable(long from, long to, boolean isThere) {
                 return true;
             }
         };
-        try (SimCluster cluster = new SimCluster(3, weather)) {
+        try (SimCluster cluster = new SimCluster(3, networkFaults)) {
             SimCluster.Member leader = cluster.leader();
             long term = leader.node.raft().term();
             cluster.rounds(5_000);

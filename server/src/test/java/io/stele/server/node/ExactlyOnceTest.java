@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.server.machine.model.Reply;
 import io.stele.server.machine.model.Request;
 import io.stele.transport.codec.ErrorCode;
-import io.stele.transport.peer.PeerLane;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.StreamKind;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class ExactlyOnceTest {
     @Test
     void shouldAnswerAgainAfterTheLeaderWasKilled() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member first = cluster.leader();
             Request put = new Request.Once(open(first), 1, Request.put("a", "1"));
             Reply reply = first.ask(put);
@@ -32,7 +32,7 @@ final class ExactlyOnceTest {
 
     @Test
     void shouldAnswerAgainAfterAllWereKilled() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             Request delete = new Request.Once(open(cluster.leader()), 7, new Request.DeleteRange("a", "", true));
             cluster.leader().ask(Request.put("a", "1"));
             Reply reply = cluster.follower().ask(delete);
@@ -44,7 +44,7 @@ final class ExactlyOnceTest {
 
     @Test
     void shouldAnswerAgainFromASnapshot() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member late = cluster.follower();
             SimCluster.Member leader = cluster.leader();
             late.kill();
@@ -70,14 +70,14 @@ final class ExactlyOnceTest {
     @Test
     void shouldDoEachWriteOnceThroughKillsAndBadWeather() {
         Random random = new Random(23);
-        SimPeerWeather storm = new SimPeerWeather() {
+        SimPeerFaults storm = new SimPeerFaults() {
             @Override
-            public long delayNs(long from, long to, PeerLane lane, int length) {
+            public long delayNs(long from, long to, StreamKind streamKind, int length) {
                 return random.nextInt(20) == 0 ? -1 : random.nextInt(3_000_000);
             }
 
             @Override
-            public boolean repeats(long from, long to, PeerLane lane, int length) {
+            public boolean repeats(long from, long to, StreamKind streamKind, int length) {
                 return random.nextInt(5) == 0;
             }
         };

@@ -1,8 +1,8 @@
 package io.stele.server.node;
 
 import io.stele.transport.peer.PeerAddress;
-import io.stele.transport.peer.PeerLane;
 import io.stele.transport.peer.PeerLink;
+import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.ForwardingPeerLink;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -28,11 +28,11 @@ final class GarblingPeers extends ForwardingPeerLink {
     }
 
     @Override
-    public int send(long memberId, PeerLane lane, DirectBuffer buffer, int offset, int length) {
+    public int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length) {
         byte[] copy = new byte[length];
         buffer.getBytes(offset, copy);
         UnsafeBuffer frame = new UnsafeBuffer(copy);
         garbler.accept(frame);
-        return link.send(memberId, lane, frame, 0, frame.capacity());
+        return link.send(memberId, streamKind, frame, 0, frame.capacity());
     }
 }

@@ -12,7 +12,7 @@ import io.stele.server.machine.index.IndexRequests;
 import io.stele.server.machine.model.Request;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.transport.ApiError;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -28,7 +28,7 @@ class IndexClusterTest {
 
     @Test
     void shouldFinishABuildUnderANewLeaderAndPassTheIndexOnInASnapshot() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member first = leaderAtLevelTwo(cluster);
             fill(first);
             assertEquals("ok", ask(first, IndexRequests.create("pods", "p/")));
@@ -60,7 +60,7 @@ class IndexClusterTest {
 
     @Test
     void shouldOpenAWatchOnAMemberThatHasNotAppliedTheIndexYet() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = leaderAtLevelTwo(cluster);
             SimCluster.Member behind = cluster.follower();
             behind.stop();
@@ -74,7 +74,7 @@ class IndexClusterTest {
 
     @Test
     void shouldWriteNothingOfIndexesAtLevelOne() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR, 0, member -> member.featureLevelMax = 1)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, member -> member.featureLevelMax = 1)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("p/1", value(1)));
             cluster.rounds(500); // members publish their client URLs
@@ -94,7 +94,7 @@ class IndexClusterTest {
 
     @Test
     void shouldPauseABuildAtTheQuotaAndStillDropTheIndex() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR, 448 * 1024)) {
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR, 448 * 1024)) {
             SimCluster.Member member = leaderAtLevelTwo(cluster);
             fill(member);
             assertEquals("ok", ask(member, IndexRequests.create("pods", "p/")));
@@ -110,7 +110,7 @@ class IndexClusterTest {
 
     @Test
     void shouldDeleteKeysAndDropTheIndexOnAFullDisk() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member member = leaderAtLevelTwo(cluster);
             cluster.reserveBytes = 2 * 1024 * 1024;
             member.stop();

@@ -23,7 +23,7 @@ import io.stele.transport.codec.LeaseTimeToLiveRequestEncoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PutRequestEncoder;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -162,7 +162,7 @@ class LeaseClusterTest {
         SimCluster.Member node = cluster.leader();
         node.stop();
         cluster.electionTimeoutMs = 1000;
-        cluster.forcesForLoneWriter = true;
+        cluster.allowsInlineFsync = true;
         node.start();
         cluster.leader();
         cluster.rounds(1000);
@@ -369,7 +369,7 @@ class LeaseClusterTest {
     }
 
     private void start(int count) {
-        cluster = new SimCluster(count, SimPeerWeather.FAIR);
+        cluster = new SimCluster(count, SimPeerFaults.FAIR);
         cluster.leader();
     }
 

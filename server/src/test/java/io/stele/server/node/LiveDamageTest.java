@@ -11,7 +11,7 @@ import io.stele.server.machine.model.Reply;
 import io.stele.server.machine.model.Request;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.storage.file.StorageException;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
@@ -104,7 +104,7 @@ final class LiveDamageTest {
     }
 
     private static SimCluster filled(int memberCount) {
-        SimCluster cluster = new SimCluster(memberCount, SimPeerWeather.FAIR);
+        SimCluster cluster = new SimCluster(memberCount, SimPeerFaults.FAIR);
         cluster.expectsFences = true;
         assertEquals("ok", cluster.leader().putNow(KEY, VALUE));
         return cluster;

@@ -10,7 +10,7 @@ import io.stele.transport.codec.DeleteRangeRequestEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.SnapshotAckDecoder;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Collections;
 import java.util.List;
 import org.agrona.DirectBuffer;
@@ -80,7 +80,7 @@ final class LongEntryTest {
     }
 
     private static SimCluster filled() {
-        SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR);
+        SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR);
         SimCluster.Member leader = cluster.leader();
         for (int i = 0; i < KEYS; i++) {
             leader.put(i, "k" + i, "v");
@@ -110,7 +110,7 @@ final class LongEntryTest {
     /** No member would answer anybody for minutes. */
     @Test
     void shouldRefuseComparisonsThatLookAtAllKeysThousandsOfTimes() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             cluster.leader().kill();
             cluster.maxRequestBytes = 1536 * 1024;
             cluster.members.get(0).start();

@@ -9,7 +9,7 @@ import io.stele.server.config.MemberRules;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.WatchCreateRequestEncoder;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ final class MembershipTest {
 
     @Test
     void shouldElectALeaderWithAMemberThatCountsOnOthersWhoHaveGone() {
-        try (SimCluster cluster = new SimCluster(4, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(4, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             List<SimCluster.Member> others =
                     cluster.members.stream().filter(member -> member != leader).toList();
@@ -50,7 +50,7 @@ final class MembershipTest {
 
     @Test
     void shouldAddALearnerAndPromoteIt() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("a", "1"));
             untilKnown(cluster);
@@ -83,7 +83,7 @@ final class MembershipTest {
 
     @Test
     void shouldTakeMoreLearnersAndAskLessWhereTheOperatorSaysSo() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             untilKnown(cluster);
             SimCluster.Member down = cluster.follower();
             down.kill();
@@ -107,7 +107,7 @@ final class MembershipTest {
     /** It would be needed for a quorum from then on. */
     @Test
     void shouldNotPromoteALearnerThatIsGone() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("a", "1"));
             assertEquals("ok", leader.change(MemberRequests.ADD_LEARNER, 0, "http://m2:2380"));
@@ -129,7 +129,7 @@ final class MembershipTest {
     /** Who is left must not ask for the vote of one that is said to be gone. */
     @Test
     void shouldLeadAloneAfterTheLeaderWasRemovedAndIsGone() {
-        try (SimCluster cluster = new SimCluster(2, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(2, SimPeerFaults.FAIR)) {
             untilKnown(cluster);
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member other = cluster.follower();
@@ -146,7 +146,7 @@ final class MembershipTest {
 
     @Test
     void shouldAnswerWhoAsksTheOtherMemberToRemoveTheLeader() {
-        try (SimCluster cluster = new SimCluster(2, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(2, SimPeerFaults.FAIR)) {
             untilKnown(cluster);
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member other = cluster.follower();
@@ -159,7 +159,7 @@ final class MembershipTest {
 
     @Test
     void shouldNotRemoveTheOnlyMemberThatHasAState() {
-        try (SimCluster cluster = new SimCluster(2, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(2, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             untilKnown(cluster);
             assertEquals("ok", cluster.leader().putNow("a", "1"));
@@ -197,7 +197,7 @@ final class MembershipTest {
     /** It never campaigns, so that nothing but the silence tells it. */
     @Test
     void shouldLetALearnerNoticeThatNobodyLeadsIt() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.change(MemberRequests.ADD_LEARNER, 0, "http://m2:2380"));
             SimCluster.Member learner = cluster.join("m2", leader.idOf("m2"));
@@ -210,7 +210,7 @@ final class MembershipTest {
 
     @Test
     void shouldRemoveAMemberAndNotListenToItAnyMore() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member removed = cluster.follower();
             assertEquals("ok", leader.change(MemberRequests.REMOVE, removed.id(), ""));
@@ -229,7 +229,7 @@ final class MembershipTest {
     /** After a start nobody else could tell it that the removal was committed. */
     @Test
     void shouldLeadAloneAfterAStartSoonAfterTheOnlyOtherWasRemoved() {
-        try (SimCluster cluster = new SimCluster(2, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(2, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member removed = cluster.follower();
             assertEquals("ok", leader.putNow("a", "1"));
@@ -244,7 +244,7 @@ final class MembershipTest {
 
     @Test
     void shouldTakeLongerEntriesThanItsOwnClientsMaySend() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.maxRequestBytes = 512 * 1024;
             SimCluster.Member generous = cluster.leader();
             generous.kill();
@@ -262,7 +262,7 @@ final class MembershipTest {
 
     @Test
     void shouldRefuseWhatWouldCostTheQuorum() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             String taken = "http://" + cluster.follower().name + ":2380";
             assertEquals("etcdserver: Peer URLs already exists", leader.change(MemberRequests.ADD, 0, taken));
@@ -284,7 +284,7 @@ final class MembershipTest {
 
     @Test
     void shouldAskForStartedMembers() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals(NOT_STARTED, leader.change(MemberRequests.REMOVE, leader.id(), ""));
             assertEquals("ok", leader.change(MemberRequests.ADD_LEARNER, 0, "http://m2:2380"));
@@ -295,7 +295,7 @@ final class MembershipTest {
 
     @Test
     void shouldGrowFromOneToTwo() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member first = cluster.leader();
             assertEquals("ok", first.putNow("a", "1"));
             assertEquals("ok", first.change(MemberRequests.ADD, 0, "http://m2:2380"));
@@ -310,7 +310,7 @@ final class MembershipTest {
 
     @Test
     void shouldKeepLogForOthersOnlyWhileThereAreAny() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member first = cluster.leader();
             writeMoreLogThanIsKept(cluster, first);
             long logBytes = first.node.log().lengthInBytes();
@@ -343,7 +343,7 @@ final class MembershipTest {
 
     @Test
     void shouldMoveTheLeader() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member next = cluster.follower();
             assertEquals("etcdserver: not leader", next.moveLeader(next.id()));
@@ -355,11 +355,11 @@ final class MembershipTest {
 
     @Test
     void shouldHandOverBeforeItStops() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("a", "1"));
             long before = cluster.nowNs;
-            leader.node.handOver();
+            leader.node.transferLeadership();
             leader.put(1, "a", "2"); // while it hands over
             cluster.until("another leads", () -> cluster.leader() != leader);
             assertTrue(cluster.nowNs - before < 40_000_000, "sooner than by an election");
@@ -370,7 +370,7 @@ final class MembershipTest {
     /** Each change is judged by the members as they are after the one before. */
     @Test
     void shouldTakeOneChangeAtATime() {
-        try (SimCluster cluster = new SimCluster(2, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(2, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("a", "1"));
             int added = 0;
@@ -388,7 +388,7 @@ final class MembershipTest {
 
     @Test
     void shouldHandOverBeforeItIsRemovedWhileClientsWrite() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("a", "1"));
             cluster.rounds(100);
@@ -404,7 +404,7 @@ final class MembershipTest {
 
     @Test
     void shouldFollowAMemberToAnotherAddress() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             long moved = cluster.follower().id();
             assertEquals("ok", leader.change(MemberRequests.UPDATE, moved, "http://elsewhere:2380"));

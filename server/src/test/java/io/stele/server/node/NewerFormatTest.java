@@ -12,7 +12,7 @@ import io.stele.storage.file.FileStore;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.Superblock;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.nio.ByteOrder;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -24,7 +24,7 @@ class NewerFormatTest {
     private static final int NEWER = 9;
 
     /** The state machine stores its feature level plus 1 here. */
-    private static final int STAMP_LEVEL_AT = 326;
+    private static final int METADATA_LEVEL_AT = 326;
 
     /** Where the version byte and the checksum of each header are, and the newest version that this build knows. */
     @ParameterizedTest
@@ -37,7 +37,7 @@ class NewerFormatTest {
         "pages, 326, 4092, 3"
     })
     void shouldStopWithBothVersionsAndChangeNothing(String prefix, int versionAt, int crcAt, int supported) {
-        try (SimCluster cluster = new SimCluster(3, new SimPeerWeather() {})) {
+        try (SimCluster cluster = new SimCluster(3, new SimPeerFaults() {})) {
             SimCluster.Member member = cluster.leader();
             for (int i = 0; i < 10; i++) {
                 assertEquals("ok", member.putNow("key", "v".repeat(10_000)));
@@ -53,7 +53,7 @@ class NewerFormatTest {
             byte[] bytes = disk.bytes(name);
             for (int copy = 0; copy < (prefix.startsWith("wal") ? 1 : 4); copy++) {
                 UnsafeBuffer header = new UnsafeBuffer(bytes, copy * 4096, crcAt + Integer.BYTES);
-                header.putByte(versionAt, (byte) (versionAt == STAMP_LEVEL_AT ? NEWER + 1 : NEWER));
+                header.putByte(versionAt, (byte) (versionAt == METADATA_LEVEL_AT ? NEWER + 1 : NEWER));
                 header.putInt(crcAt, new Checksum().compute(header, 0, crcAt), ByteOrder.LITTLE_ENDIAN);
             }
             disk.replace(name, bytes);

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.node.request.MemberRequests;
 import io.stele.storage.wal.Superblock;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class OldImageTest {
     @Test
     void shouldElectNobodyWithLessThanARestoredMemberHadAcknowledged() {
-        electNobodyWithLess((cluster, restored) -> {
+        electNoShorterLog((cluster, restored) -> {
             restored.kill();
             Map<String, byte[]> image = copy(restored);
             restored.start();
@@ -33,7 +33,7 @@ final class OldImageTest {
     /** As machines are backed up. */
     @Test
     void shouldKnowAnImageOfTheRunningMember() {
-        electNobodyWithLess((cluster, restored) -> {
+        electNoShorterLog((cluster, restored) -> {
             cluster.rounds(200);
             Map<String, byte[]> image = copy(restored);
             cluster.rounds(62_000);
@@ -41,8 +41,8 @@ final class OldImageTest {
         });
     }
 
-    private static void electNobodyWithLess(BiFunction<SimCluster, SimCluster.Member, Map<String, byte[]>> imaging) {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+    private static void electNoShorterLog(BiFunction<SimCluster, SimCluster.Member, Map<String, byte[]>> imaging) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("a", "1"));
             List<SimCluster.Member> followers =
@@ -62,14 +62,14 @@ final class OldImageTest {
             cluster.rounds(3000);
             assertFalse(behind.isLeader());
             assertFalse(restored.isLeader());
-            assertTrue(restored.node.raft().isPledged());
+            assertTrue(restored.node.raft().hasVoteFloor());
             restored.kill();
             restored.start();
             cluster.rounds(3000);
             assertFalse(behind.isLeader(), "nor after another start");
             leader.start();
             assertEquals("9", cluster.leader().getNow("b9", false));
-            cluster.until("whole", () -> !restored.node.raft().isPledged());
+            cluster.until("whole", () -> !restored.node.raft().hasVoteFloor());
             leader.kill();
             assertNotSame(leader, cluster.leader());
             assertEquals("8", cluster.leader().getNow("b8", false));
@@ -78,7 +78,7 @@ final class OldImageTest {
 
     @Test
     void shouldBringARestoredMemberUpToDateWhileTheOthersGoOn() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member restored = cluster.follower();
             restored.kill();
@@ -93,8 +93,8 @@ final class OldImageTest {
             restored.start();
             cluster.until(
                     "whole",
-                    () -> restored.node.superblock().life() > Superblock.FIRST_VOTING_LIFE + 2
-                            && !restored.node.raft().isPledged()
+                    () -> restored.node.superblock().incarnation() > Superblock.FIRST_VOTING_INCARNATION + 2
+                            && !restored.node.raft().hasVoteFloor()
                             && restored.node.machine().appliedIndex()
                                     == leader.node.machine().appliedIndex());
             assertEquals("19", restored.getNow("b19", false));
@@ -106,24 +106,25 @@ final class OldImageTest {
     /** With its old flags it founds another one: it must not speak for the one that it is not in any more. */
     @Test
     void shouldNotTakeTheFoundersEmptyDirectoryForTheCluster() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
-            SimCluster.Member founder = cluster.leader();
-            long clusterId = founder.node.identity().clusterId();
-            founder.kill();
-            restore(founder, Map.of());
-            founder.start();
-            assertNotEquals(clusterId, founder.node.identity().clusterId());
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
+            SimCluster.Member initialMember = cluster.leader();
+            long clusterId = initialMember.node.identity().clusterId();
+            initialMember.kill();
+            restore(initialMember, Map.of());
+            initialMember.start();
+            assertNotEquals(clusterId, initialMember.node.identity().clusterId());
         }
     }
 
     /** A machine that is reverted with its memory: the same process goes on as if nothing had been. */
     @Test
     void shouldEndWhereTheProcessItselfWentBack() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             Superblock leaders = cluster.leader().node.superblock();
             SimCluster.Member reverted = cluster.follower();
             cluster.rounds(200);
-            leaders.savePeer(reverted.id(), reverted.node.superblock().life() + 5, leaders.peerBoot(reverted.id()));
+            leaders.savePeer(
+                    reverted.id(), reverted.node.superblock().incarnation() + 5, leaders.peerBootId(reverted.id()));
             IllegalStateException end = assertThrows(IllegalStateException.class, () -> cluster.rounds(5_000));
             assertTrue(end.getMessage().contains("rollback of the running process"), end.getMessage());
         }
@@ -132,7 +133,7 @@ final class OldImageTest {
     /** It does not know that it has had more, nor does anybody else but the leader, who counts on it. */
     @Test
     void shouldGetAgainWhatItHasLostUnawares() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member restored = cluster.follower();
             assertEquals("ok", leader.putNow("a", "1"));
@@ -154,7 +155,7 @@ final class OldImageTest {
     }
 
     /** One member is behind, one comes with an empty disk, and the leader is away: the two must not go on. */
-    private static void electsNobodyWithLess(
+    private static void electsNoShorterLog(
             SimCluster cluster, SimCluster.Member leader, SimCluster.Member emptied, SimCluster.Member behind) {
         behind.kill();
         for (int i = 0; i < 10; i++) {
@@ -173,16 +174,16 @@ final class OldImageTest {
         cluster.rounds(3000);
         assertFalse(behind.isLeader());
         assertFalse(emptied.isLeader());
-        assertTrue(emptied.node.raft().isPledged());
+        assertTrue(emptied.node.raft().hasVoteFloor());
         leader.start();
         assertEquals("9", cluster.leader().getNow("b9", false));
-        cluster.until("whole", () -> !emptied.node.raft().isPledged());
+        cluster.until("whole", () -> !emptied.node.raft().hasVoteFloor());
     }
 
     /** As often as the other one knows that it was started before: its lives must not be taken for those. */
     @Test
     void shouldKnowAMemberAgainThatComesWithAnEmptyDiskAndWasStartedOften() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("a", "1"));
             List<SimCluster.Member> followers =
@@ -191,7 +192,7 @@ final class OldImageTest {
             SimCluster.Member behind = followers.get(1);
             cluster.until("ready", () -> emptied.node.status().ready());
             cluster.rounds(200);
-            electsNobodyWithLess(cluster, leader, emptied, behind);
+            electsNoShorterLog(cluster, leader, emptied, behind);
             leader.kill();
             assertNotSame(leader, cluster.leader());
             assertEquals("8", cluster.leader().getNow("b8", false));
@@ -201,7 +202,7 @@ final class OldImageTest {
     /** Before it has a state again, such a member knows nobody but those it is told of. */
     @Test
     void shouldKnowAMemberAgainThatHadJoinedAndComesWithAnEmptyDisk() {
-        try (SimCluster cluster = new SimCluster(2, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(2, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member behind = cluster.follower();
             cluster.rounds(200);
@@ -209,14 +210,14 @@ final class OldImageTest {
             SimCluster.Member emptied = cluster.join("m3", leader.idOf("m3"));
             cluster.until("ready", () -> emptied.node.status().ready());
             cluster.rounds(6000); // all have checkpointed who the members are
-            electsNobodyWithLess(cluster, leader, emptied, behind);
+            electsNoShorterLog(cluster, leader, emptied, behind);
         }
     }
 
     /** Found by a simulated cluster, 3000596: a vote in term 0 was remembered, and no start succeeded any more. */
     @Test
     void shouldStartAgainAfterItsDiskWasLostBeforeAnybodyWasElected() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member emptied = cluster.members.get(0);
             cluster.members.get(2).kill();
             cluster.until(
@@ -225,7 +226,7 @@ final class OldImageTest {
                                     .get(1)
                                     .node
                                     .superblock()
-                                    .peerLife(emptied.node.identity().memberId())
+                                    .peerIncarnation(emptied.node.identity().memberId())
                             > 0);
             assertEquals(0, emptied.node.raft().term());
             cluster.members.get(1).kill();
@@ -233,18 +234,18 @@ final class OldImageTest {
             restore(emptied, Map.of());
             cluster.members.get(1).start();
             emptied.start();
-            cluster.until("found out", () -> emptied.node.raft().isPledged());
+            cluster.until("found out", () -> emptied.node.raft().hasVoteFloor());
             emptied.kill();
             emptied.start();
             cluster.members.get(2).start();
             assertEquals("ok", cluster.leader().putNow("a", "1"));
-            cluster.until("whole", () -> !emptied.node.raft().isPledged());
+            cluster.until("whole", () -> !emptied.node.raft().hasVoteFloor());
         }
     }
 
     @Test
     void shouldTakeRestartsForWhatTheyAre() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             for (int i = 0; i < 12; i++) {
                 assertEquals("ok", cluster.leader().putNow("a", "" + i));
                 SimCluster.Member member = cluster.members.get(i % 3);
@@ -252,7 +253,7 @@ final class OldImageTest {
                 cluster.rounds(i * 10);
                 member.start();
                 cluster.until("ready", () -> member.node.status().ready());
-                assertFalse(member.node.raft().isPledged());
+                assertFalse(member.node.raft().hasVoteFloor());
             }
         }
     }

@@ -8,14 +8,14 @@ import io.stele.consensus.Message;
 import io.stele.consensus.RaftTrace;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.RaftMessageDecoder;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 final class PeerTrafficTest {
     @Test
     void shouldDropFramesThatAreTruncatedOrInvalid() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SplittableRandom random = new SplittableRandom(1);
             SimCluster.Member follower = cluster.follower();
             cluster.garbler = frame -> {
@@ -39,7 +39,7 @@ final class PeerTrafficTest {
 
     @Test
     void shouldNotBlameThePeerForAFaultInRaft() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             IllegalArgumentException fault = new IllegalArgumentException("planted");
             SimCluster.Member follower = cluster.follower();
             follower.stop();

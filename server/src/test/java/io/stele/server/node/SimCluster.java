@@ -33,8 +33,8 @@ import io.stele.transport.codec.RangeRequestEncoder;
 import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
 import io.stele.transport.peer.PeerAddress;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import io.stele.transport.peer.sim.SimPeerNetwork;
-import io.stele.transport.peer.sim.SimPeerWeather;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,11 +60,11 @@ public final class SimCluster implements AutoCloseable {
         public Node node;
         private SimClientLink clients;
         private SimClient client;
-        private int life;
+        private int incarnation;
         private Joining joining;
 
         /** How long its disk takes for a force. */
-        public long forceNs;
+        public long fsyncNs;
 
         /** The feature level of the release that it runs from its next start. */
         public int featureLevel = FeatureLevel.CURRENT;
@@ -72,7 +72,7 @@ public final class SimCluster implements AutoCloseable {
         /** Likewise, its --feature-level-max. */
         public int featureLevelMax = FeatureLevel.CURRENT;
 
-        private long nextForceNs;
+        private long nextFsyncNs;
 
         /** Time that goes by whenever it removes a key, while the others go on. */
         public long removalNs;
@@ -99,7 +99,7 @@ public final class SimCluster implements AutoCloseable {
         }
 
         public void start() {
-            life++;
+            incarnation++;
             clients = new SimClientLink(1024, 16 * 1024 * 1024);
             client = clients.connect();
             node = Node.open(new NodeContext()
@@ -115,7 +115,7 @@ public final class SimCluster implements AutoCloseable {
                             new GarblingPeers(network.open(identity), addresses, frame -> garbler.accept(frame)))
                     .clock(() -> nowNs)
                     .cpuClock(() -> cpuNs)
-                    .seed(1000L * life + name.hashCode())
+                    .seed(1000L * incarnation + name.hashCode())
                     .log(log -> log.segmentLength(64 * 1024)
                             .headerCount(256)
                             .spareSegmentMax(1)
@@ -124,7 +124,7 @@ public final class SimCluster implements AutoCloseable {
                     .checkpointBytes(256 * 1024)
                     .reserveBytes(reserveBytes)
                     .ballastBytes(ballastBytes)
-                    .forcesForLoneWriter(forcesForLoneWriter)
+                    .allowsInlineFsync(allowsInlineFsync)
                     .walRetainedBytes(walRetainedBytes));
             node.nodeAgent().onStart();
         }
@@ -132,8 +132,8 @@ public final class SimCluster implements AutoCloseable {
         void round() {
             if (node != null && nowNs >= standsStillUntilNs) {
                 node.nodeAgent().doWork();
-                if (nowNs >= nextForceNs && node.syncAgent().doWork() > 0) {
-                    nextForceNs = nowNs + forceNs;
+                if (nowNs >= nextFsyncNs && node.syncAgent().doWork() > 0) {
+                    nextFsyncNs = nowNs + fsyncNs;
                 }
                 node.spaceAgent().doWork();
                 if (nowNs >= nextCheckpointStepNs && node.checkpointAgent().doWork() > 0) {
@@ -144,8 +144,8 @@ public final class SimCluster implements AutoCloseable {
         }
 
         /** The agent that forces does nothing for so long. */
-        public void restFromForcing(long ns) {
-            nextForceNs = nowNs + ns;
+        public void pauseFsync(long ns) {
+            nextFsyncNs = nowNs + ns;
         }
 
         private void onRemoval() {
@@ -361,20 +361,20 @@ public final class SimCluster implements AutoCloseable {
     long quotaBytes;
 
     /** Likewise: see {@link InlineFsync}. */
-    public boolean forcesForLoneWriter;
+    public boolean allowsInlineFsync;
 
-    public SimCluster(int count, SimPeerWeather weather) {
-        this(count, weather, 0);
+    public SimCluster(int count, SimPeerFaults networkFaults) {
+        this(count, networkFaults, 0);
     }
 
-    public SimCluster(int count, SimPeerWeather weather, long quotaBytes) {
-        this(count, weather, quotaBytes, member -> {});
+    public SimCluster(int count, SimPeerFaults networkFaults, long quotaBytes) {
+        this(count, networkFaults, quotaBytes, member -> {});
     }
 
     /** {@code setUp} configures each member before its first start. */
-    public SimCluster(int count, SimPeerWeather weather, long quotaBytes, Consumer<Member> setUp) {
+    public SimCluster(int count, SimPeerFaults networkFaults, long quotaBytes, Consumer<Member> setUp) {
         this.quotaBytes = quotaBytes;
-        network = new SimPeerNetwork(() -> nowNs, weather);
+        network = new SimPeerNetwork(() -> nowNs, networkFaults);
         for (int i = 1; i <= count; i++) {
             initial.add(new InitialMember("m" + i, List.of(new ListenUrl("m" + i, 2380))));
             members.add(new Member("m" + i));

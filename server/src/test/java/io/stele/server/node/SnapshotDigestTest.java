@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.server.machine.StateCheck;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.SnapshotChunkDecoder;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.ToIntFunction;
@@ -20,7 +20,7 @@ class SnapshotDigestTest {
     private static final int BODY = MessageHeaderDecoder.ENCODED_LENGTH;
     private static final int DATA = BODY + SnapshotChunkDecoder.BLOCK_LENGTH + Integer.BYTES;
     private static final int KEYS = 0;
-    private static final int STAMP_DIGEST = 40;
+    private static final int METADATA_DIGEST = 40;
     private static final int NOWHERE = -1;
 
     private int garbledCount;
@@ -38,11 +38,11 @@ class SnapshotDigestTest {
 
     @Test
     void shouldNotTakeAStampOfAnotherState() {
-        shouldAskAgain(chunk -> isLast(chunk) ? DATA + STAMP_DIGEST : NOWHERE);
+        shouldAskAgain(chunk -> isLast(chunk) ? DATA + METADATA_DIGEST : NOWHERE);
     }
 
     private void shouldAskAgain(ToIntFunction<UnsafeBuffer> place) {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member late = cluster.follower();
             assertEquals("ok", late.putNow("old", "1"));
             late.stop();

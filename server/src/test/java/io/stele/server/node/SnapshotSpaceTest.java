@@ -9,8 +9,8 @@ import io.stele.storage.file.Ballast;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.DiskOperation;
-import io.stele.transport.peer.PeerLane;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.StreamKind;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +26,7 @@ class SnapshotSpaceTest {
     private int filesBegun;
 
     /** One member is behind a slow line, with a short queue before it. */
-    private static final class SlowLine implements SimPeerWeather {
+    private static final class SlowLine implements SimPeerFaults {
         private static final long QUEUE_NS_MAX = 20_000_000;
 
         private SimCluster cluster;
@@ -41,8 +41,8 @@ class SnapshotSpaceTest {
         }
 
         @Override
-        public long delayNs(long from, long to, PeerLane lane, int length) {
-            if (to != memberId || lane != PeerLane.BULK) {
+        public long delayNs(long from, long to, StreamKind streamKind, int length) {
+            if (to != memberId || streamKind != StreamKind.BULK) {
                 return 0;
             }
             freeNs = Math.max(cluster.nowNs, freeNs) + length * nsPerByte;
@@ -50,14 +50,14 @@ class SnapshotSpaceTest {
         }
 
         @Override
-        public boolean isBackPressured(long from, long to, PeerLane lane) {
-            return to == memberId && lane == PeerLane.BULK && freeNs - cluster.nowNs > QUEUE_NS_MAX;
+        public boolean isBackPressured(long from, long to, StreamKind streamKind) {
+            return to == memberId && streamKind == StreamKind.BULK && freeNs - cluster.nowNs > QUEUE_NS_MAX;
         }
     }
 
     @Test
     void shouldWaitForRoomWhenASnapshotDoesNotFit() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
             late.disk.quota(late.disk.usedBytes() + 4 * MEBIBYTE);
             late.start();
@@ -81,7 +81,7 @@ class SnapshotSpaceTest {
 
     @Test
     void shouldWaitWhenNotEvenTheFirstFileFits() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
             late.disk.quota(late.disk.usedBytes() + MEBIBYTE / 2);
             late.start();
@@ -94,7 +94,7 @@ class SnapshotSpaceTest {
 
     @Test
     void shouldLeaveTheReserveToTheLog() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.reserveBytes = 4 * MEBIBYTE;
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
             late.disk.quota(late.disk.usedBytes() + 7 * MEBIBYTE);
@@ -109,7 +109,7 @@ class SnapshotSpaceTest {
     /** It makes no checkpoints, and so no room in its log. */
     @Test
     void shouldTakeNoMoreEntriesThanFitWhileItHasNoState() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             cluster.reserveBytes = MEBIBYTE;
             assertEquals("ok", cluster.leader().putNow("old", "1"));
@@ -132,11 +132,11 @@ class SnapshotSpaceTest {
     /** Some file systems find out that they are full only when they force. */
     @Test
     void shouldThrowAwayWhatCannotBeForcedForWantOfSpace() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
             late.disk.quota(100 * MEBIBYTE);
             late.start();
-            failForces(late, DiskFault.NO_SPACE);
+            failSyncs(late, DiskFault.NO_SPACE);
             cluster.until("it has tried", () -> filesBegun == 1 && !receives(late));
             late.disk.quota(1_000 * MEBIBYTE);
             countFiles(late);
@@ -146,10 +146,10 @@ class SnapshotSpaceTest {
 
     @Test
     void shouldStopWhenForcingASnapshotFails() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
             late.start();
-            failForces(late, DiskFault.EIO);
+            failSyncs(late, DiskFault.EIO);
             StorageException failure = assertThrows(StorageException.class, () -> cluster.rounds(1_000));
             assertEquals(StorageException.Kind.IO, failure.kind());
         }
@@ -202,7 +202,7 @@ class SnapshotSpaceTest {
     /** As long as nothing waits for what it holds: a member with a larger disk may be the way out. */
     @Test
     void shouldSendASnapshotFromAFullDisk() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
             SimCluster.Member leader = withReserve(cluster, 8 * MEBIBYTE);
             leader.disk.quota(leader.disk.usedBytes() + MEBIBYTE);
@@ -278,12 +278,12 @@ class SnapshotSpaceTest {
         });
     }
 
-    private void failForces(SimCluster.Member member, DiskFault fault) {
+    private void failSyncs(SimCluster.Member member, DiskFault fault) {
         member.disk.plan((call, operation, name) -> {
             filesBegun += operation == DiskOperation.CREATE && isIncoming(name) ? 1 : 0;
             // The first call that makes the pages durable; those before it make the empty file.
-            boolean isForce = operation == DiskOperation.SYNC && isIncoming(name);
-            return isForce && member.disk.usedBytes() > 4 * MEBIBYTE ? fault : DiskFault.NONE;
+            boolean isSync = operation == DiskOperation.SYNC && isIncoming(name);
+            return isSync && member.disk.usedBytes() > 4 * MEBIBYTE ? fault : DiskFault.NONE;
         });
     }
 }

@@ -9,18 +9,18 @@ import io.stele.server.node.envelope.Envelope;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.peer.PeerLane;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.StreamKind;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import org.junit.jupiter.api.Test;
 
 /** A write of which nobody can say whether it was carried out is never said to have been refused. */
 final class UnknownOutcomeTest {
     /** A network that one member sends into and hears nothing from. */
-    private static final class Deafness implements SimPeerWeather {
+    private static final class Deafness implements SimPeerFaults {
         private long deafId;
 
         @Override
-        public long delayNs(long from, long to, PeerLane lane, int length) {
+        public long delayNs(long from, long to, StreamKind streamKind, int length) {
             return to == deafId ? -1 : 0;
         }
     }
@@ -43,14 +43,14 @@ final class UnknownOutcomeTest {
 
     @Test
     void shouldAnswerInTimeThoughTheOnlyDiskHangs() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member member = cluster.leader();
             assertEquals("ok", member.putNow("a", "1"));
-            member.forceNs = 2 * Envelope.TIMEOUT_NS;
+            member.fsyncNs = 2 * Envelope.TIMEOUT_NS;
             assertEquals("ok", member.putNow("a", "2"));
             long beganNs = cluster.nowNs;
             assertEquals(ApiError.TIMEOUT.text(), member.putNow("a", "3"));
-            assertTrue(cluster.nowNs - beganNs < member.forceNs);
+            assertTrue(cluster.nowNs - beganNs < member.fsyncNs);
             assertEquals("2", member.getNow("a", true));
             long revision = member.node.machine().revision();
             cluster.until("the disk works again", () -> member.node.machine().revision() > revision);

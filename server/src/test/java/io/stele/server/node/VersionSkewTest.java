@@ -16,7 +16,7 @@ import io.stele.transport.peer.codec.IntroductionDecoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.RaftMessageDecoder;
 import io.stele.transport.peer.codec.SnapshotChunkDecoder;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Arrays;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
@@ -68,7 +68,7 @@ final class VersionSkewTest {
 
     @Test
     void shouldBeHeldBackButNotLoweredByTheFlag() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR, 0, member -> member.featureLevelMax = OLD)) {
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR, 0, member -> member.featureLevelMax = OLD)) {
             Member member = cluster.leader();
             assertLevel(cluster, OLD);
             member.featureLevelMax = NEW;
@@ -81,7 +81,7 @@ final class VersionSkewTest {
 
     @Test
     void shouldNotProposeTheLevelUntilEveryMemberHasItOnDisk() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.garbler = frame ->
                     put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.diskLevelEncodingOffset(), OLD);
             cluster.rounds(500);
@@ -96,7 +96,7 @@ final class VersionSkewTest {
 
     @Test
     void shouldNameAMemberThatStoppedBetweenTheTwoStepsOfAnUpgrade() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.garbler = frame ->
                     put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.diskLevelEncodingOffset(), OLD);
             cluster.rounds(500);
@@ -120,7 +120,7 @@ final class VersionSkewTest {
     /** The first release does not read the cluster's level, and would skip the entries that it does not know. */
     @Test
     void shouldSendNothingToAnOldMemberThatJoinsLater() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             assertLevel(cluster, NEW);
             cluster.garbler = frame ->
                     put(frame, IntroductionDecoder.TEMPLATE_ID, IntroductionDecoder.clusterLevelEncodingOffset(), OLD);
@@ -138,7 +138,7 @@ final class VersionSkewTest {
 
     @Test
     void shouldStopBeforeAnUnknownEntryReachesTheWal() {
-        try (SimCluster cluster = new SimCluster(2, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(2, SimPeerFaults.FAIR)) {
             assertLevel(cluster, NEW);
             Member follower = cluster.follower();
             List<String> before = files(follower);
@@ -152,7 +152,7 @@ final class VersionSkewTest {
 
     @Test
     void shouldStopBeforeANewerSnapshotReachesTheDisk() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             assertEquals("ok", cluster.leader().change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
             cluster.garbler = frame ->
                     put(frame, SnapshotChunkDecoder.TEMPLATE_ID, SnapshotChunkDecoder.featureLevelEncodingOffset(), 9);
@@ -164,7 +164,7 @@ final class VersionSkewTest {
 
     @Test
     void shouldStopAtANewerDigestVersion() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.garbler = frame ->
                     put(frame, DigestProbeDecoder.TEMPLATE_ID, DigestProbeDecoder.digestVersionEncodingOffset(), 9);
             assertStops(cluster, "digest version is 9, but this release supports at most 2");
@@ -172,7 +172,7 @@ final class VersionSkewTest {
     }
 
     private static SimCluster oldCluster() {
-        SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR, 0, member -> member.featureLevel = OLD);
+        SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR, 0, member -> member.featureLevel = OLD);
         cluster.leader();
         return cluster;
     }

@@ -7,8 +7,8 @@ import io.stele.server.watch.Received;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.WatchCreateRequestEncoder;
-import io.stele.transport.peer.PeerLane;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.StreamKind;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 /** Watches of members of a cluster, while these come and go. */
 final class WatchClusterTest {
     /** Cuts a member off from the others. */
-    private static final class Cut implements SimPeerWeather {
+    private static final class Cut implements SimPeerFaults {
         private long memberId;
 
         @Override
-        public long delayNs(long from, long to, PeerLane lane, int length) {
+        public long delayNs(long from, long to, StreamKind streamKind, int length) {
             return from == memberId || to == memberId ? -1 : 100_000;
         }
     }
@@ -80,7 +80,7 @@ final class WatchClusterTest {
 
     @Test
     void shouldDeliverAtEveryMember() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.leader();
             List<Watching> all = new ArrayList<>();
             for (SimCluster.Member member : cluster.members) {
@@ -100,7 +100,7 @@ final class WatchClusterTest {
 
     @Test
     void shouldGoOnAtAnotherMemberWhenTheLeaderIsKilled() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member first = cluster.leader();
             Watching watching = new Watching();
             watching.start(first, 2);

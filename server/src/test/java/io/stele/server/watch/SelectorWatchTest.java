@@ -127,7 +127,7 @@ class SelectorWatchTest {
                     fixture.apply(new Request.Compact(revision - random.nextInt(30)));
                     fixture.sweep();
                 } else if (choice < 70) {
-                    fixture.connection(connectionId).hasRoom = random.nextInt(4) > 0;
+                    fixture.connection(connectionId).hasCapacity = random.nextInt(4) > 0;
                     fixture.connection(connectionId).takesFrame = () -> random.nextInt(5) > 0;
                 } else {
                     fixture.nowNs += 1_000_000;
@@ -136,7 +136,7 @@ class SelectorWatchTest {
                 }
             }
             fixture.connections.values().forEach(connection -> {
-                connection.hasRoom = true;
+                connection.hasCapacity = true;
                 connection.takesFrame = () -> true;
             });
             fixture.catchUp();

@@ -33,7 +33,7 @@ class WatchAllocationTest {
         private long frameCount;
 
         @Override
-        public boolean hasRoom(long connectionId) {
+        public boolean hasCapacity(long connectionId) {
             return true;
         }
 

@@ -114,7 +114,7 @@ class WatchDifferentialTest {
                 step();
             }
             fixture.connections.values().forEach(connection -> {
-                connection.hasRoom = true;
+                connection.hasCapacity = true;
                 connection.takesFrame = () -> true;
             });
             fixture.catchUp();
@@ -135,7 +135,7 @@ class WatchDifferentialTest {
                 case 0, 1 -> watch();
                 case 2 -> {
                     long connectionId = 1L + random.nextInt(4);
-                    fixture.connection(connectionId).hasRoom = random.nextInt(3) > 0;
+                    fixture.connection(connectionId).hasCapacity = random.nextInt(3) > 0;
                 }
                 case 3 -> {
                     int refuses = 1 + random.nextInt(6);

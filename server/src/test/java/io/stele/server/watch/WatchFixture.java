@@ -29,7 +29,7 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
     /** One connection: what it got, and whether it can get more. */
     static final class Connection {
         final Received received = new Received();
-        boolean hasRoom = true;
+        boolean hasCapacity = true;
         /** Asked for each frame of events: false refuses it. */
         BooleanSupplier takesFrame = () -> true;
     }
@@ -189,8 +189,8 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
     }
 
     @Override
-    public boolean hasRoom(long connectionId) {
-        return connections.containsKey(connectionId) && connections.get(connectionId).hasRoom;
+    public boolean hasCapacity(long connectionId) {
+        return connections.containsKey(connectionId) && connections.get(connectionId).hasCapacity;
     }
 
     @Override

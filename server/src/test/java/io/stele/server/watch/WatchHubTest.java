@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.machine.MachineRestore;
-import io.stele.server.machine.StateFounding;
+import io.stele.server.machine.StateBootstrap;
 import io.stele.server.machine.model.Request;
 import io.stele.storage.page.PageStore;
 import io.stele.transport.ApiError;
@@ -259,9 +259,9 @@ class WatchHubTest {
 
     /** The last change there, at revision 7, was the deletion of another key. */
     private static void importOneKey(PageStore store) {
-        StateFounding founding = new StateFounding(store);
-        founding.key(new UnsafeBuffer(new byte[] {'a'}), new UnsafeBuffer(new byte[] {'1'}), 2, 5, 3, 0);
-        founding.finish(7, List.of());
+        StateBootstrap bootstrap = new StateBootstrap(store);
+        bootstrap.key(new UnsafeBuffer(new byte[] {'a'}), new UnsafeBuffer(new byte[] {'1'}), 2, 5, 3, 0);
+        bootstrap.finish(7, List.of());
     }
 
     @Test
@@ -348,11 +348,11 @@ class WatchHubTest {
         for (int i = 0; i < 1000; i++) {
             fixture.put("k" + i, "value");
         }
-        fixture.connection(2).hasRoom = false;
+        fixture.connection(2).hasCapacity = false;
         fixture.catchUp();
         fixture.apply(Request.deleteRange("k", "l"));
         fixture.deliver();
-        fixture.connection(2).hasRoom = true;
+        fixture.connection(2).hasCapacity = true;
         fixture.catchUp();
         assertEquals(1000, fixture.watch(1, 7).revisions.get(1002L).size());
         assertEquals(1000, fixture.watch(2, 7).revisions.get(1002L).size());
@@ -364,7 +364,7 @@ class WatchHubTest {
         limits(new WatchLimits().logBytes(4096).logRevisionsMax(16));
         fixture.create(1, 7, "k", "l", 0);
         fixture.create(2, 7, "k", "l", 0);
-        fixture.connection(1).hasRoom = false;
+        fixture.connection(1).hasCapacity = false;
         for (int i = 0; i < 200; i++) {
             fixture.putAndDeliver("k" + i % 10, "v");
         }
@@ -374,7 +374,7 @@ class WatchHubTest {
         assertEquals(0, fixture.hub.slicesRead(), "nobody reads for it");
         fixture.progress(1);
         assertEquals(1, fixture.received(1).progressRevision);
-        fixture.connection(1).hasRoom = true;
+        fixture.connection(1).hasCapacity = true;
         fixture.catchUp();
         assertEquals(200, fixture.received(1).eventCount);
         assertEquals(0, fixture.hub.sessionsBehind());
@@ -387,13 +387,13 @@ class WatchHubTest {
         limits(new WatchLimits().logBytes(1024).logRevisionsMax(4));
         fixture.create(1, 7, "k", "l", 0);
         fixture.create(1, 8, "other", "", 0);
-        fixture.connection(1).hasRoom = false;
+        fixture.connection(1).hasCapacity = false;
         for (int i = 0; i < 100; i++) {
             fixture.putAndDeliver("k" + i % 10, "v");
         }
         fixture.apply(new Request.Compact(50));
         fixture.sweep();
-        fixture.connection(1).hasRoom = true;
+        fixture.connection(1).hasCapacity = true;
         fixture.catchUp();
         assertTrue(fixture.watch(1, 7).isCanceled);
         assertEquals(50, fixture.watch(1, 7).compactRevision);
@@ -422,12 +422,12 @@ class WatchHubTest {
     @Test
     void shouldDeliverFromTheLogWhatIsCompactedMeanwhile() {
         fixture.create(1, 7, "k", "l", 0);
-        fixture.connection(1).hasRoom = false;
+        fixture.connection(1).hasCapacity = false;
         puts(20);
         fixture.deliver();
         fixture.apply(new Request.Compact(15));
         fixture.sweep();
-        fixture.connection(1).hasRoom = true;
+        fixture.connection(1).hasCapacity = true;
         fixture.catchUp();
         assertEquals(20, revisions(1, 7).size());
     }

@@ -27,7 +27,7 @@ public final class DiskCheck {
                 throw new Violation("superblock", "no valid copy is left");
             }
             WalCheck.Report log = WalCheck.run(files);
-            if (!log.isSound()) {
+            if (!log.isIntact()) {
                 throw new Violation("log", log.problems().toString());
             }
         }

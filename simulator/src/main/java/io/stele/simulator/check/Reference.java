@@ -4,7 +4,7 @@ import java.util.List;
 
 /** An independent model of the key space. It applies the committed entries and gives the expected replies. */
 public interface Reference {
-    /** Applies a committed request, and returns its reply in {@link Answer}'s canonical form. */
+    /** Applies a committed request, and returns its reply in {@link CanonicalReply}'s canonical form. */
     byte[] apply(byte[] request);
 
     /** Sets the log index and term of the next request to apply. */

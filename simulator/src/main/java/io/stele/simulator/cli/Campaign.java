@@ -50,8 +50,8 @@ final class Campaign {
             watch(threads, first, last, series.what(), startNs);
             double seconds = (System.nanoTime() - startNs) / 1e9;
             long done = Math.min(next.get(), last == Long.MAX_VALUE ? last : last + 1) - 1;
-            Report.met(total);
-            report.neverMet(total);
+            Report.printReached(total);
+            report.neverReached(total);
             System.out.println(report.ledgerLine(total, done, violations.size(), seconds));
             if (ledger) {
                 report.appendToLedger(total, done, violations.size(), seconds);
@@ -94,7 +94,7 @@ final class Campaign {
             }
             synchronized (total) {
                 total.add(verdict.coverage());
-                if (!verdict.isGood()) {
+                if (!verdict.passed()) {
                     String replay = series.replay().apply(number);
                     Report.violation(verdict, replay);
                     violations.put(number, verdict.violation().check() + ": " + replay);

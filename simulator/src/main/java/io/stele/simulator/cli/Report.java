@@ -38,17 +38,17 @@ final class Report {
         this.scope = scope;
     }
 
-    static void met(Coverage coverage) {
-        StringBuilder met = new StringBuilder("situations met:");
+    static void printReached(Coverage coverage) {
+        StringBuilder printReached = new StringBuilder("situations met:");
         for (Sometimes situation : Sometimes.values()) {
             if (coverage.count(situation) > 0) {
-                met.append(String.format("%n  %,12d  %s", coverage.count(situation), name(situation)));
+                printReached.append(String.format("%n  %,12d  %s", coverage.count(situation), name(situation)));
             }
         }
-        System.out.println(met);
+        System.out.println(printReached);
     }
 
-    void neverMet(Coverage coverage) {
+    void neverReached(Coverage coverage) {
         if (!coverage.never(scope).isEmpty()) {
             StringBuilder never = new StringBuilder("never met:");
             coverage.never(scope).forEach(situation -> never.append(String.format("%n  %s", name(situation))));

@@ -109,7 +109,7 @@ public final class SimCommand implements Callable<Integer> {
 
     private Verdict run(long number) {
         Verdict verdict = run(number, null);
-        if (!twice || !verdict.isGood()) {
+        if (!twice || !verdict.passed()) {
             return verdict;
         }
         Verdict again = run(number, null);
@@ -124,8 +124,8 @@ public final class SimCommand implements Callable<Integer> {
 
     private Verdict run(long number, Consumer<String> listener) {
         return node
-                ? Simulation.run(number, Ports.HONEST, listener)
-                : ClusterSimulation.run(number, ClusterPorts.HONEST, listener);
+                ? Simulation.run(number, Ports.NO_BUGS, listener)
+                : ClusterSimulation.run(number, ClusterPorts.NO_BUGS, listener);
     }
 
     private int runOne(long number) {
@@ -139,9 +139,9 @@ public final class SimCommand implements Callable<Integer> {
                     }
                 };
         Verdict verdict = run(number, listener);
-        if (verdict.isGood()) {
+        if (verdict.passed()) {
             System.out.printf("trace %016x%n", verdict.traceHash());
-            Report.met(verdict.coverage());
+            Report.printReached(verdict.coverage());
             System.out.println(verdict.name() + ": nothing was violated");
             return 0;
         }

@@ -74,7 +74,7 @@ final class SweepCommand implements Callable<Integer> {
     }
 
     private int sweep(Script script) throws InterruptedException {
-        Sweep sweep = new Sweep(script, Ports.HONEST, null);
+        Sweep sweep = new Sweep(script, Ports.NO_BUGS, null);
         long calls = sweep.countCalls();
         int variants = Sweep.variants(tears);
         System.out.printf("%s: %d calls, %d runs%n", script.name(), calls, calls * variants);
@@ -90,8 +90,8 @@ final class SweepCommand implements Callable<Integer> {
     }
 
     private int runOne(Script script) {
-        Verdict verdict = new Sweep(script, Ports.HONEST, System.out::println).run(parsePoint());
-        if (verdict.isGood()) {
+        Verdict verdict = new Sweep(script, Ports.NO_BUGS, System.out::println).run(parsePoint());
+        if (verdict.passed()) {
             System.out.println(verdict.name() + ": nothing was violated");
             return 0;
         }

@@ -7,7 +7,7 @@ import io.stele.server.node.Joining;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
-import io.stele.simulator.check.Answer;
+import io.stele.simulator.check.CanonicalReply;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.MemberChangeRequestEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
@@ -29,7 +29,7 @@ final class Administrator {
     private static final int MEMBERS_EVER_MAX = 16;
     private static final long LOOK_NS = 50 * SimTime.MS_NS;
     /** The timeout of an administrative request. */
-    static final long PATIENCE_NS = 9 * SimTime.SECOND_NS;
+    static final long TIMEOUT_NS = 9 * SimTime.SECOND_NS;
 
     private static final long RETIREMENT_NS = 5 * SimTime.SECOND_NS;
     private static final long FIRST_CORRELATION_ID = 1L << 50;
@@ -43,7 +43,7 @@ final class Administrator {
     private long correlationId = FIRST_CORRELATION_ID;
     private long nextActionNs;
     private SimMember member;
-    private int life;
+    private int bootNumber;
     private SimClient connection;
     private Sometimes success;
     private String asked;
@@ -51,23 +51,23 @@ final class Administrator {
 
     Administrator(ClusterWorld world) {
         this.world = world;
-        random = world.dice.stream(Decision.ADMIN, 0, 0);
-        place = world.agenda.add(this::turn);
+        random = world.prng.stream(Decision.ADMIN, 0, 0);
+        place = world.scheduler.add(this::turn);
         nextActionNs = world.time.nanoTime() + ClusterOptions.around(random, world.options.reformNs);
-        world.agenda.set(place, nextActionNs);
+        world.scheduler.set(place, nextActionNs);
     }
 
     void end() {
         if (asked != null && success != Sometimes.LEADER_MOVED) {
             world.coverage.note(Sometimes.FAULTS_ENDED_DURING_MEMBERSHIP_CHANGE);
         }
-        world.agenda.set(place, Agenda.NEVER);
-        hangUp();
+        world.scheduler.set(place, Scheduler.NEVER);
+        disconnect();
     }
 
     private void turn() {
         long nowNs = world.time.nanoTime();
-        world.agenda.set(place, nowNs + LOOK_NS);
+        world.scheduler.set(place, nowNs + LOOK_NS);
         reconcile();
         listen(nowNs);
         if (asked == null && nowNs >= nextActionNs) {
@@ -107,7 +107,7 @@ final class Administrator {
             boolean isRemoved = table.wasRemoved(each.memberId()) && !membership.contains(each.memberId());
             if (isRemoved && !retiring.contains(each)) {
                 retiring.add(each);
-                world.agenda.once(world.time.nanoTime() + RETIREMENT_NS, () -> retire(each));
+                world.scheduler.once(world.time.nanoTime() + RETIREMENT_NS, () -> retire(each));
             }
         }
     }
@@ -139,9 +139,9 @@ final class Administrator {
 
     private void retire(SimMember removed) {
         if (!removed.isGone && mustWait()) {
-            world.agenda.once(world.time.nanoTime() + LOOK_NS, () -> retire(removed));
+            world.scheduler.once(world.time.nanoTime() + LOOK_NS, () -> retire(removed));
         } else if (!removed.isGone) {
-            world.say(removed + ": removed, and ends for good");
+            world.log(removed + ": removed, and ends for good");
             removed.isGone = true;
             if (removed.isUp()) {
                 removed.kill();
@@ -206,11 +206,11 @@ final class Administrator {
     }
 
     private void ask(String what, int length, Sometimes onSuccess) {
-        world.say("administrator asks " + member + ": " + what);
+        world.log("administrator asks " + member + ": " + what);
         asked = what;
         askedNs = world.time.nanoTime();
         success = onSuccess;
-        life = member.life();
+        bootNumber = member.bootNumber();
         connection = member.connect();
         connection.send(buffer, 0, length);
         member.wake(world.time.nanoTime());
@@ -220,22 +220,22 @@ final class Administrator {
         if (asked == null) {
             return;
         }
-        boolean isLost = !member.isUp() || member.life() != life || connection.isClosed();
+        boolean isLost = !member.isUp() || member.bootNumber() != bootNumber || connection.isClosed();
         byte[] frame = isLost ? null : connection.receive();
         if (frame != null) {
-            String error = Answer.errorText(frame);
-            world.say("administrator: " + asked + ": " + (error == null ? "done" : error));
+            String error = CanonicalReply.errorText(frame);
+            world.log("administrator: " + asked + ": " + (error == null ? "done" : error));
             if (error == null) {
                 world.coverage.note(success);
             }
         }
-        if (frame != null || isLost || nowNs - askedNs > PATIENCE_NS) {
-            hangUp();
+        if (frame != null || isLost || nowNs - askedNs > TIMEOUT_NS) {
+            disconnect();
         }
     }
 
-    private void hangUp() {
-        if (connection != null && member.isUp() && member.life() == life) {
+    private void disconnect() {
+        if (connection != null && member.isUp() && member.bootNumber() == bootNumber) {
             connection.cut();
         }
         connection = null;

@@ -18,14 +18,14 @@ final class AuthAdministrator {
 
     AuthAdministrator(ClusterWorld world) {
         this.world = world;
-        random = world.dice.stream(Decision.AUTH, 0, 0);
+        random = world.prng.stream(Decision.AUTH, 0, 0);
         client = new ClusterClient(world, CLIENT_NUMBER);
         client.stop();
         world.clients.add(client);
     }
 
     void schedule() {
-        world.agenda.once(
+        world.scheduler.once(
                 world.time.nanoTime() + ClusterOptions.around(random, world.options.authChangeNs), this::turn);
     }
 

@@ -2,7 +2,7 @@ package io.stele.simulator.cluster;
 
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
-import io.stele.simulator.check.Answer;
+import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.workload.AuthRequests;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.Identity;
@@ -27,9 +27,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A client without the root role. It reads, writes and watches by token, by certificate or anonymously, and carries its
- * token from member to member. As a {@link Guest} it holds the connection of its watch.
+ * token from member to member. As a {@link ConnectedClient} it holds the connection of its watch.
  */
-final class AuthUser implements Guest {
+final class AuthUser implements ConnectedClient {
     static final int COUNT = 2;
 
     private static final int FIRST_CLIENT_NUMBER = 510;
@@ -47,7 +47,7 @@ final class AuthUser implements Guest {
 
     AuthUser(ClusterWorld world, int number) {
         this.world = world;
-        random = world.dice.stream(Decision.AUTH, 1L + number, 0);
+        random = world.prng.stream(Decision.AUTH, 1L + number, 0);
         user = name(random);
         identity = Identity.certificate(user);
         client = new ClusterClient(world, FIRST_CLIENT_NUMBER + number);
@@ -69,7 +69,7 @@ final class AuthUser implements Guest {
     }
 
     void schedule() {
-        world.agenda.once(
+        world.scheduler.once(
                 world.time.nanoTime()
                         + ClusterOptions.around(random, world.options.authChangeNs / CALLS_PER_AUTH_CHANGE),
                 this::turn);
@@ -105,7 +105,7 @@ final class AuthUser implements Guest {
 
     private void onAnswered(Call call) {
         byte[] frame = call.frames.get(0);
-        if (call.templateId == AuthenticateRequestDecoder.TEMPLATE_ID && Answer.errorText(frame) == null) {
+        if (call.templateId == AuthenticateRequestDecoder.TEMPLATE_ID && CanonicalReply.errorText(frame) == null) {
             String token = new AuthenticateReplyDecoder()
                     .wrapAndApplyHeader(new UnsafeBuffer(frame), 0, new MessageHeaderDecoder())
                     .token();
@@ -137,7 +137,7 @@ final class AuthUser implements Guest {
         UnsafeBuffer buffer = new UnsafeBuffer(frame);
         int templateId = RequestFrame.templateId(buffer, 0);
         if (templateId == WatchEventsDecoder.TEMPLATE_ID) {
-            world.answers.access().onEvent(user, WATCHED_KEY, Answer.revision(frame), watched.applied());
+            world.answers.access().onEvent(user, WATCHED_KEY, CanonicalReply.revision(frame), watched.applied());
         } else if (templateId != WatchCreatedReplyDecoder.TEMPLATE_ID) {
             if (templateId == WatchCanceledReplyDecoder.TEMPLATE_ID
                     && new WatchCanceledReplyDecoder()

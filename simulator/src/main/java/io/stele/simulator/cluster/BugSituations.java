@@ -91,12 +91,12 @@ final class BugSituations {
         switch (header.wrap(buffer, offset).templateId()) {
             case ForwardedRequestDecoder.TEMPLATE_ID ->
                 incarnationOfBootId.put(
-                        request.wrapAndApplyHeader(buffer, offset, header).bootId(), sender.life());
+                        request.wrapAndApplyHeader(buffer, offset, header).bootId(), sender.bootNumber());
             case ForwardedReplyDecoder.TEMPLATE_ID -> {
                 SimMember receiver = world.memberById(receiverId);
                 long incarnation = incarnationOfBootId.get(
                         reply.wrapAndApplyHeader(buffer, offset, header).bootId());
-                noteIf(receiver.isUp() && receiver.life() != incarnation, Sometimes.REPLY_TO_RESTARTED_FORWARDER);
+                noteIf(receiver.isUp() && receiver.bootNumber() != incarnation, Sometimes.REPLY_TO_RESTARTED_FORWARDER);
             }
             case DigestProbeDecoder.TEMPLATE_ID -> {
                 SimMember receiver = world.memberById(receiverId);
@@ -123,7 +123,7 @@ final class BugSituations {
 
     void onWrite(SimMember member) {
         noteIf(
-                member.life() > 1 && member.node().raft().leaderId() == 0 && world.leader() != null,
+                member.bootNumber() > 1 && member.node().raft().leaderId() == 0 && world.leader() != null,
                 Sometimes.WRITE_AT_RESTARTED_MEMBER_WITHOUT_LEADER);
     }
 

@@ -3,7 +3,7 @@ package io.stele.simulator.cluster;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.Answer;
+import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.Workload;
 import io.stele.transport.client.sim.SimClient;
@@ -19,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A client that sends requests, and switches to another member when its member stops or a request times out. The
  * outcome of its unanswered requests is then unknown.
  */
-final class ClusterClient implements Guest {
+final class ClusterClient implements ConnectedClient {
     private final ClusterWorld world;
     private final int number;
     private final Workload workload;
@@ -40,15 +40,15 @@ final class ClusterClient implements Guest {
         this.world = world;
         this.number = number;
         workload = new Workload(world.options.workload);
-        random = world.dice.stream(Decision.CLIENT, number, 0);
-        place = world.agenda.add(this::turn);
-        world.agenda.set(place, world.time.nanoTime() + random.nextLong(world.options.thinkNs));
+        random = world.prng.stream(Decision.CLIENT, number, 0);
+        place = world.scheduler.add(this::turn);
+        world.scheduler.set(place, world.time.nanoTime() + random.nextLong(world.options.thinkNs));
     }
 
     private void turn() {
         long nowNs = world.time.nanoTime();
         if (isOverdue(nowNs)) {
-            world.coverage.note(Sometimes.CALL_GIVEN_UP);
+            world.coverage.note(Sometimes.CALL_ABANDONED);
             cut();
         }
         if (!isStopped) {
@@ -56,24 +56,24 @@ final class ClusterClient implements Guest {
         }
         if (!isStopped && connection != null && waiting.size() < world.options.workload.pipelineMax) {
             long call = callCount++;
-            SplittableRandom stream = world.dice.stream(Decision.WORKLOAD, number, call);
+            SplittableRandom stream = world.prng.stream(Decision.WORKLOAD, number, call);
             long revision = world.answers.model().revision();
             send(correlationId -> workload.next(correlationId, stream, revision));
         }
         int cutOneIn = world.options.workload.cutOneIn;
-        if (!isPatient() && cutOneIn > 0 && random.nextInt(cutOneIn) == 0) {
+        if (!requiresReply() && cutOneIn > 0 && random.nextInt(cutOneIn) == 0) {
             cut();
         }
-        world.agenda.set(place, nowNs + ClusterOptions.around(random, world.options.thinkNs));
+        world.scheduler.set(place, nowNs + ClusterOptions.around(random, world.options.thinkNs));
     }
 
     /** In the recovery phase, every request must get a reply. */
-    private boolean isPatient() {
+    private boolean requiresReply() {
         return waitsForEver || world.isPeaceful;
     }
 
     private boolean isOverdue(long nowNs) {
-        return !isPatient()
+        return !requiresReply()
                 && !waiting.isEmpty()
                 && nowNs - waiting.values().iterator().next().invokedNs > world.options.patienceNs;
     }
@@ -131,7 +131,7 @@ final class ClusterClient implements Guest {
         }
         world.timeline.fold(call.correlationId);
         if (world.timeline.isRead()) {
-            world.say("client " + number + " sends " + member + " " + call);
+            world.log("client " + number + " sends " + member + " " + call);
         }
         waiting.put(call.correlationId, call);
         connection.caller(call.identity.caller()).send(new UnsafeBuffer(call.request), 0, call.request.length);
@@ -147,20 +147,20 @@ final class ClusterClient implements Guest {
     @Override
     public void onFrame(byte[] frame) {
         world.timeline.fold(frame);
-        Call call = waiting.get(Answer.correlationId(frame));
+        Call call = waiting.get(CanonicalReply.correlationId(frame));
         if (call == null) {
             throw new Violation(
                     "answers",
-                    "client " + number + " got an answer to " + Answer.correlationId(frame)
+                    "client " + number + " got an answer to " + CanonicalReply.correlationId(frame)
                             + ", for which it does not wait");
         }
         call.frames.add(frame);
-        if (!Answer.isPartial(frame)) {
+        if (!CanonicalReply.isPartial(frame)) {
             waiting.remove(call.correlationId);
             call.returnedNs = world.time.nanoTime();
             if (world.timeline.isRead()) {
-                String error = Answer.errorText(frame);
-                world.say("client " + number + " is answered by " + member + " " + call
+                String error = CanonicalReply.errorText(frame);
+                world.log("client " + number + " is answered by " + member + " " + call
                         + (error == null ? "" : ": " + error));
             }
             world.answers.onAnswered(call);

@@ -3,10 +3,10 @@ package io.stele.simulator.cluster;
 import io.stele.server.machine.record.MachineLimits;
 import io.stele.server.watch.WatchLimits;
 import io.stele.simulator.Decision;
-import io.stele.simulator.Dice;
 import io.stele.simulator.NodeSettings;
+import io.stele.simulator.Prng;
+import io.stele.simulator.workload.ExactlyOnceOptions;
 import io.stele.simulator.workload.LeaseOptions;
-import io.stele.simulator.workload.OnceOptions;
 import io.stele.simulator.workload.WatchOptions;
 import io.stele.simulator.workload.WorkloadOptions;
 import io.stele.simulator.workload.WorkloadOptions.Kind;
@@ -20,13 +20,13 @@ final class ClusterOptions {
     private static final int[] MEMBER_COUNTS = {1, 3, 3, 3, 3, 3, 3, 5, 5, 5};
 
     /** From this seed on, a third of the clusters change their membership. */
-    static final long REFORM_SEEDS_FROM = 3000;
+    static final long MEMBERSHIP_SEEDS_FROM = 3000;
 
     /** From this seed on there are watches and leases in most clusters. */
     static final long WATCH_SEEDS_FROM = 4000;
 
     /** From this seed on, most clusters have clients with exactly-once sessions. */
-    static final long ONCE_SEEDS_FROM = 2_000_000;
+    static final long EXACTLY_ONCE_SEEDS_FROM = 2_000_000;
 
     /** From this seed on, half of the clusters with a fixed membership have disk corruption. */
     static final long ROT_SEEDS_FROM = 2_000_000;
@@ -41,10 +41,10 @@ final class ClusterOptions {
      * From this seed on, hosts report "port unreachable", duty cycles can be slow, a cluster may shrink to one member,
      * and some values are large.
      */
-    static final long HASTE_SEEDS_FROM = 5_000_000;
+    static final long SLOW_CYCLE_SEEDS_FROM = 5_000_000;
 
     /** From this seed on disks that rot may have sectors that cannot be read. */
-    static final long WEAR_SEEDS_FROM = 6_000_000;
+    static final long BAD_SECTOR_SEEDS_FROM = 6_000_000;
 
     /** From this seed on clusters rise above feature level 1; half of them by a rolling upgrade, and half use auth. */
     static final long LEVEL_SEEDS_FROM = 1_000_000_000_000L;
@@ -52,7 +52,7 @@ final class ClusterOptions {
     static final long INDEX_SEEDS_FROM = 2_000_000_000_000L;
 
     /** The prefix of the exactly-once clients' keys, which sort after all others. */
-    static final String ONCE_KEYS = "~once/";
+    static final String EXACTLY_ONCE_KEYS = "~once/";
 
     /** Longer than a WAL segment or a snapshot chunk. Two such values exceed the request limit. */
     private static final int LONG_VALUE = 40_000;
@@ -84,11 +84,11 @@ final class ClusterOptions {
     final long driftPpmMax;
 
     /** The duration of an fsync, and of a busy node's duty cycle. */
-    final long forceNs;
+    final long fsyncNs;
 
     final long cycleNs;
     final long walRetainedBytes;
-    final WeatherOptions weather;
+    final NetworkFaultOptions networkFaults;
 
     /** Average time between two changes of the membership; 0: there are none. */
     final long reformNs;
@@ -103,7 +103,7 @@ final class ClusterOptions {
     final long leaseCheckpointMs;
 
     /** Null if no client uses exactly-once sessions. */
-    final OnceOptions once;
+    final ExactlyOnceOptions once;
 
     /** The number of members that may have corrupt disks at once. It is a minority, so every entry keeps a copy. */
     final int rotMax;
@@ -127,44 +127,44 @@ final class ClusterOptions {
     final long authChangeNs;
 
     private final EnumMap<ClusterFault, Integer> faultWeights = new EnumMap<>(ClusterFault.class);
-    private final Dice dice;
+    private final Prng prng;
 
-    ClusterOptions(Dice dice) {
-        this.dice = dice;
-        SplittableRandom random = dice.stream(Decision.OPTIONS, 10, 0);
+    ClusterOptions(Prng prng) {
+        this.prng = prng;
+        SplittableRandom random = prng.stream(Decision.OPTIONS, 10, 0);
         memberCount = MEMBER_COUNTS[random.nextInt(MEMBER_COUNTS.length)];
-        heartbeatMs = (int) Dice.logUniform(random, 10, 100);
+        heartbeatMs = (int) Prng.logUniform(random, 10, 100);
         electionMs = heartbeatMs * (5 + random.nextInt(6));
-        chaosNs = Dice.logUniform(random, 3 * SimTime.SECOND_NS, 60 * SimTime.SECOND_NS);
-        thinkNs = Dice.logUniform(random, 5 * SimTime.MS_NS, 500 * SimTime.MS_NS);
-        patienceNs = Dice.logUniform(random, 300 * SimTime.MS_NS, 9 * SimTime.SECOND_NS);
-        calmNs = Dice.logUniform(random, 150 * SimTime.MS_NS, 5 * SimTime.SECOND_NS);
-        troubleNs = Dice.logUniform(random, 50 * SimTime.MS_NS, 5 * SimTime.SECOND_NS);
-        downNs = Dice.logUniform(random, 20 * SimTime.MS_NS, 8 * SimTime.SECOND_NS);
-        driftPpmMax = random.nextBoolean() ? 0 : Dice.logUniform(random, 10, 50_000);
-        forceNs = Dice.logUniform(random, 50_000, 10 * SimTime.MS_NS);
-        cycleNs = Dice.logUniform(random, 20_000, 500_000);
-        walRetainedBytes = random.nextInt(3) == 0 ? 0 : Dice.logUniform(random, 1024, 256 * 1024);
-        weather = new WeatherOptions(dice.stream(Decision.OPTIONS, 12, 0));
-        workload = workload(dice.stream(Decision.OPTIONS, 11, 0));
-        boolean reforms = random.nextInt(3) == 0 && dice.seed() >= REFORM_SEEDS_FROM;
-        reformNs = !reforms ? 0 : Dice.logUniform(random, SimTime.SECOND_NS, 10 * SimTime.SECOND_NS);
-        SplittableRandom watching = dice.stream(Decision.OPTIONS, 14, 0);
-        boolean watched = watching.nextInt(4) > 0 && dice.seed() >= WATCH_SEEDS_FROM;
+        chaosNs = Prng.logUniform(random, 3 * SimTime.SECOND_NS, 60 * SimTime.SECOND_NS);
+        thinkNs = Prng.logUniform(random, 5 * SimTime.MS_NS, 500 * SimTime.MS_NS);
+        patienceNs = Prng.logUniform(random, 300 * SimTime.MS_NS, 9 * SimTime.SECOND_NS);
+        calmNs = Prng.logUniform(random, 150 * SimTime.MS_NS, 5 * SimTime.SECOND_NS);
+        troubleNs = Prng.logUniform(random, 50 * SimTime.MS_NS, 5 * SimTime.SECOND_NS);
+        downNs = Prng.logUniform(random, 20 * SimTime.MS_NS, 8 * SimTime.SECOND_NS);
+        driftPpmMax = random.nextBoolean() ? 0 : Prng.logUniform(random, 10, 50_000);
+        fsyncNs = Prng.logUniform(random, 50_000, 10 * SimTime.MS_NS);
+        cycleNs = Prng.logUniform(random, 20_000, 500_000);
+        walRetainedBytes = random.nextInt(3) == 0 ? 0 : Prng.logUniform(random, 1024, 256 * 1024);
+        networkFaults = new NetworkFaultOptions(prng.stream(Decision.OPTIONS, 12, 0));
+        workload = workload(prng.stream(Decision.OPTIONS, 11, 0));
+        boolean reforms = random.nextInt(3) == 0 && prng.seed() >= MEMBERSHIP_SEEDS_FROM;
+        reformNs = !reforms ? 0 : Prng.logUniform(random, SimTime.SECOND_NS, 10 * SimTime.SECOND_NS);
+        SplittableRandom watching = prng.stream(Decision.OPTIONS, 14, 0);
+        boolean watched = watching.nextInt(4) > 0 && prng.seed() >= WATCH_SEEDS_FROM;
         watches = watched ? new WatchOptions(watching) : null;
-        SplittableRandom leasing = dice.stream(Decision.OPTIONS, 16, 0);
-        boolean leased = leasing.nextInt(3) > 0 && dice.seed() >= WATCH_SEEDS_FROM;
+        SplittableRandom leasing = prng.stream(Decision.OPTIONS, 16, 0);
+        boolean leased = leasing.nextInt(3) > 0 && prng.seed() >= WATCH_SEEDS_FROM;
         leases = leased ? new LeaseOptions(leasing) : null;
-        SplittableRandom noting = dice.stream(Decision.OPTIONS, 20, 0);
-        boolean notes = noting.nextBoolean() && dice.seed() >= LEASE_CHECKPOINT_SEEDS_FROM;
-        leaseCheckpointMs = notes ? Dice.logUniform(noting, 500, 4000) : TimeUnit.MINUTES.toMillis(5);
-        SplittableRandom numbering = dice.stream(Decision.OPTIONS, 17, 0);
-        boolean numbered = numbering.nextInt(3) > 0 && dice.seed() >= ONCE_SEEDS_FROM;
-        once = numbered ? new OnceOptions(numbering) : null;
-        workload.sparedFrom = numbered ? ONCE_KEYS.getBytes(StandardCharsets.US_ASCII) : null;
-        boolean isHasty = dice.seed() >= HASTE_SEEDS_FROM;
-        SplittableRandom hasty = dice.stream(Decision.OPTIONS, 21, 0);
-        longTurnOneIn = isHasty && hasty.nextBoolean() ? (int) Dice.logUniform(hasty, 10, 1000) : 0;
+        SplittableRandom noting = prng.stream(Decision.OPTIONS, 20, 0);
+        boolean notes = noting.nextBoolean() && prng.seed() >= LEASE_CHECKPOINT_SEEDS_FROM;
+        leaseCheckpointMs = notes ? Prng.logUniform(noting, 500, 4000) : TimeUnit.MINUTES.toMillis(5);
+        SplittableRandom numbering = prng.stream(Decision.OPTIONS, 17, 0);
+        boolean numbered = numbering.nextInt(3) > 0 && prng.seed() >= EXACTLY_ONCE_SEEDS_FROM;
+        once = numbered ? new ExactlyOnceOptions(numbering) : null;
+        workload.sparedFrom = numbered ? EXACTLY_ONCE_KEYS.getBytes(StandardCharsets.US_ASCII) : null;
+        boolean isHasty = prng.seed() >= SLOW_CYCLE_SEEDS_FROM;
+        SplittableRandom hasty = prng.stream(Decision.OPTIONS, 21, 0);
+        longTurnOneIn = isHasty && hasty.nextBoolean() ? (int) Prng.logUniform(hasty, 10, 1000) : 0;
         hostsTell = isHasty && hasty.nextInt(4) > 0;
         votersMin = isHasty && hasty.nextBoolean() ? 1 : 2;
         if (isHasty && hasty.nextInt(8) == 0) {
@@ -176,18 +176,18 @@ final class ClusterOptions {
             }
         }
         // Corruption needs a fixed membership, so that the simulator knows which copies are intact.
-        boolean rots = dice.stream(Decision.OPTIONS, 18, 0).nextBoolean() && dice.seed() >= ROT_SEEDS_FROM;
+        boolean rots = prng.stream(Decision.OPTIONS, 18, 0).nextBoolean() && prng.seed() >= ROT_SEEDS_FROM;
         rotMax = rots && reformNs == 0 ? (memberCount - 1) / 2 : 0;
         faultWeights.put(ClusterFault.ROT, rotMax > 0 ? ClusterFault.ROT.weight : 0);
-        boolean losesDisks = dice.stream(Decision.OPTIONS, 19, 0).nextInt(3) > 0 && dice.seed() >= LOST_DISK_SEEDS_FROM;
+        boolean losesDisks = prng.stream(Decision.OPTIONS, 19, 0).nextInt(3) > 0 && prng.seed() >= LOST_DISK_SEEDS_FROM;
         faultWeights.put(ClusterFault.LOST_DISK, rotMax > 0 && losesDisks ? ClusterFault.LOST_DISK.weight : 0);
         faultWeights.merge(ClusterFault.CALM, 1, Integer::sum);
-        hasLevels = dice.seed() >= LEVEL_SEEDS_FROM;
-        SplittableRandom levels = dice.stream(Decision.OPTIONS, 22, 0);
-        rolloutNs = hasLevels && levels.nextBoolean() ? chaosNs / Dice.logUniform(levels, 10, 100) : 0;
-        authChangeNs = hasLevels && levels.nextBoolean() ? chaosNs / Dice.logUniform(levels, 50, 400) : 0;
-        SplittableRandom indexing = dice.stream(Decision.OPTIONS, 23, 0);
-        if (dice.seed() >= INDEX_SEEDS_FROM && indexing.nextInt(4) > 0) {
+        hasLevels = prng.seed() >= LEVEL_SEEDS_FROM;
+        SplittableRandom levels = prng.stream(Decision.OPTIONS, 22, 0);
+        rolloutNs = hasLevels && levels.nextBoolean() ? chaosNs / Prng.logUniform(levels, 10, 100) : 0;
+        authChangeNs = hasLevels && levels.nextBoolean() ? chaosNs / Prng.logUniform(levels, 50, 400) : 0;
+        SplittableRandom indexing = prng.stream(Decision.OPTIONS, 23, 0);
+        if (prng.seed() >= INDEX_SEEDS_FROM && indexing.nextInt(4) > 0) {
             workload.hasIndexes = true;
             workload.weight(Kind.COMPACT, Math.min(workload.weight(Kind.COMPACT), 1 + indexing.nextInt(5)));
         }
@@ -205,7 +205,7 @@ final class ClusterOptions {
         WorkloadOptions options = WorkloadOptions.draw(random);
         options.clientCount = 1 + random.nextInt(6);
         options.pipelineMax = random.nextBoolean() ? 1 : 1 + random.nextInt(8);
-        options.keyCount = (int) Dice.logUniform(random, 1, 60);
+        options.keyCount = (int) Prng.logUniform(random, 1, 60);
         options.valueLengthMax = Math.min(options.valueLengthMax, 1000);
         options.weight(Kind.STATUS, 0);
         options.weight(Kind.RANGE, Math.min(options.weight(Kind.RANGE), 10));
@@ -214,7 +214,7 @@ final class ClusterOptions {
 
     /** The settings of one member. They differ between members. */
     NodeSettings settings(int member) {
-        NodeSettings settings = NodeSettings.draw(dice.stream(Decision.OPTIONS, 13, member));
+        NodeSettings settings = NodeSettings.draw(prng.stream(Decision.OPTIONS, 13, member));
         settings.clientInFlightMax = 64;
         settings.clientQueueBytes = 16 * 1024 * 1024;
         return settings;
@@ -223,26 +223,26 @@ final class ClusterOptions {
     /** With indexes, slices are short, so that faults and writes fall between them. */
     MachineLimits machineLimits(MachineLimits limits, int member) {
         if (workload.hasIndexes) {
-            SplittableRandom random = dice.stream(Decision.OPTIONS, 24, member);
-            limits.indexSliceEntries((int) Dice.logUniform(random, 1, 50))
-                    .selectStepsPerSlice((int) Dice.logUniform(random, 1, 100));
+            SplittableRandom random = prng.stream(Decision.OPTIONS, 24, member);
+            limits.indexSliceEntries((int) Prng.logUniform(random, 1, 50))
+                    .selectStepsPerSlice((int) Prng.logUniform(random, 1, 100));
         }
         return once == null ? limits : limits.sessionsMax(once.sessionsMax);
     }
 
     /** Small event buffers, slices and frames, so that every path of event delivery runs. */
     WatchLimits watchLimits(int member) {
-        SplittableRandom random = dice.stream(Decision.OPTIONS, 15, member);
-        int batchEvents = (int) Dice.logUniform(random, 1, 64);
+        SplittableRandom random = prng.stream(Decision.OPTIONS, 15, member);
+        int batchEvents = (int) Prng.logUniform(random, 1, 64);
         return new WatchLimits()
                 .logBytes(512 << random.nextInt(7))
                 .logRevisionsMax(2 << random.nextInt(8))
-                .slices(1 + random.nextInt(4), 256 << random.nextInt(6), (int) Dice.logUniform(random, 1, 64))
+                .slices(1 + random.nextInt(4), 256 << random.nextInt(6), (int) Prng.logUniform(random, 1, 64))
                 .batch(256 << random.nextInt(7), batchEvents, 128 << random.nextInt(7))
                 .unsentBytesMax(128 << random.nextInt(10))
                 .catchUpBytes(256 << random.nextInt(6), 256 << random.nextInt(11))
-                .progressIntervalNs(Dice.logUniform(random, 20 * SimTime.MS_NS, 3 * SimTime.SECOND_NS))
-                .restNs(Dice.logUniform(random, 1, SimTime.MS_NS), 2 * SimTime.MS_NS);
+                .progressIntervalNs(Prng.logUniform(random, 20 * SimTime.MS_NS, 3 * SimTime.SECOND_NS))
+                .restNs(Prng.logUniform(random, 1, SimTime.MS_NS), 2 * SimTime.MS_NS);
     }
 
     boolean injects(ClusterFault fault) {
@@ -275,7 +275,7 @@ final class ClusterOptions {
         return memberCount + " members, heartbeat " + heartbeatMs + " ms, election " + electionMs + " ms, "
                 + workload.clientCount + " clients, a call each " + thinkNs / SimTime.MS_NS + " ms, a fault each "
                 + calmNs / SimTime.MS_NS + " ms for " + troubleNs / SimTime.MS_NS + " ms, down for "
-                + downNs / SimTime.MS_NS + " ms, log kept " + walRetainedBytes + " B, " + weather
+                + downNs / SimTime.MS_NS + " ms, log kept " + walRetainedBytes + " B, " + networkFaults
                 + (watches == null ? "" : ", " + watches) + (leases == null ? "" : ", " + leases)
                 + (once == null ? "" : ", " + once) + (rotMax == 0 ? "" : ", rot")
                 + (longTurnOneIn == 0 ? "" : ", one turn in " + longTurnOneIn + " takes long")

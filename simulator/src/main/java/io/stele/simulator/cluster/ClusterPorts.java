@@ -10,36 +10,36 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * Hooks between the members and their environment, where tests plant bugs that the checks must find. Other runs use
- * {@link #HONEST}.
+ * {@link #NO_BUGS}.
  */
 public interface ClusterPorts {
-    ClusterPorts HONEST = new ClusterPorts() {};
+    ClusterPorts NO_BUGS = new ClusterPorts() {};
 
     /**
      * One process of one member.
      *
      * @param member counts from 0
-     * @param life counts the member's processes from 1
+     * @param bootNumber counts the member's processes from 1
      */
-    record Place(int member, int life) {}
+    record MemberProcess(int member, int bootNumber) {}
 
-    default FileStore files(FileStore files, Place place) {
+    default FileStore files(FileStore files, MemberProcess process) {
         return files;
     }
 
-    default ClientLink clients(ClientLink link, Place place) {
+    default ClientLink clients(ClientLink link, MemberProcess process) {
         return link;
     }
 
-    default PeerLink peers(PeerLink link, Place place) {
+    default PeerLink peers(PeerLink link, MemberProcess process) {
         return link;
     }
 
-    default KeyIndex index(KeyIndex index, Place place) {
+    default KeyIndex index(KeyIndex index, MemberProcess process) {
         return index;
     }
 
-    default NanoClock clock(NanoClock clock, Place place) {
+    default NanoClock clock(NanoClock clock, MemberProcess process) {
         return clock;
     }
 
@@ -67,8 +67,8 @@ public interface ClusterPorts {
     }
 
     /** Changes a member's disk after it was corrupted. */
-    default void afterRot(SimDisk disk, Place place) {}
+    default void afterRot(SimDisk disk, MemberProcess process) {}
 
     /** Changes a member's disk after a crash, before the next start. */
-    default void afterCrash(SimDisk disk, Place place) {}
+    default void afterCrash(SimDisk disk, MemberProcess process) {}
 }

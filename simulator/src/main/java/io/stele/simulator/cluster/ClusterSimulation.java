@@ -1,8 +1,8 @@
 package io.stele.simulator.cluster;
 
 import io.stele.simulator.Decision;
-import io.stele.simulator.Dice;
 import io.stele.simulator.NodeLogs;
+import io.stele.simulator.Prng;
 import io.stele.simulator.Verdict;
 import io.stele.simulator.Violation;
 import java.util.function.Consumer;
@@ -21,15 +21,15 @@ public final class ClusterSimulation {
     private final Nemesis nemesis;
 
     private ClusterSimulation(long seed, ClusterPorts ports, Consumer<String> listener) {
-        Dice dice = new Dice(seed);
-        ClusterOptions options = new ClusterOptions(dice);
-        world = new ClusterWorld(dice, options, ports, listener);
+        Prng prng = new Prng(seed);
+        ClusterOptions options = new ClusterOptions(prng);
+        world = new ClusterWorld(prng, options, ports, listener);
         nemesis = new Nemesis(world);
     }
 
     /** Runs a seed. */
     public static Verdict run(long seed) {
-        return run(seed, ClusterPorts.HONEST, null);
+        return run(seed, ClusterPorts.NO_BUGS, null);
     }
 
     /** Runs a seed; {@code listener} takes a readable timeline and may be null. */
@@ -61,7 +61,7 @@ public final class ClusterSimulation {
 
     private Violation run(Consumer<ClusterSimulation> faultPhase) {
         try {
-            world.say("cluster of " + world.options);
+            world.log("cluster of " + world.options);
             for (SimMember member : world.members) {
                 member.boot();
             }
@@ -79,10 +79,10 @@ public final class ClusterSimulation {
             world.answers.checkHistories();
             return null;
         } catch (Violation violation) {
-            world.say("VIOLATION " + violation.getMessage());
+            world.log("VIOLATION " + violation.getMessage());
             return violation;
         } catch (RuntimeException | Error e) {
-            world.say("FAILED " + e);
+            world.log("FAILED " + e);
             return new Violation("no failure without a cause", e.toString(), e);
         }
     }

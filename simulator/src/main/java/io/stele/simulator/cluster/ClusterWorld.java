@@ -10,15 +10,15 @@ import io.stele.server.config.ThreadingMode;
 import io.stele.server.node.Joining;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.simulator.Coverage;
-import io.stele.simulator.Dice;
 import io.stele.simulator.NodeSettings;
 import io.stele.simulator.ObservedLink;
+import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Timeline;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.CommittedPrefix;
 import io.stele.simulator.check.DiskCheck;
-import io.stele.simulator.cluster.check.ClusterAnswers;
+import io.stele.simulator.cluster.check.ClusterReplyCheck;
 import io.stele.simulator.cluster.check.Divergence;
 import io.stele.simulator.cluster.check.LeaseCheck;
 import io.stele.simulator.cluster.check.LevelCheck;
@@ -44,23 +44,23 @@ public final class ClusterWorld {
     private static final FaceConfig CHEAP_BCRYPT =
             new FaceConfig(new FaceSettings(4, false, 1, 1, 1, 1, HttpAccess.DEFAULT, false), List.of(), List.of());
 
-    final Dice dice;
+    final Prng prng;
     final ClusterOptions options;
     final ClusterPorts ports;
     final SimTime time = new SimTime();
-    final Agenda agenda = new Agenda(time);
+    final Scheduler scheduler = new Scheduler(time);
     public final Coverage coverage = new Coverage();
     public final Timeline timeline;
-    final Weather weather;
+    final NetworkFaults networkFaults;
     final SimPeerNetwork network;
     final List<SimMember> members = new ArrayList<>();
     final List<ClusterClient> clients = new ArrayList<>();
     final List<WatchClient> watchers = new ArrayList<>();
     final List<LeaseClient> holders = new ArrayList<>();
-    final List<OnceClient> writers = new ArrayList<>();
+    final List<ExactlyOnceClient> writers = new ArrayList<>();
     final CommittedPrefix prefix = new CommittedPrefix();
     final RaftChecks raft;
-    final ClusterAnswers answers;
+    final ClusterReplyCheck answers;
     final LeaseCheck leases;
     final Rollout rollout;
     final LevelCheck levels = new LevelCheck(coverage);
@@ -68,7 +68,7 @@ public final class ClusterWorld {
     final BugSituations situations = new BugSituations(this);
     private final Divergence divergence = new Divergence();
     private final List<InitialMember> initial = new ArrayList<>();
-    private int leasePlace;
+    private int leaseSlot;
     private long turnCount;
     private long lastCorrelationId;
 
@@ -78,18 +78,18 @@ public final class ClusterWorld {
     /** Called when a member's process has ended. */
     Consumer<SimMember> onEnded = member -> {};
 
-    ClusterWorld(Dice dice, ClusterOptions options, ClusterPorts ports, Consumer<String> listener) {
-        this.dice = dice;
+    ClusterWorld(Prng prng, ClusterOptions options, ClusterPorts ports, Consumer<String> listener) {
+        this.prng = prng;
         this.options = options;
         this.ports = ports;
         timeline = new Timeline(time, listener);
-        weather = new Weather(this, options.weather);
-        network = new SimPeerNetwork(time, weather);
+        networkFaults = new NetworkFaults(this, options.networkFaults);
+        network = new SimPeerNetwork(time, networkFaults);
         rollout = new Rollout(this);
         raft = new RaftChecks(this::memberById, coverage);
         ReferenceModel model =
                 options.once == null ? new ReferenceModel() : new ReferenceModel(options.once.sessionsMax);
-        answers = new ClusterAnswers(model, prefix, coverage);
+        answers = new ClusterReplyCheck(model, prefix, coverage);
         leases = new LeaseCheck(
                 time, answers.model(), coverage, options.driftPpmMax, options.electionMs * SimTime.MS_NS);
         for (int i = 0; i < options.memberCount; i++) {
@@ -109,17 +109,17 @@ public final class ClusterWorld {
             holders.add(new LeaseClient(this, i));
         }
         for (int i = 0; options.once != null && i < options.once.clientCount; i++) {
-            writers.add(new OnceClient(this, i));
+            writers.add(new ExactlyOnceClient(this, i));
         }
         if (options.leases != null) {
-            leasePlace = agenda.add(this::observeLeases);
-            agenda.set(leasePlace, time.nanoTime() + LEASE_LOOK_NS);
+            leaseSlot = scheduler.add(this::observeLeases);
+            scheduler.set(leaseSlot, time.nanoTime() + LEASE_LOOK_NS);
         }
     }
 
     /** Adds a line to the timeline. */
-    void say(String line) {
-        timeline.say(line);
+    void log(String line) {
+        timeline.log(line);
     }
 
     /** Starts a member that has been added to the cluster. */
@@ -236,12 +236,12 @@ public final class ClusterWorld {
         raft.onOpened(member);
         levels.onOpened(member);
         divergence.check(member);
-        if (member.rot.isHarmed()) {
-            noteHarm(member);
+        if (member.rot.isDamaged()) {
+            noteDamage(member);
         } else {
             DiskCheck.running(member.node());
         }
-        say(member + ": recovered the state of entry " + member.applied() + ", log from "
+        log(member + ": recovered the state of entry " + member.applied() + ", log from "
                 + member.node().log().firstIndex() + " to "
                 + member.node().log().lastIndex());
         if (member.node().machine().indexes().catalog().building() != null) {
@@ -252,7 +252,7 @@ public final class ClusterWorld {
         }
     }
 
-    private void noteHarm(SimMember member) {
+    private void noteDamage(SimMember member) {
         if (member.node().machine().members().membership().isEmpty()) {
             coverage.note(Sometimes.ROT_COST_STATE);
         }
@@ -264,7 +264,7 @@ public final class ClusterWorld {
     }
 
     void onInstalled(SimMember member, long logIndex) {
-        say(member + ": installed a snapshot as of entry " + logIndex);
+        log(member + ": installed a snapshot as of entry " + logIndex);
         coverage.note(Sometimes.SNAPSHOT_INSTALLED);
         if (member.node().machine().indexes().catalog().byteCount() > 0) {
             coverage.note(Sometimes.INDEX_IN_SNAPSHOT);
@@ -276,12 +276,12 @@ public final class ClusterWorld {
     }
 
     /** Without disk corruption, no member may be fenced, report corruption or have a vote floor. */
-    private void checkTrust(SimMember member) {
+    private void checkNoFalseCorruption(SimMember member) {
         var node = member.node();
         boolean trusts = !node.isFenced()
                 && !node.isClusterCorrupt()
-                && node.superblock().pledgeTerm() == 0;
-        if (!trusts && members.stream().noneMatch(each -> each.rot.isHarmed())) {
+                && node.superblock().voteFloorTerm() == 0;
+        if (!trusts && members.stream().noneMatch(each -> each.rot.isDamaged())) {
             throw new Violation(
                     "trust",
                     member + " does not trust " + (node.isFenced() ? "its state" : "the others or its log")
@@ -293,7 +293,7 @@ public final class ClusterWorld {
     void onMoved(SimMember member, long from, long to) {
         raft.onMoved(member);
         onApplied(member, from, to);
-        checkTrust(member);
+        checkNoFalseCorruption(member);
         situations.onCycle(member, to > from);
         if (to != from && !member.node().isFenced()) { // a fenced member may have stopped within an entry
             levels.check(member);
@@ -325,11 +325,11 @@ public final class ClusterWorld {
             throw new Violation("no failure without a cause", member + ": " + e.getMessage(), e);
         }
         if (isRotten) {
-            say(member + " stops: " + e.getMessage());
+            log(member + " stops: " + e.getMessage());
             return;
         }
         coverage.note(isFull ? Sometimes.NO_SPACE_STOPPED_NODE : Sometimes.ERROR_STOPPED_NODE);
-        say(member + " stops: " + e.getMessage());
+        log(member + " stops: " + e.getMessage());
     }
 
     void onEnding(SimMember member) {
@@ -351,7 +351,7 @@ public final class ClusterWorld {
      * term, which a stalled disk can delay long after the commit.
      */
     private void observeLeases() {
-        agenda.set(leasePlace, time.nanoTime() + LEASE_LOOK_NS);
+        scheduler.set(leaseSlot, time.nanoTime() + LEASE_LOOK_NS);
         SimMember leader = leader();
         if (leader == null
                 || leader.node().machine().appliedTerm() != leader.node().raft().term()) {
@@ -365,7 +365,8 @@ public final class ClusterWorld {
                 && !leader.isPaused()
                 && !leader.node().isOutOfSpace();
         leases.observe(
-                new LeaseCheck.Leader(leader.number, leader.life(), raft.term(), time.nanoTime(), leader.sleptNs()),
+                new LeaseCheck.Leader(
+                        leader.number, leader.bootNumber(), raft.term(), time.nanoTime(), leader.sleptNs()),
                 leader.applied(),
                 isFree);
     }
@@ -375,9 +376,9 @@ public final class ClusterWorld {
     /** Runs all actors until that time. */
     void runTo(long timeNs) {
         boolean[] over = new boolean[1];
-        agenda.once(timeNs, () -> over[0] = true);
+        scheduler.once(timeNs, () -> over[0] = true);
         while (!over[0]) {
-            agenda.takeNext();
+            scheduler.takeNext();
         }
     }
 
@@ -389,7 +390,7 @@ public final class ClusterWorld {
                 throw new Violation(
                         "liveness", "not within " + withinNs / SimTime.MS_NS + " ms: " + what + ": " + describe());
             }
-            agenda.takeNext();
+            scheduler.takeNext();
         }
     }
 
@@ -429,7 +430,7 @@ public final class ClusterWorld {
         answers.noteLost();
     }
 
-    SplittableRandom random(io.stele.simulator.Decision kind, long lane) {
-        return dice.stream(kind, lane, turnCount);
+    SplittableRandom random(io.stele.simulator.Decision kind, long stream) {
+        return prng.stream(kind, stream, turnCount);
     }
 }

@@ -2,7 +2,7 @@ package io.stele.simulator.cluster;
 
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.Answer;
+import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.cluster.check.EventHistory;
 import io.stele.simulator.cluster.check.WatchCheck;
 import io.stele.simulator.cluster.check.WatchFrame;
@@ -19,7 +19,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Reads a member's whole history with one watch from the oldest revision, and checks the events. Starts again if the
  * member meets a damaged page and installs a snapshot.
  */
-final class HistoryReader implements Guest {
+final class HistoryReader implements ConnectedClient {
     private static final long CORRELATION_ID = 1L << 58;
     private static final byte[] NO_END = {0};
 
@@ -36,7 +36,7 @@ final class HistoryReader implements Guest {
     }
 
     /** Continues reading, and returns whether all events have arrived. */
-    boolean isThrough() {
+    boolean isComplete() {
         if (connection == null && member.isUp() && !member.node().isFenced()) {
             begin();
         }
@@ -79,23 +79,24 @@ final class HistoryReader implements Guest {
     @Override
     public void onFrame(byte[] frame) {
         var machine = member.node().machine();
-        WatchCheck.Stand stand = new WatchCheck.Stand(machine.revision(), machine.compactRevision());
+        WatchCheck.MemberRevisions memberRevisions =
+                new WatchCheck.MemberRevisions(machine.revision(), machine.compactRevision());
         MessageSequence m = new MessageSequence().wrap(new UnsafeBuffer(frame), 0, frame.length);
         m.next();
         switch (m.templateId()) {
-            case WatchCreatedReplyDecoder.TEMPLATE_ID -> check.onCreated(machine.revision(), stand);
-            case WatchEventsDecoder.TEMPLATE_ID -> check.onEvents(WatchFrame.read(frame), stand);
+            case WatchCreatedReplyDecoder.TEMPLATE_ID -> check.onCreated(machine.revision(), memberRevisions);
+            case WatchEventsDecoder.TEMPLATE_ID -> check.onEvents(WatchFrame.read(frame), memberRevisions);
             default -> onEnd(m.templateId(), frame);
         }
     }
 
     private void onEnd(int templateId, byte[] frame) {
-        String error = Answer.errorText(frame);
-        if (!member.rot.isHarmed()) {
+        String error = CanonicalReply.errorText(frame);
+        if (!member.rot.isDamaged()) {
             throw new Violation(
                     "history", member + " does not tell it: " + (error == null ? "message " + templateId : error));
         }
-        world.say(member + " does not tell its history: " + (error == null ? ApiError.UNHEALTHY.text() : error));
+        world.log(member + " does not tell its history: " + (error == null ? ApiError.UNHEALTHY.text() : error));
         leave();
     }
 }

@@ -2,7 +2,7 @@ package io.stele.simulator.cluster;
 
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
-import io.stele.simulator.check.Answer;
+import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.cluster.check.LeaseCheck;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.LeaseOptions;
@@ -58,12 +58,12 @@ final class LeaseClient {
         this.number = number;
         options = world.options.leases;
         check = world.leases;
-        random = world.dice.stream(Decision.LEASE, number, 0);
+        random = world.prng.stream(Decision.LEASE, number, 0);
         client = new ClusterClient(world, FIRST_NUMBER + number);
         client.stop();
         client.listener(this::onAnswered);
-        place = world.agenda.add(this::turn);
-        world.agenda.set(place, world.time.nanoTime() + ClusterOptions.around(random, options.thinkNs));
+        place = world.scheduler.add(this::turn);
+        world.scheduler.set(place, world.time.nanoTime() + ClusterOptions.around(random, options.thinkNs));
     }
 
     /** Stops sending requests. */
@@ -81,7 +81,7 @@ final class LeaseClient {
 
     private void turn() {
         long nowNs = world.time.nanoTime();
-        world.agenda.set(place, nowNs + ClusterOptions.around(random, options.thinkNs));
+        world.scheduler.set(place, nowNs + ClusterOptions.around(random, options.thinkNs));
         noteLostRenewals();
         if (isSettled) {
             return;
@@ -186,7 +186,7 @@ final class LeaseClient {
         }
         byte[] frame = call.frames.get(0);
         boolean isRenewal = renewals.remove(call);
-        if (Answer.errorText(frame) != null) {
+        if (CanonicalReply.errorText(frame) != null) {
             if (isRenewal) {
                 check.onRenewalLost(leaseIdOf(call));
             }

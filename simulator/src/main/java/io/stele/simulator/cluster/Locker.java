@@ -1,7 +1,7 @@
 package io.stele.simulator.cluster;
 
 import io.stele.simulator.Sometimes;
-import io.stele.simulator.check.Answer;
+import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.transport.MessageSequence;
@@ -78,8 +78,8 @@ final class Locker {
     }
 
     private void enter() {
-        if (entry.outcome == Call.Outcome.ANSWERED && Answer.errorText(entry.frames.get(0)) == null) {
-            token = Answer.revision(entry.frames.get(0));
+        if (entry.outcome == Call.Outcome.ANSWERED && CanonicalReply.errorText(entry.frames.get(0)) == null) {
+            token = CanonicalReply.revision(entry.frames.get(0));
             state = State.WAITING;
         } else if (entry.outcome != Call.Outcome.WAITING) {
             state = State.GONE; // its key, if there is one, goes with the lease
@@ -87,12 +87,12 @@ final class Locker {
     }
 
     void onAnswered(Call call) {
-        if (call != look || state != State.WAITING || Answer.errorText(call.frames.get(0)) != null) {
+        if (call != look || state != State.WAITING || CanonicalReply.errorText(call.frames.get(0)) != null) {
             return;
         }
         boolean isThere = false;
         boolean isFirst = true;
-        byte[] answer = Answer.canonical(call.frames);
+        byte[] answer = CanonicalReply.canonical(call.frames);
         MessageSequence m = new MessageSequence().wrap(new UnsafeBuffer(answer), 0, answer.length);
         while (m.next()) {
             if (m.templateId() == KeyValueDecoder.TEMPLATE_ID) {
@@ -108,7 +108,7 @@ final class Locker {
             world.coverage.note(Sometimes.LOCK_LOST_WAITING);
             state = State.GONE;
         } else if (isFirst) {
-            world.say("client with lease " + leaseId + " has the lock, token " + token);
+            world.log("client with lease " + leaseId + " has the lock, token " + token);
             world.coverage.note(Sometimes.LOCK_TAKEN);
             world.locks.onTaken(leaseId, token, call.invokedNs, world.time.nanoTime());
             state = State.HOLDING;

@@ -21,7 +21,7 @@ import java.util.function.ToLongFunction;
 final class MemberRot {
     private final ClusterWorld world;
     private final SimMember member;
-    private String harm;
+    private String damage;
 
     /** Whether the member has started since the corruption. */
     private boolean wasOpened;
@@ -38,24 +38,24 @@ final class MemberRot {
     }
 
     /** Whether the disk may lack data that it once held. */
-    boolean isHarmed() {
-        return harm != null;
+    boolean isDamaged() {
+        return damage != null;
     }
 
     /** Corrupts the disk of a stopped member. */
-    void harm(SplittableRandom random, boolean mayHarmLog) {
+    void damage(SplittableRandom random, boolean mayHarmLog) {
         SimDisk disk = member.disk;
-        harm = harm(disk, random, mayHarmLog, world.dice.seed() >= ClusterOptions.WEAR_SEEDS_FROM);
+        damage = damage(disk, random, mayHarmLog, world.prng.seed() >= ClusterOptions.BAD_SECTOR_SEEDS_FROM);
         wasOpened = false;
         isAllLost = false;
-        world.say(member + ": rot, " + harm);
-        if (harm.contains("wal.headers")) {
+        world.log(member + ": rot, " + damage);
+        if (damage.contains("wal.headers")) {
             world.coverage.note(Sometimes.ROT_IN_WAL_HEADERS);
         }
-        if (harm.contains(".log unreadable")) {
+        if (damage.contains(".log unreadable")) {
             world.coverage.note(Sometimes.UNREADABLE_WAL_SECTOR);
         }
-        world.ports.afterRot(disk, new ClusterPorts.Place(member.number, member.life()));
+        world.ports.afterRot(disk, new ClusterPorts.MemberProcess(member.number, member.bootNumber()));
         if (isClean()) {
             world.coverage.note(Sometimes.ROT_WITHOUT_EFFECT_IN_CLUSTER);
         } else {
@@ -68,16 +68,16 @@ final class MemberRot {
         lostTerm = remembered(member, Superblock::term);
         lostAcknowledgedTo = member.log.acknowledgedTo();
         member.disk.names().forEach(member.disk::lose);
-        harm = "all files are lost";
+        damage = "all files are lost";
         isAllLost = true;
         wasOpened = false;
-        world.say(member + ": " + harm);
+        world.log(member + ": " + damage);
         world.coverage.note(Sometimes.DISK_LOST);
     }
 
     /** Whether this member's superblock holds an incarnation of the other member. */
-    boolean hasMet(SimMember other) {
-        return remembered(member, superblock -> superblock.peerLife(other.memberId())) > 0;
+    boolean knowsIncarnationOf(SimMember other) {
+        return remembered(member, superblock -> superblock.peerIncarnation(other.memberId())) > 0;
     }
 
     /** Reads a value from the durable superblock; 0 if there is none. */
@@ -94,27 +94,27 @@ final class MemberRot {
     }
 
     /** Corrupts any one file, and possibly further places in the WAL and the pages. */
-    private static String harm(SimDisk disk, SplittableRandom random, boolean mayHarmLog, boolean mayWearOut) {
+    private static String damage(SimDisk disk, SplittableRandom random, boolean mayHarmLog, boolean mayWearOut) {
         List<String> names = new ArrayList<>(disk.names());
         names.removeIf(name -> !mayHarmLog && name.startsWith("wal"));
-        Rot.Harm first = names.isEmpty() ? Rot.NONE : Rot.harm(disk, names, random, mayWearOut);
+        Rot.Damage first = names.isEmpty() ? Rot.NONE : Rot.damage(disk, names, random, mayWearOut);
         StringBuilder text = new StringBuilder(first.text());
         // No member can detect the loss of both the WAL's end and its copy in this file.
         boolean isCopyHarmed = first.file().equals("wal.headers");
         names.removeIf(name -> (isCopyHarmed || !name.startsWith("wal-")) && !name.startsWith("pages"));
         for (int i = names.isEmpty() ? 0 : random.nextInt(4); i > 0; i--) {
-            text.append(", ").append(Rot.harm(disk, names, random, mayWearOut));
+            text.append(", ").append(Rot.damage(disk, names, random, mayWearOut));
         }
         return text.toString();
     }
 
     /** Checks, while the member is stopped, whether the damage has been repaired. */
     void look() {
-        if (isHarmed() && wasOpened && isClean()) {
-            world.say(member + ": nothing is left of the rot");
-            world.coverage.note(isAllLost ? Sometimes.LOST_DISK_MADE_GOOD : Sometimes.ROT_REPAIRED);
-            harm = null;
-            member.log.onMadeGood();
+        if (isDamaged() && wasOpened && isClean()) {
+            world.log(member + ": nothing is left of the rot");
+            world.coverage.note(isAllLost ? Sometimes.LOST_DISK_REPAIRED : Sometimes.ROT_REPAIRED);
+            damage = null;
+            member.log.onRepaired();
         }
     }
 
@@ -130,9 +130,9 @@ final class MemberRot {
                 return !isAllLost;
             }
             try (Superblock superblock = Superblock.open(files)) {
-                return superblock.pledgeTerm() == 0
+                return superblock.voteFloorTerm() == 0
                         && !superblock.isStateLost()
-                        && (!isAllLost || hasBackWhatWasLost(superblock))
+                        && (!isAllLost || hasRecoveredLostEntries(superblock))
                         && Superblock.validCopies(files) == Superblock.copyCount();
             }
         } catch (StorageException e) {
@@ -141,43 +141,43 @@ final class MemberRot {
     }
 
     /** A member with a new disk has no vote floor until its peers have told it of the rollback. */
-    private boolean hasBackWhatWasLost(Superblock superblock) {
-        boolean mayVote = superblock.life() >= Superblock.FIRST_VOTING_LIFE;
+    private boolean hasRecoveredLostEntries(Superblock superblock) {
+        boolean mayVote = superblock.incarnation() >= Superblock.FIRST_VOTING_INCARNATION;
         return mayVote && superblock.term() >= lostTerm && member.log.durableTo() >= lostAcknowledgedTo;
     }
 
     /** After recovery, a vote floor must cover any acknowledged entry that is missing. */
     void onOpened() {
-        if (isHarmed() && isAllLost && wasOpened) {
+        if (isDamaged() && isAllLost && wasOpened) {
             world.coverage.note(Sometimes.RESTARTED_BEFORE_LOST_DISK_WAS_REPAIRED);
         }
         wasOpened = true;
         long kept = member.log.keptOf(member.node().log());
-        if (isHarmed() && !isAllLost && kept < member.log.acknowledgedTo() && !owes()) {
+        if (isDamaged() && !isAllLost && kept < member.log.acknowledgedTo() && !hasVoteFloor()) {
             throw new Violation(
                     "rot",
                     member + " has acknowledged entry " + member.log.acknowledgedTo() + ", has lost what is after "
-                            + kept + " to rot (" + harm + "), and does not know it");
+                            + kept + " to rot (" + damage + "), and does not know it");
         }
-        if (isHarmed() && kept < member.log.durableTo()) {
+        if (isDamaged() && kept < member.log.durableTo()) {
             world.coverage.note(Sometimes.ROT_COST_ENTRIES);
         }
-        if (isHarmed()) {
+        if (isDamaged()) {
             member.log.onLost(member.node().log());
         }
     }
 
-    private boolean owes() {
-        return remembered(member, Superblock::pledgeTerm) != 0;
+    private boolean hasVoteFloor() {
+        return remembered(member, Superblock::voteFloorTerm) != 0;
     }
 
     /** Whether the corruption justifies stopping with this error. */
     boolean explains(StorageException e) {
-        return isHarmed() && e.kind() == StorageException.Kind.CORRUPT;
+        return isDamaged() && e.kind() == StorageException.Kind.CORRUPT;
     }
 
     @Override
     public String toString() {
-        return harm;
+        return damage;
     }
 }

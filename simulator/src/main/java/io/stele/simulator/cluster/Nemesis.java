@@ -1,7 +1,7 @@
 package io.stele.simulator.cluster;
 
 import io.stele.simulator.Decision;
-import io.stele.simulator.Dice;
+import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
 import io.stele.storage.file.sim.DiskFault;
 import java.util.ArrayList;
@@ -24,9 +24,9 @@ final class Nemesis {
 
     Nemesis(ClusterWorld world) {
         this.world = world;
-        random = world.dice.stream(Decision.FAULT, 10, 0);
-        place = world.agenda.add(this::turn);
-        world.agenda.set(place, world.time.nanoTime() + ClusterOptions.around(random, world.options.calmNs));
+        random = world.prng.stream(Decision.FAULT, 10, 0);
+        place = world.scheduler.add(this::turn);
+        world.scheduler.set(place, world.time.nanoTime() + ClusterOptions.around(random, world.options.calmNs));
         world.onEnded = this::onEnded;
     }
 
@@ -35,13 +35,13 @@ final class Nemesis {
         world.situations.onFaultsEnding();
         isOver = true;
         world.isPeaceful = true;
-        world.agenda.set(place, Agenda.NEVER);
+        world.scheduler.set(place, Scheduler.NEVER);
         world.onEnded = member -> {};
-        world.weather.clear();
+        world.networkFaults.clear();
         world.network.deliverAll(); // duplicates of a dead leader's heartbeats would delay the election
         for (SimMember member : world.members) {
             member.disk.quota(Long.MAX_VALUE);
-            member.goOn();
+            member.resume();
             if (member.trouble != null) {
                 member.trouble.arm(0, DiskFault.NONE);
             }
@@ -50,7 +50,7 @@ final class Nemesis {
 
     private void onEnded(SimMember member) {
         long downNs = ClusterOptions.around(random, world.options.downNs);
-        world.agenda.once(world.time.nanoTime() + downNs, () -> {
+        world.scheduler.once(world.time.nanoTime() + downNs, () -> {
             if (!isOver) {
                 member.boot();
             }
@@ -62,7 +62,7 @@ final class Nemesis {
     }
 
     private void turn() {
-        world.agenda.set(place, world.time.nanoTime() + ClusterOptions.around(random, world.options.calmNs));
+        world.scheduler.set(place, world.time.nanoTime() + ClusterOptions.around(random, world.options.calmNs));
         List<SimMember> up = world.up();
         if (up.isEmpty()) {
             return;
@@ -86,25 +86,25 @@ final class Nemesis {
             case LOST_DISK -> loseDisk(any);
             case KILL -> any.kill();
             case CLEAN_STOP -> any.close();
-            case CRASH_AT_CALL, ERROR_AT_CALL, FULL_DISK, DISK_STALL -> harmDisk(fault, any);
+            case CRASH_AT_CALL, ERROR_AT_CALL, FULL_DISK, DISK_STALL -> injectDiskFault(fault, any);
             case PAUSE -> pause(any);
             case PAUSE_LEADER -> pause(leaderOrAny);
-            default -> harmNetwork(fault, any, leaderOrAny);
+            default -> injectNetworkFault(fault, any, leaderOrAny);
         }
     }
 
-    private void harmDisk(ClusterFault fault, SimMember member) {
+    private void injectDiskFault(ClusterFault fault, SimMember member) {
         switch (fault) {
             case CRASH_AT_CALL ->
-                member.trouble.arm(Dice.logUniform(random, 1, CALLS_MAX), CRASHES[random.nextInt(CRASHES.length)]);
-            case ERROR_AT_CALL -> member.trouble.arm(Dice.logUniform(random, 1, CALLS_MAX), DiskFault.EIO);
+                member.trouble.arm(Prng.logUniform(random, 1, CALLS_MAX), CRASHES[random.nextInt(CRASHES.length)]);
+            case ERROR_AT_CALL -> member.trouble.arm(Prng.logUniform(random, 1, CALLS_MAX), DiskFault.EIO);
             case FULL_DISK -> {
-                world.say(member + ": disk full");
+                world.log(member + ": disk full");
                 member.disk.quota(member.disk.usedBytes() + random.nextInt(20_000));
-                world.agenda.once(untilNs(), () -> member.disk.quota(Long.MAX_VALUE));
+                world.scheduler.once(untilNs(), () -> member.disk.quota(Long.MAX_VALUE));
             }
             default -> {
-                world.say(member + ": disk stalls");
+                world.log(member + ": disk stalls");
                 world.coverage.note(Sometimes.DISK_STALLED);
                 member.stall(untilNs());
             }
@@ -112,16 +112,16 @@ final class Nemesis {
     }
 
     /** Whether enough members would stay intact to repair this one. */
-    private boolean mayHarm(SimMember member) {
+    private boolean mayDamage(SimMember member) {
         int harmed = 0;
         for (SimMember each : world.members) {
-            harmed += each.rot.isHarmed() ? 1 : 0;
+            harmed += each.rot.isDamaged() ? 1 : 0;
         }
-        return harmed < world.options.rotMax && !member.rot.isHarmed() && member.life() > 0;
+        return harmed < world.options.rotMax && !member.rot.isDamaged() && member.bootNumber() > 0;
     }
 
     private void rot(SimMember member) {
-        if (mayHarm(member)) {
+        if (mayDamage(member)) {
             // After a power cut, corruption of the last synced WAL group looks like a torn write. That is a known
             // limit.
             boolean isPowerCut = random.nextBoolean();
@@ -130,7 +130,7 @@ final class Nemesis {
             } else {
                 member.kill();
             }
-            member.rot.harm(random, !isPowerCut);
+            member.rot.damage(random, !isPowerCut);
         }
     }
 
@@ -140,23 +140,23 @@ final class Nemesis {
      */
     private void loseDisk(SimMember member) {
         for (SimMember each : world.members) {
-            if (each != member && !each.rot.isHarmed() && !each.rot.hasMet(member)) {
+            if (each != member && !each.rot.isDamaged() && !each.rot.knowsIncarnationOf(member)) {
                 return;
             }
         }
-        if (mayHarm(member)) {
+        if (mayDamage(member)) {
             if (random.nextBoolean()) {
                 member.powerCut();
             } else {
                 member.kill();
             }
             member.rot.loseAll();
-            leaveAlone(member);
+            maybeIsolateAnother(member);
         }
     }
 
     /** Often makes another member unreachable, because that one may know what was lost. */
-    private void leaveAlone(SimMember member) {
+    private void maybeIsolateAnother(SimMember member) {
         SimMember other = world.members.get(random.nextInt(world.members.size()));
         switch (other == member ? 2 : random.nextInt(3)) {
             case 0 -> pause(other);
@@ -166,17 +166,17 @@ final class Nemesis {
     }
 
     private void pause(SimMember member) {
-        world.say(member + ": paused");
+        world.log(member + ": paused");
         world.coverage.note(member.isLeader() ? Sometimes.LEADER_PAUSED : Sometimes.FOLLOWER_PAUSED);
         member.pause(untilNs());
     }
 
-    private void harmNetwork(ClusterFault fault, SimMember any, SimMember leader) {
+    private void injectNetworkFault(ClusterFault fault, SimMember any, SimMember leader) {
         if (random.nextBoolean()) {
-            world.weather.calm();
+            world.networkFaults.calm();
         }
         List<SimMember> members = shuffled();
-        world.say("network: " + fault + " " + members);
+        world.log("network: " + fault + " " + members);
         switch (fault) {
             case SPLIT -> split(members, 1 + random.nextInt(Math.max(1, members.size() - 1)));
             case ISOLATE -> isolate(any);
@@ -185,23 +185,23 @@ final class Nemesis {
             case BRIDGE -> bridge(members);
             case RING -> ring(members);
             case CLOG -> clog(members);
-            case STORM -> world.weather.storm(200_000 + random.nextInt(600_000));
+            case STORM -> world.networkFaults.storm(200_000 + random.nextInt(600_000));
             default -> {
-                if (world.weather.isCut()) {
+                if (world.networkFaults.isCut()) {
                     world.coverage.note(Sometimes.PARTITION_HEALED);
                 }
-                world.weather.calm();
+                world.networkFaults.calm();
                 return;
             }
         }
-        world.coverage.note(Sometimes.NETWORK_HARMED);
+        world.coverage.note(Sometimes.NETWORK_FAULT_INJECTED);
         if (random.nextInt(3) > 0) {
-            world.agenda.once(untilNs(), () -> {
-                if (world.weather.isCut()) {
+            world.scheduler.once(untilNs(), () -> {
+                if (world.networkFaults.isCut()) {
                     world.coverage.note(Sometimes.PARTITION_HEALED);
                 }
-                world.say("network: calm");
-                world.weather.calm();
+                world.log("network: calm");
+                world.networkFaults.calm();
             });
         }
     }
@@ -216,7 +216,7 @@ final class Nemesis {
     private void split(List<SimMember> members, int size) {
         for (int i = 0; i < size; i++) {
             for (int k = size; k < members.size(); k++) {
-                world.weather.cutBothWays(members.get(i), members.get(k));
+                world.networkFaults.cutBothWays(members.get(i), members.get(k));
             }
         }
     }
@@ -224,7 +224,7 @@ final class Nemesis {
     private void isolate(SimMember member) {
         for (SimMember other : world.members) {
             if (other != member) {
-                world.weather.cutBothWays(member, other);
+                world.networkFaults.cutBothWays(member, other);
             }
         }
     }
@@ -235,7 +235,7 @@ final class Nemesis {
         boolean byAll = random.nextBoolean();
         for (SimMember other : world.members) {
             if (other != member && (byAll || random.nextBoolean())) {
-                world.weather.cut(isMute ? member : other, isMute ? other : member);
+                world.networkFaults.cut(isMute ? member : other, isMute ? other : member);
             }
         }
     }
@@ -250,7 +250,7 @@ final class Nemesis {
         for (int i = 0; i < size; i++) {
             for (int k = i + 2; k < size; k++) {
                 if (i > 0 || k < size - 1) {
-                    world.weather.cutBothWays(members.get(i), members.get(k));
+                    world.networkFaults.cutBothWays(members.get(i), members.get(k));
                 }
             }
         }
@@ -261,7 +261,7 @@ final class Nemesis {
         for (SimMember from : members) {
             for (SimMember to : members) {
                 if (from != to && random.nextInt(3) == 0) {
-                    world.weather.clog(from, to, untilNs);
+                    world.networkFaults.clog(from, to, untilNs);
                 }
             }
         }

@@ -3,24 +3,24 @@ package io.stele.simulator.cluster;
 import io.stele.consensus.Message;
 import io.stele.server.peer.MessageReader;
 import io.stele.simulator.Sometimes;
-import io.stele.simulator.cluster.check.Promises;
+import io.stele.simulator.cluster.check.DurabilityCheck;
 import io.stele.transport.peer.PeerHandler;
-import io.stele.transport.peer.PeerLane;
 import io.stele.transport.peer.PeerLink;
+import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.RaftMessageDecoder;
 import io.stele.transport.peer.sim.ForwardingPeerLink;
 import org.agrona.DirectBuffer;
 
 /** Passes each frame that a member sends to the checks, just before it leaves. */
 final class ObservedPeers extends ForwardingPeerLink {
-    private final Promises promises;
+    private final DurabilityCheck durabilityCheck;
     private final SimMember member;
     private final ClusterWorld world;
     private final MessageReader reader = new MessageReader();
 
-    ObservedPeers(PeerLink link, Promises promises, SimMember member, ClusterWorld world) {
+    ObservedPeers(PeerLink link, DurabilityCheck durabilityCheck, SimMember member, ClusterWorld world) {
         super(link);
-        this.promises = promises;
+        this.durabilityCheck = durabilityCheck;
         this.member = member;
         this.world = world;
     }
@@ -29,18 +29,19 @@ final class ObservedPeers extends ForwardingPeerLink {
     public int pollUrgent(PeerHandler handler, int frames) {
         int count = super.pollUrgent(handler, frames);
         if (count > 0) {
-            world.coverage.note(Sometimes.HEARD_WHILE_APPLYING);
+            world.coverage.note(Sometimes.CONTROL_MESSAGE_DURING_APPLY);
         }
         return count;
     }
 
     @Override
-    public int send(long memberId, PeerLane lane, DirectBuffer buffer, int offset, int length) {
-        if (lane == PeerLane.URGENT && reader.templateId(buffer, offset, length) == RaftMessageDecoder.TEMPLATE_ID) {
+    public int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length) {
+        if (streamKind == StreamKind.URGENT
+                && reader.templateId(buffer, offset, length) == RaftMessageDecoder.TEMPLATE_ID) {
             Message message = reader.read(0, memberId, buffer, offset, length);
-            promises.onSend(message);
+            durabilityCheck.onSend(message);
         }
         world.situations.onSend(member, memberId, buffer, offset);
-        return link.send(memberId, lane, buffer, offset, length);
+        return link.send(memberId, streamKind, buffer, offset, length);
     }
 }

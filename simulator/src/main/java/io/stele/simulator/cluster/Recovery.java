@@ -19,7 +19,7 @@ import java.util.SplittableRandom;
  */
 final class Recovery {
     /** Exceeds the node's own longest wait, the 30 s timeout of a snapshot transfer. */
-    private static final long PATIENCE_NS = 90 * SimTime.SECOND_NS;
+    private static final long TIMEOUT_NS = 90 * SimTime.SECOND_NS;
 
     private static final int ELECTIONS = 40;
 
@@ -44,7 +44,7 @@ final class Recovery {
 
     void run() {
         List<SimMember> core = core();
-        world.say("only " + core + " are left, in peace");
+        world.log("only " + core + " are left, in peace");
         for (SimMember member : world.members) {
             if (!core.contains(member) && member.isUp()) {
                 member.kill();
@@ -54,7 +54,7 @@ final class Recovery {
         world.clients.forEach(ClusterClient::stop);
         world.watchers.forEach(WatchClient::settle);
         world.holders.forEach(LeaseClient::settle);
-        world.writers.forEach(OnceClient::settle);
+        world.writers.forEach(ExactlyOnceClient::settle);
         if (administrator != null) {
             settle();
             core = core();
@@ -63,18 +63,18 @@ final class Recovery {
         List<SimMember> all = new ArrayList<>(world.members);
         all.removeIf(member -> member.isGone);
         if (all.size() > core.size()) {
-            world.say("all come back");
-            world.coverage.note(Sometimes.MINORITY_CAME_BACK);
+            world.log("all come back");
+            world.coverage.note(Sometimes.MINORITY_REJOINED);
             all.forEach(SimMember::boot);
             serve(all);
         }
         for (SimMember member : all) {
-            if (!member.rot.isHarmed()) {
+            if (!member.rot.isDamaged()) {
                 DiskCheck.running(member.node());
             }
             member.close();
             member.rot.look();
-            if (!member.rot.isHarmed()) {
+            if (!member.rot.isDamaged()) {
                 DiskCheck.beforeStart(member.disk);
             }
         }
@@ -84,13 +84,13 @@ final class Recovery {
         serve(all);
         world.runUntil(
                 "the feature level that all members support",
-                PATIENCE_NS,
+                TIMEOUT_NS,
                 () -> all.stream()
                         .allMatch(member -> member.isUp()
                                 && member.node().machine().featureLevel() == member.build().reportedLevel));
         world.runUntil(
                 "the end of index builds and purges",
-                PATIENCE_NS,
+                TIMEOUT_NS,
                 () -> all.stream().allMatch(Recovery::hasNoIndexWork));
         readHistories(all);
         world.runUntil("the ends of all leases", LEASES_NS, world.leases::areAllOver);
@@ -105,8 +105,8 @@ final class Recovery {
     private void settle() {
         administrator.end();
         // The administrator's last request may still be in flight to the leader.
-        long quietNs = world.time.nanoTime() + Administrator.PATIENCE_NS;
-        world.runUntil("a leader", PATIENCE_NS + Administrator.PATIENCE_NS, () -> {
+        long quietNs = world.time.nanoTime() + Administrator.TIMEOUT_NS;
+        world.runUntil("a leader", TIMEOUT_NS + Administrator.TIMEOUT_NS, () -> {
             SimMember leader = world.leader();
             if (leader == null) {
                 administrator.reconcile(); // it may lack the vote of a member that was added and not started
@@ -126,8 +126,8 @@ final class Recovery {
         List<SimMember> core = new ArrayList<>(world.members);
         core.removeIf(member -> member.isGone);
         // A repair may need any of the other members.
-        boolean isHarmed = core.stream().anyMatch(member -> member.rot.isHarmed());
-        boolean mayLeaveSome = world.options.reformNs == 0 && random.nextBoolean() && !isHarmed;
+        boolean isDamaged = core.stream().anyMatch(member -> member.rot.isDamaged());
+        boolean mayLeaveSome = world.options.reformNs == 0 && random.nextBoolean() && !isDamaged;
         int majority = core.size() / 2 + 1;
         while (mayLeaveSome && core.size() > majority) {
             core.remove(random.nextInt(core.size()));
@@ -136,7 +136,7 @@ final class Recovery {
     }
 
     private void serve(List<SimMember> members) {
-        long withinNs = PATIENCE_NS + (long) ELECTIONS * world.options.electionMs * SimTime.MS_NS;
+        long withinNs = TIMEOUT_NS + (long) ELECTIONS * world.options.electionMs * SimTime.MS_NS;
         if (world.options.rotMax == 0) {
             long ledNs = LED_NS + (long) ELECTIONS_UNTIL_LED * world.options.electionMs * SimTime.MS_NS;
             world.runUntil("a leader that commits", ledNs, () -> isLed(members));
@@ -165,11 +165,11 @@ final class Recovery {
             }
         }
         askers.forEach(ClusterClient::cut);
-        world.writers.forEach(OnceClient::settle);
+        world.writers.forEach(ExactlyOnceClient::settle);
         world.runUntil(
                 "what became of numbered writes",
                 withinNs,
-                () -> world.writers.stream().allMatch(OnceClient::isSettled));
+                () -> world.writers.stream().allMatch(ExactlyOnceClient::isSettled));
         world.runUntil("agreement", withinNs, () -> isCalm(members));
         world.runUntil("watches", withinNs, () -> world.watchers.stream().allMatch(WatchClient::isCaughtUp));
     }
@@ -183,7 +183,7 @@ final class Recovery {
                 readers.add(new HistoryReader(world, member));
             }
         }
-        world.runUntil("all of history", PATIENCE_NS, () -> readers.stream().allMatch(HistoryReader::isThrough));
+        world.runUntil("all of history", TIMEOUT_NS, () -> readers.stream().allMatch(HistoryReader::isComplete));
         readers.forEach(HistoryReader::end);
     }
 
@@ -239,7 +239,7 @@ final class Recovery {
         return client.send(id -> {
             Call call = new Call(id, request.apply(id), text);
             // A member that meets a damaged page stops serving and steps down.
-            call.mustSucceed = world.members.stream().noneMatch(member -> member.rot.isHarmed());
+            call.mustSucceed = world.members.stream().noneMatch(member -> member.rot.isDamaged());
             return call;
         });
     }

@@ -13,7 +13,7 @@ final class Rollout {
 
     Rollout(ClusterWorld world) {
         this.world = world;
-        random = world.dice.stream(Decision.ROLLOUT, 0, 0);
+        random = world.prng.stream(Decision.ROLLOUT, 0, 0);
         if (world.options.rolloutNs > 0) {
             schedule();
         }
@@ -48,7 +48,8 @@ final class Rollout {
     }
 
     private void schedule() {
-        world.agenda.once(world.time.nanoTime() + ClusterOptions.around(random, world.options.rolloutNs), this::turn);
+        world.scheduler.once(
+                world.time.nanoTime() + ClusterOptions.around(random, world.options.rolloutNs), this::turn);
     }
 
     private void turn() {
@@ -63,7 +64,7 @@ final class Rollout {
             default -> Build.NEW;
         };
         if (installed.put(member.number, build) != build && member.isUp()) {
-            world.say(member + ": restarting with build " + build);
+            world.log(member + ": restarting with build " + build);
             switch (random.nextInt(3)) {
                 case 0 -> member.kill();
                 case 1 -> member.powerCut();

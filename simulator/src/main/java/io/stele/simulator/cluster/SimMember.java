@@ -7,13 +7,13 @@ import io.stele.server.node.Joining;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
 import io.stele.simulator.Decision;
-import io.stele.simulator.Dice;
 import io.stele.simulator.NodeSettings;
 import io.stele.simulator.ObservedLink;
+import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.check.DiskCheck;
-import io.stele.simulator.cluster.check.LogWatch;
-import io.stele.simulator.cluster.check.Promises;
+import io.stele.simulator.cluster.check.DurabilityCheck;
+import io.stele.simulator.cluster.check.LogTracker;
 import io.stele.simulator.workload.Identity;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;
@@ -35,22 +35,22 @@ public final class SimMember {
     public final int number;
     public final String name;
     public final SimDisk disk = new SimDisk();
-    public final LogWatch log = new LogWatch();
+    public final LogTracker log = new LogTracker();
     final MemberRot rot;
-    final List<Guest> guests = new ArrayList<>();
+    final List<ConnectedClient> guests = new ArrayList<>();
     final Joining joining;
     private final ClusterWorld world;
     private final NodeSettings settings;
-    private final int nodePlace;
-    private final int syncPlace;
-    private final int pagesPlace;
+    private final int nodeSlot;
+    private final int syncSlot;
+    private final int checkpointSlot;
     private final SplittableRandom random;
-    DiskTrouble trouble;
+    DiskFaultInjector trouble;
     private Node node;
     private Build build;
     private MemberClock clock;
     private SimClientLink link;
-    private int life;
+    private int bootNumber;
     private long memberId;
     private long idleNs;
     private long pausedUntilNs;
@@ -75,10 +75,10 @@ public final class SimMember {
         name = "m" + (number + 1);
         rot = new MemberRot(world, this);
         settings = world.options.settings(number);
-        random = world.dice.stream(Decision.SCHEDULE, number, 0);
-        nodePlace = world.agenda.add(() -> turn(this::moveNode));
-        syncPlace = world.agenda.add(() -> turn(this::moveSync));
-        pagesPlace = world.agenda.add(() -> turn(this::movePages));
+        random = world.prng.stream(Decision.SCHEDULE, number, 0);
+        nodeSlot = world.scheduler.add(() -> turn(this::stepNodeAgent));
+        syncSlot = world.scheduler.add(() -> turn(this::stepSyncAgent));
+        checkpointSlot = world.scheduler.add(() -> turn(this::stepCheckpointAgent));
     }
 
     public Node node() {
@@ -90,8 +90,8 @@ public final class SimMember {
         return build;
     }
 
-    public int life() {
-        return life;
+    public int bootNumber() {
+        return bootNumber;
     }
 
     public long memberId() {
@@ -121,12 +121,12 @@ public final class SimMember {
         if (isUp() || isGone) {
             return;
         }
-        life++;
+        bootNumber++;
         build = world.rollout.installedOn(this);
-        trouble = new DiskTrouble(world, this);
+        trouble = new DiskFaultInjector(world, this);
         turn(() -> {
             rot.look();
-            if (!rot.isHarmed()) {
+            if (!rot.isDamaged()) {
                 DiskCheck.beforeStart(disk);
             }
             SimDisk before = disk.copy();
@@ -141,9 +141,9 @@ public final class SimMember {
 
     private void open() {
         long nowNs = world.time.nanoTime();
-        long lifeNumber = life;
+        long currentBootNumber = bootNumber;
         long driftMax = world.options.driftPpmMax;
-        SplittableRandom clocks = world.dice.stream(Decision.CLOCK, number, lifeNumber);
+        SplittableRandom clocks = world.prng.stream(Decision.CLOCK, number, currentBootNumber);
         long driftPpm = driftMax == 0 ? 0 : clocks.nextLong(2 * driftMax + 1) - driftMax;
         clock = new MemberClock(world.time, 1 + clocks.nextLong(1L << 40), driftPpm);
         idleNs = world.options.heartbeatMs * SimTime.MS_NS / 5;
@@ -151,10 +151,10 @@ public final class SimMember {
         pausedUntilNs = 0;
         lastTurnNs = nowNs;
         sleptNs = 0;
-        world.say(name + ": life " + life + " begins");
+        world.log(name + ": life " + bootNumber + " begins");
         disk.plan(trouble);
         world.onOpening(this);
-        ClusterPorts.Place place = new ClusterPorts.Place(number, life);
+        ClusterPorts.MemberProcess process = new ClusterPorts.MemberProcess(number, bootNumber);
         SimClientLink newLink = new SimClientLink(settings.clientInFlightMax, settings.clientQueueBytes);
         ObservedLink observed = new ObservedLink(newLink, world.listener(this));
         Node opened = Node.open(settings.tune(new NodeContext())
@@ -162,17 +162,17 @@ public final class SimMember {
                 .featureLevel(build.supportedLevel)
                 .joining(() -> Optional.ofNullable(joining)
                         .orElseThrow(() -> new IllegalStateException("nobody is there to be asked")))
-                .files(world.ports.files(disk.mount(), place))
-                .index(() -> world.ports.index(new HeapKeyIndex(), place))
-                .clients(identity -> world.ports.clients(observed, place))
-                .peers(identity -> world.ports.peers(peers(identity), place))
-                .clock(world.ports.clock(clock, place))
+                .files(world.ports.files(disk.mount(), process))
+                .index(() -> world.ports.index(new HeapKeyIndex(), process))
+                .clients(identity -> world.ports.clients(observed, process))
+                .peers(identity -> world.ports.peers(peers(identity), process))
+                .clock(world.ports.clock(clock, process))
                 .trace(world.raft.trace(this))
                 .watchLimits(world.options.watchLimits(number))
                 .machine(limits -> world.options.machineLimits(limits, number))
                 .walRetainedBytes(world.options.walRetainedBytes)
                 .leaseCheckpointMs(world.options.leaseCheckpointMs)
-                .seed(Dice.hash(world.dice.seed(), Decision.BOOT, number, lifeNumber) >>> 1 | 1));
+                .seed(Prng.hash(world.prng.seed(), Decision.BOOT, number, currentBootNumber) >>> 1 | 1));
         node = opened;
         link = newLink;
         memberId = node.identity().memberId();
@@ -181,16 +181,16 @@ public final class SimMember {
         applied = node.machine().appliedIndex();
         machineSeen = node.machine();
         world.onOpened(this);
-        world.agenda.set(nodePlace, nowNs + random.nextLong(idleNs));
-        world.agenda.set(syncPlace, nowNs + world.options.forceNs);
-        world.agenda.set(pagesPlace, nowNs + random.nextLong(PAGES_PERIOD_NS));
+        world.scheduler.set(nodeSlot, nowNs + random.nextLong(idleNs));
+        world.scheduler.set(syncSlot, nowNs + world.options.fsyncNs);
+        world.scheduler.set(checkpointSlot, nowNs + random.nextLong(PAGES_PERIOD_NS));
     }
 
     private PeerLink peers(PeerIdentity identity) {
         memberId = identity.memberId();
         return new ObservedPeers(
                 world.network.open(identity),
-                new Promises(this, world.raft, () -> trouble.takeVoteForced()),
+                new DurabilityCheck(this, world.raft, () -> trouble.takeVoteSynced()),
                 this,
                 world);
     }
@@ -202,7 +202,7 @@ public final class SimMember {
     /** Schedules a duty cycle, because input has arrived. */
     void wake(long timeNs) {
         if (isUp()) {
-            world.agenda.sooner(nodePlace, timeNs);
+            world.scheduler.sooner(nodeSlot, timeNs);
         }
     }
 
@@ -215,14 +215,14 @@ public final class SimMember {
     }
 
     /** Ends a pause or a disk stall early. */
-    void goOn() {
+    void resume() {
         pausedUntilNs = 0;
         stalledUntilNs = 0;
         if (isUp()) {
             long nowNs = world.time.nanoTime();
-            world.agenda.sooner(nodePlace, nowNs);
-            world.agenda.sooner(syncPlace, nowNs);
-            world.agenda.sooner(pagesPlace, nowNs);
+            world.scheduler.sooner(nodeSlot, nowNs);
+            world.scheduler.sooner(syncSlot, nowNs);
+            world.scheduler.sooner(checkpointSlot, nowNs);
         }
     }
 
@@ -230,16 +230,16 @@ public final class SimMember {
         try {
             move.run();
         } catch (SimCrash crash) {
-            tellApplied();
-            world.say(name + ": " + crash.getMessage());
-            endSuddenly();
+            reportApplied();
+            world.log(name + ": " + crash.getMessage());
+            crashProcess();
         } catch (StorageException e) {
-            tellApplied();
+            reportApplied();
             world.onStopped(this, e);
-            endSuddenly();
+            crashProcess();
         } catch (UnsupportedVersionException e) {
-            tellApplied();
-            world.levels.onStopped(this, rot.isHarmed(), e);
+            reportApplied();
+            world.levels.onStopped(this, rot.isDamaged(), e);
             stopAsTooOld(e);
         }
     }
@@ -249,16 +249,16 @@ public final class SimMember {
         end("stops: " + e.getMessage(), disk::kill);
     }
 
-    private boolean isLate(int place, long untilNs) {
+    private boolean isLate(int process, long untilNs) {
         if (untilNs > world.time.nanoTime()) {
-            world.agenda.set(place, untilNs);
+            world.scheduler.set(process, untilNs);
             return true;
         }
         return false;
     }
 
-    private void moveNode() {
-        if (!isUp() || isLate(nodePlace, pausedUntilNs)) {
+    private void stepNodeAgent() {
+        if (!isUp() || isLate(nodeSlot, pausedUntilNs)) {
             return;
         }
         noteGap();
@@ -274,15 +274,15 @@ public final class SimMember {
         if (node.log().appendedPosition() != appendedPosition) {
             appendedPosition = node.log().appendedPosition();
             world.levels.check(this);
-            if (world.agenda.timeOf(syncPlace) == Agenda.NEVER) {
-                world.agenda.set(syncPlace, nowNs + ClusterOptions.around(random, world.options.forceNs));
+            if (world.scheduler.timeOf(syncSlot) == Scheduler.NEVER) {
+                world.scheduler.set(syncSlot, nowNs + ClusterOptions.around(random, world.options.fsyncNs));
             }
         }
         if (node.log().wantsWork()) {
-            world.agenda.sooner(pagesPlace, nowNs + world.options.forceNs);
+            world.scheduler.sooner(checkpointSlot, nowNs + world.options.fsyncNs);
         }
         long waitNs = work > 0 ? world.options.cycleNs : node.nodeAgent().dueNs(idleNs);
-        world.agenda.sooner(nodePlace, nowNs + waitNs);
+        world.scheduler.sooner(nodeSlot, nowNs + waitNs);
         for (int i = 0; i < guests.size(); i++) {
             guests.get(i).receive();
         }
@@ -339,7 +339,7 @@ public final class SimMember {
     }
 
     /** The last duty cycle was interrupted, but clients may have replies for the entries that it applied. */
-    private void tellApplied() {
+    private void reportApplied() {
         if (node != null && node.machine() == machineSeen) {
             long from = applied;
             applied = Math.max(from, node.machine().appliedIndex());
@@ -350,8 +350,8 @@ public final class SimMember {
         }
     }
 
-    private void moveSync() {
-        if (!isUp() || isLate(syncPlace, Math.max(pausedUntilNs, stalledUntilNs))) {
+    private void stepSyncAgent() {
+        if (!isUp() || isLate(syncSlot, Math.max(pausedUntilNs, stalledUntilNs))) {
             return;
         }
         if (node.syncAgent().doWork() > 0) {
@@ -359,8 +359,8 @@ public final class SimMember {
         }
     }
 
-    private void movePages() {
-        if (!isUp() || isLate(pagesPlace, Math.max(pausedUntilNs, stalledUntilNs))) {
+    private void stepCheckpointAgent() {
+        if (!isUp() || isLate(checkpointSlot, Math.max(pausedUntilNs, stalledUntilNs))) {
             return;
         }
         int work = node.spaceAgent().doWork() + node.checkpointAgent().doWork();
@@ -368,9 +368,9 @@ public final class SimMember {
         if (work > 0) {
             wake(nowNs);
         }
-        world.agenda.sooner(
-                pagesPlace,
-                nowNs + (work > 0 ? ClusterOptions.around(random, world.options.forceNs) : PAGES_PERIOD_NS));
+        world.scheduler.sooner(
+                checkpointSlot,
+                nowNs + (work > 0 ? ClusterOptions.around(random, world.options.fsyncNs) : PAGES_PERIOD_NS));
     }
 
     /** The machine loses its power. */
@@ -387,7 +387,7 @@ public final class SimMember {
     /**
      * Cuts the power or kills the process. After a failed msync it always cuts the power, as {@code World} explains.
      */
-    private void endSuddenly() {
+    private void crashProcess() {
         if (random.nextBoolean() || trouble.pageSyncFailed()) {
             powerCut();
         } else {
@@ -400,10 +400,10 @@ public final class SimMember {
         if (!isClosing) {
             world.onEnding(this);
         }
-        world.say(name + ": " + how);
+        world.log(name + ": " + how);
         forget();
         onDisk.run();
-        world.ports.afterCrash(disk, new ClusterPorts.Place(number, life));
+        world.ports.afterCrash(disk, new ClusterPorts.MemberProcess(number, bootNumber));
         disk.quota(Long.MAX_VALUE);
         world.onEnded(this);
     }
@@ -420,8 +420,8 @@ public final class SimMember {
             node.nodeAgent().onClose();
             node.closeCleanly();
             node.close();
-            log.onAllForced();
-            world.say(name + ": clean stop");
+            log.onAllSynced();
+            world.log(name + ": clean stop");
             forget();
             disk.quota(Long.MAX_VALUE);
             world.onEnded(this);
@@ -436,10 +436,10 @@ public final class SimMember {
         node = null;
         link = null;
         machineSeen = null;
-        world.agenda.set(nodePlace, Agenda.NEVER);
-        world.agenda.set(syncPlace, Agenda.NEVER);
-        world.agenda.set(pagesPlace, Agenda.NEVER);
-        for (Guest guest : new ArrayList<>(guests)) {
+        world.scheduler.set(nodeSlot, Scheduler.NEVER);
+        world.scheduler.set(syncSlot, Scheduler.NEVER);
+        world.scheduler.set(checkpointSlot, Scheduler.NEVER);
+        for (ConnectedClient guest : new ArrayList<>(guests)) {
             guest.lose();
         }
     }

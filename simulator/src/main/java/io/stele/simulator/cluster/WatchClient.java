@@ -3,7 +3,7 @@ package io.stele.simulator.cluster;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.Answer;
+import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.cluster.check.EventHistory;
 import io.stele.simulator.cluster.check.WatchCheck;
 import io.stele.simulator.cluster.check.WatchFrame;
@@ -29,7 +29,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A client with several watches on one connection. After a disconnect or timeout, it resumes each on another member at
  * its first incomplete revision. It sometimes stops reading.
  */
-final class WatchClient implements Guest {
+final class WatchClient implements ConnectedClient {
     private static final String DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
     private static final String NO_LEADER = "etcdserver: no leader";
     private static final long FIRST_CORRELATION_ID = 1L << 40;
@@ -83,7 +83,7 @@ final class WatchClient implements Guest {
     private SimClient connection;
     private long requestCount;
     private long watchCount;
-    private long deafUntilNs;
+    private long notReadingUntilNs;
     private boolean isSettled;
 
     WatchClient(ClusterWorld world, int number) {
@@ -91,16 +91,16 @@ final class WatchClient implements Guest {
         this.number = number;
         options = world.options.watches;
         history = new EventHistory(world.answers.model());
-        random = world.dice.stream(Decision.WATCH, number, 0);
-        place = world.agenda.add(this::turn);
-        world.agenda.set(place, world.time.nanoTime() + ClusterOptions.around(random, options.thinkNs));
+        random = world.prng.stream(Decision.WATCH, number, 0);
+        place = world.scheduler.add(this::turn);
+        world.scheduler.set(place, world.time.nanoTime() + ClusterOptions.around(random, options.thinkNs));
     }
 
     private void turn() {
         long nowNs = world.time.nanoTime();
-        world.agenda.set(place, nowNs + ClusterOptions.around(random, options.thinkNs));
+        world.scheduler.set(place, nowNs + ClusterOptions.around(random, options.thinkNs));
         receive();
-        if (!isDeaf() && isOverdue(nowNs)) {
+        if (!hasStoppedReading() && isOverdue(nowNs)) {
             leave("has no answer from " + member);
         }
         if (connection == null) {
@@ -119,7 +119,7 @@ final class WatchClient implements Guest {
     /** Stops all random actions, but still resumes its watches. */
     void settle() {
         isSettled = true;
-        deafUntilNs = 0;
+        notReadingUntilNs = 0;
     }
 
     boolean isCaughtUp() {
@@ -146,8 +146,8 @@ final class WatchClient implements Guest {
         return text.toString();
     }
 
-    private boolean isDeaf() {
-        return deafUntilNs > world.time.nanoTime();
+    private boolean hasStoppedReading() {
+        return notReadingUntilNs > world.time.nanoTime();
     }
 
     private boolean isOverdue(long nowNs) {
@@ -176,15 +176,15 @@ final class WatchClient implements Guest {
         }
         if (happens(options.cancelOneIn) && !byId.isEmpty()) {
             Watch watch = any();
-            say("cancels " + watch.check);
+            log("cancels " + watch.check);
             send(writer.cancel(nextRequest(Kind.CANCEL, watch, List.of(watch.watchId)), watch.watchId));
         }
         if (happens(options.leaveOneIn)) {
             leave("leaves " + member);
         } else if (happens(options.deafOneIn)) {
-            deafUntilNs = nowNs + ClusterOptions.around(random, options.deafNs);
+            notReadingUntilNs = nowNs + ClusterOptions.around(random, options.deafNs);
             world.coverage.note(Sometimes.WATCH_READER_STOPPED);
-            say("stops reading");
+            log("stops reading");
         }
     }
 
@@ -207,7 +207,7 @@ final class WatchClient implements Guest {
                 boolean isTaken = isChosen && !byId.isEmpty() && random.nextInt(4) == 0;
                 long wantedId = isTaken ? any().watchId : isChosen ? FIRST_CHOSEN_ID + requestCount : 0;
                 long id = nextRequest(Kind.CREATE, watch, wantedId == 0 ? List.of() : List.of(wantedId));
-                say("asks " + member + " for " + watch.check + " of " + watch.spec + " from revision "
+                log("asks " + member + " for " + watch.check + " of " + watch.spec + " from revision "
                         + watch.check.next());
                 send(writer.create(id, watch.spec, wantedId, watch.check.next()));
             }
@@ -234,7 +234,7 @@ final class WatchClient implements Guest {
     }
 
     private void leave(String why) {
-        say(why);
+        log(why);
         connection.cut();
         member.wake(world.time.nanoTime());
         lose();
@@ -270,14 +270,14 @@ final class WatchClient implements Guest {
 
     @Override
     public void receive() {
-        if (connection != null && !isDeaf()) {
-            Guest.super.receive();
+        if (connection != null && !hasStoppedReading()) {
+            ConnectedClient.super.receive();
         }
     }
 
-    private WatchCheck.Stand stand() {
+    private WatchCheck.MemberRevisions memberRevisions() {
         var machine = member.node().machine();
-        return new WatchCheck.Stand(machine.revision(), machine.compactRevision());
+        return new WatchCheck.MemberRevisions(machine.revision(), machine.compactRevision());
     }
 
     @Override
@@ -290,7 +290,8 @@ final class WatchClient implements Guest {
             case WatchCanceledReplyDecoder.TEMPLATE_ID -> onCanceled(m);
             case WatchProgressReplyDecoder.TEMPLATE_ID -> onProgress(m);
             case WatchEventsDecoder.TEMPLATE_ID -> onEvents(WatchFrame.read(frame));
-            case ErrorReplyDecoder.TEMPLATE_ID -> onError(Answer.correlationId(frame), Answer.errorText(frame));
+            case ErrorReplyDecoder.TEMPLATE_ID ->
+                onError(CanonicalReply.correlationId(frame), CanonicalReply.errorText(frame));
             default -> throw protocol("message " + m.templateId());
         }
     }
@@ -339,8 +340,8 @@ final class WatchClient implements Guest {
         watch.isOpen = true;
         watch.watchId = d.watchId();
         byId.put(watch.watchId, watch);
-        watch.check.onCreated(d.revision(), stand());
-        say(watch.check + " is " + watch.watchId + " at " + member + ", at revision " + d.revision());
+        watch.check.onCreated(d.revision(), memberRevisions());
+        log(watch.check + " is " + watch.watchId + " at " + member + ", at revision " + d.revision());
     }
 
     private void onCanceled(MessageSequence m) {
@@ -361,7 +362,7 @@ final class WatchClient implements Guest {
             throw protocol("the end of " + watchId + ", asked for was that of " + request.ids);
         } else if (byId.containsKey(watchId)) { // possibly a newer watch with the same ID
             Watch ended = byId.get(watchId);
-            say(ended.check + " has ended as asked");
+            log(ended.check + " has ended as asked");
             world.coverage.note(Sometimes.WATCH_CANCELED);
             forget(ended);
         }
@@ -393,19 +394,19 @@ final class WatchClient implements Guest {
         if (watch == null) {
             throw protocol("the end of watch " + watchId + ", which there is not");
         }
-        say(watch.check + " was ended by " + member + ": "
+        log(watch.check + " was ended by " + member + ": "
                 + (compactRevision > 0 ? "compacted " + compactRevision : reason));
         if (compactRevision > 0) {
-            watch.check.onCompacted(compactRevision, stand());
+            watch.check.onCompacted(compactRevision, memberRevisions());
         } else if (reason.startsWith(ApiError.INDEX_DROPPED.text())) {
             requireMissingIndex(watch, reason);
             world.coverage.note(Sometimes.WATCH_ENDED_BY_INDEX_DROP);
         } else if (reason.equals(NO_LEADER) && watch.spec.requireLeader()) {
             world.coverage.note(Sometimes.WATCH_WITHOUT_LEADER);
-        } else if (reason.equals(ApiError.UNHEALTHY.text()) && member.rot.isHarmed()) {
+        } else if (reason.equals(ApiError.UNHEALTHY.text()) && member.rot.isDamaged()) {
             world.coverage.note(Sometimes.WATCH_ENDED_BY_ROT);
         } else if (reason.contains(ApiError.USER_NAME_EMPTY.text()) && world.options.authChangeNs > 0) {
-            say(watch.check + " was opened before authentication was enabled");
+            log(watch.check + " was opened before authentication was enabled");
         } else {
             throw protocol(watch.check + " was ended: " + reason);
         }
@@ -422,25 +423,25 @@ final class WatchClient implements Guest {
             if (watch == null || !watch.spec.progressNotify() || !isSynced) {
                 throw protocol("progress of " + d.watchId() + ", which nobody wants to know");
             }
-            world.coverage.note(Sometimes.WATCH_PROGRESS_TOLD);
+            world.coverage.note(Sometimes.WATCH_PROGRESS_NOTIFIED);
             about = List.of(d.watchId());
         } else {
             List<Long> ids = taken(d.correlationId(), Kind.PROGRESS).ids;
             about = ids.isEmpty() ? new ArrayList<>(byId.keySet()) : ids;
-            world.coverage.note(isSynced ? Sometimes.WATCH_PROGRESS_ASKED : Sometimes.WATCH_PROGRESS_BEHIND);
+            world.coverage.note(isSynced ? Sometimes.WATCH_PROGRESS_REQUESTED : Sometimes.WATCH_PROGRESS_BEHIND);
         }
         for (long watchId : about) {
             Watch watch = byId.get(watchId);
             if (watch != null) {
-                watch.check.onProgress(d.revision(), isSynced, stand());
+                watch.check.onProgress(d.revision(), isSynced, memberRevisions());
             }
         }
-        say("hears of progress up to revision " + d.revision() + (isSynced ? "" : ", not up to date"));
+        log("hears of progress up to revision " + d.revision() + (isSynced ? "" : ", not up to date"));
     }
 
     private void onEvents(WatchFrame frame) {
         if (world.timeline.isRead()) {
-            say("gets " + frame.events().size() + " events up to revision " + frame.revision()
+            log("gets " + frame.events().size() + " events up to revision " + frame.revision()
                     + (frame.isFragment() ? ", not all of it," : "") + " for " + frame.watchIds());
         }
         if (frame.watchIds().size() > 1) {
@@ -449,20 +450,20 @@ final class WatchClient implements Guest {
         if (member.installCount() > installCount) {
             world.coverage.note(Sometimes.WATCH_ACROSS_SNAPSHOT);
         }
-        WatchCheck.Stand stand = stand();
+        WatchCheck.MemberRevisions memberRevisions = memberRevisions();
         for (long watchId : frame.watchIds()) {
             Watch watch = byId.get(watchId);
             if (watch == null) {
                 throw protocol("events for watch " + watchId + ", which there is not");
             }
             world.coverage.event(frame.events().size());
-            watch.check.onEvents(frame, stand);
+            watch.check.onEvents(frame, memberRevisions);
         }
     }
 
-    private void say(String line) {
+    private void log(String line) {
         if (world.timeline.isRead()) {
-            world.say("watcher " + number + ": " + line);
+            world.log("watcher " + number + ": " + line);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.stele.simulator.model;
 
-import io.stele.simulator.check.Answer;
+import io.stele.simulator.check.CanonicalReply;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthChangeRequestDecoder;
@@ -124,7 +124,7 @@ public final class AuthModel {
         revision += counts ? 1 : 0;
         Reply reply = new Reply();
         reply.auth(d.correlationId(), keyRevision, revision, isEnabled);
-        return Answer.canonical(List.of(reply.take()));
+        return CanonicalReply.canonical(List.of(reply.take()));
     }
 
     private ApiError refusal(AuthChange change, Member member, Grant grant, boolean canEnable) {
@@ -157,7 +157,7 @@ public final class AuthModel {
     public static byte[] error(long correlationId, ApiError error) {
         Reply reply = new Reply();
         reply.error(correlationId, error);
-        return Answer.canonical(List.of(reply.take()));
+        return CanonicalReply.canonical(List.of(reply.take()));
     }
 
     /** Whether the user may make the request. In the workload, only root uses leases, sessions and compaction. */

@@ -13,13 +13,13 @@ import java.util.TreeMap;
  */
 final class KeyModel {
     /** A lease from one command to another. */
-    private record LeaseLife(long ttl, long fromCommand, long toCommand) {}
+    private record LeaseLifetime(long ttl, long fromCommand, long toCommand) {}
 
     /** Versions of each key, oldest first; several may have one revision, the last of them counts. */
     private final TreeMap<byte[], List<Version>> keys = new TreeMap<>(Arrays::compareUnsigned);
 
     /** The lifetimes of each lease ID, oldest first. */
-    private final TreeMap<Long, List<LeaseLife>> leases = new TreeMap<>();
+    private final TreeMap<Long, List<LeaseLifetime>> leases = new TreeMap<>();
 
     long revision = 1;
     long compactRevision = -1;
@@ -81,28 +81,28 @@ final class KeyModel {
 
     /** Null if there is none. */
     Long ttl(long leaseId) {
-        for (LeaseLife life : leases.getOrDefault(leaseId, List.of())) {
-            if (isLooked(life)) {
-                return life.ttl;
+        for (LeaseLifetime lifetime : leases.getOrDefault(leaseId, List.of())) {
+            if (isLooked(lifetime)) {
+                return lifetime.ttl;
             }
         }
         return null;
     }
 
-    private boolean isLooked(LeaseLife life) {
+    private boolean isLooked(LeaseLifetime lifetime) {
         long command = Math.min(commandHorizon, commandCount);
-        return life.fromCommand <= command && command < life.toCommand;
+        return lifetime.fromCommand <= command && command < lifetime.toCommand;
     }
 
     void grant(long leaseId, long ttl) {
         leases.computeIfAbsent(leaseId, unused -> new ArrayList<>())
-                .add(new LeaseLife(ttl, commandCount, Long.MAX_VALUE));
+                .add(new LeaseLifetime(ttl, commandCount, Long.MAX_VALUE));
     }
 
     void forget(long leaseId) {
-        List<LeaseLife> lives = leases.get(leaseId);
-        LeaseLife last = lives.remove(lives.size() - 1);
-        lives.add(new LeaseLife(last.ttl, last.fromCommand, commandCount));
+        List<LeaseLifetime> lifetimes = leases.get(leaseId);
+        LeaseLifetime last = lifetimes.remove(lifetimes.size() - 1);
+        lifetimes.add(new LeaseLifetime(last.ttl, last.fromCommand, commandCount));
     }
 
     Collection<Long> leaseIds() {

@@ -2,7 +2,7 @@ package io.stele.simulator.model;
 
 import io.stele.server.machine.RequestSize;
 import io.stele.simulator.NodeSettings;
-import io.stele.simulator.check.Answer;
+import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.check.Change;
 import io.stele.simulator.check.Reference;
 import io.stele.transport.ApiError;
@@ -90,13 +90,13 @@ public final class ReferenceModel implements Reference {
     @Override
     public byte[] apply(byte[] request) {
         keys.commandCount++;
-        Numbers numbers = Numbers.of(request);
+        SessionSequence numbers = SessionSequence.of(request);
         if (numbers == null) {
-            return carryOut(request);
+            return executeRequest(request);
         }
         switch (sessions.look(numbers)) {
             case NEW -> {
-                byte[] answer = carryOut(request);
+                byte[] answer = executeRequest(request);
                 sessions.remember(numbers, answer, entryIndex);
                 return answer;
             }
@@ -114,22 +114,22 @@ public final class ReferenceModel implements Reference {
     }
 
     /** The original reply, if it was short enough for the session to store. */
-    private byte[] repeat(Numbers numbers, byte[] request) {
+    private byte[] repeat(SessionSequence numbers, byte[] request) {
         long correlationId = ReplySplitter.correlationId(new UnsafeBuffer(request), 0);
         byte[] first = sessions.answer(numbers);
         if (first == null) {
             reply.replyLost(correlationId);
-            return Answer.canonical(List.of(reply.take()));
+            return CanonicalReply.canonical(List.of(reply.take()));
         }
-        return Answer.addressed(first, correlationId);
+        return CanonicalReply.addressed(first, correlationId);
     }
 
     private byte[] refused(byte[] request, ApiError error) {
         reply.error(ReplySplitter.correlationId(new UnsafeBuffer(request), 0), error);
-        return Answer.canonical(List.of(reply.take()));
+        return CanonicalReply.canonical(List.of(reply.take()));
     }
 
-    private byte[] carryOut(byte[] request) {
+    private byte[] executeRequest(byte[] request) {
         Op op = reader.read(request);
         if (!alarms.refuses(op)) {
             return answer(request);
@@ -148,7 +148,7 @@ public final class ReferenceModel implements Reference {
         } else {
             reply.error(correlationId, error);
         }
-        return Answer.canonical(List.of(reply.take()));
+        return CanonicalReply.canonical(List.of(reply.take()));
     }
 
     @Override
@@ -218,7 +218,7 @@ public final class ReferenceModel implements Reference {
         Op op = reader.read(request);
         ApiError error = illFormed(op, TXN_OPERATIONS_MAX);
         if (error == null && op instanceof Op.Txn txn) {
-            boolean isClear = Claims.of(txn.success()) != null && Claims.of(txn.failure()) != null;
+            boolean isClear = DuplicateKeyRule.of(txn.success()) != null && DuplicateKeyRule.of(txn.failure()) != null;
             error = isClear ? null : ApiError.DUPLICATE_KEY;
         }
         if (error == null

@@ -91,7 +91,7 @@ final class SessionModel {
         sessions.remove(names.get(sessionId));
     }
 
-    Verdict look(Numbers numbers) {
+    Verdict look(SessionSequence numbers) {
         Session session = session(numbers.sessionId());
         if (numbers.sequence() <= 0) {
             return Verdict.OVERTAKEN;
@@ -106,14 +106,14 @@ final class SessionModel {
         return last.sequence == numbers.sequence() ? Verdict.REPEATED : Verdict.OVERTAKEN;
     }
 
-    void remember(Numbers numbers, byte[] answer, long logIndex) {
+    void remember(SessionSequence numbers, byte[] answer, long logIndex) {
         Session session = session(numbers.sessionId());
         session.slots.put(numbers.sequence() % SLOTS, new Done(numbers.sequence(), answer));
         session.usedIndex = logIndex;
     }
 
     /** The stored reply of a repeated write; null if it was too long to store. */
-    byte[] answer(Numbers numbers) {
+    byte[] answer(SessionSequence numbers) {
         byte[] answer = session(numbers.sessionId()).slots.get(numbers.sequence() % SLOTS).answer;
         return answer.length <= REPLY_LENGTH_MAX ? answer : null;
     }

@@ -1,9 +1,9 @@
 package io.stele.simulator.sweep;
 
 import io.stele.simulator.Decision;
-import io.stele.simulator.Dice;
+import io.stele.simulator.FullStateReads;
 import io.stele.simulator.Ports;
-import io.stele.simulator.Questions;
+import io.stele.simulator.Prng;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Verdict;
 import io.stele.simulator.Violation;
@@ -51,7 +51,7 @@ public final class Sweep {
     /** The number of disk calls in a run without faults. */
     public long countCalls() {
         Verdict undisturbed = run(new Point(Long.MAX_VALUE, DiskFault.NONE, 0));
-        if (!undisturbed.isGood()) {
+        if (!undisturbed.passed()) {
             throw undisturbed.violation();
         }
         return undisturbed.coverage().portCallCount();
@@ -80,51 +80,51 @@ public final class Sweep {
             violation = new Violation("no failure without a cause", e.toString(), e);
         }
         if (violation != null) {
-            world.timeline.say("VIOLATION " + violation.getMessage());
+            world.timeline.log("VIOLATION " + violation.getMessage());
         }
         return world.verdict(script.name() + " " + point, violation);
     }
 
     private void tell(World world, Point point) {
-        world.harm(point.call(), point.fault(), point.tearSeed());
+        world.damage(point.call(), point.fault(), point.tearSeed());
         Actor actor = new Actor(world);
         attempt(world, point, -1, () -> world.boot());
         int done = 0;
         for (Consumer<Actor> command : script.commands()) {
             attempt(world, point, done++, () -> command.accept(actor));
         }
-        attempt(world, point, done++, () -> world.verify(List.of(Questions::ask)));
+        attempt(world, point, done++, () -> world.verify(List.of(FullStateReads::ask)));
         attempt(world, point, done, () -> {
             world.kill();
             world.boot();
-            world.verify(List.of(Questions::ask));
+            world.verify(List.of(FullStateReads::ask));
         });
     }
 
     /** Runs a command. If the fault occurs in it, the node restarts and must hold every acknowledged write. */
     private void attempt(World world, Point point, int command, Runnable action) {
-        long seed = Dice.hash(point.tearSeed(), Decision.POWER, point.call(), command);
+        long seed = Prng.hash(point.tearSeed(), Decision.POWER, point.call(), command);
         try {
             action.run();
             return;
         } catch (SimCrash crash) {
-            world.endSuddenly(point.tearSeed() % 2 == 1, seed);
+            world.crashProcess(point.tearSeed() % 2 == 1, seed);
         } catch (StorageException e) {
-            if (!world.wasHarmed()) {
+            if (!world.wasFaultInjected()) {
                 throw e;
             }
-            world.timeline.say("the node stops: " + e.getMessage());
+            world.timeline.log("the node stops: " + e.getMessage());
             world.coverage.note(
                     point.fault() == DiskFault.EIO ? Sometimes.ERROR_STOPPED_NODE : Sometimes.NO_SPACE_STOPPED_NODE);
-            world.endSuddenly(point.tearSeed() % 2 == 1, seed);
+            world.crashProcess(point.tearSeed() % 2 == 1, seed);
         }
         world.boot();
-        world.verify(List.of(Questions::ask));
+        world.verify(List.of(FullStateReads::ask));
         if (point.tearSeed() % 2 == 1) {
             // A second power cut checks that recovery synced its own writes.
             world.powerCut(seed + 1);
             world.boot();
-            world.verify(List.of(Questions::ask));
+            world.verify(List.of(FullStateReads::ask));
         }
     }
 }

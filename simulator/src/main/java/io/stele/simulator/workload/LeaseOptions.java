@@ -1,6 +1,6 @@
 package io.stele.simulator.workload;
 
-import io.stele.simulator.Dice;
+import io.stele.simulator.Prng;
 import java.util.SplittableRandom;
 
 /** The lease clients that a seed selects. */
@@ -23,7 +23,7 @@ public final class LeaseOptions {
 
     public LeaseOptions(SplittableRandom random) {
         clientCount = 1 + random.nextInt(4);
-        thinkNs = Dice.logUniform(random, 30 * MS_NS, 800 * MS_NS);
+        thinkNs = Prng.logUniform(random, 30 * MS_NS, 800 * MS_NS);
         revokeOneIn = random.nextBoolean() ? 0 : 10 + random.nextInt(60);
         neglectOneIn = 3 + random.nextInt(60);
     }

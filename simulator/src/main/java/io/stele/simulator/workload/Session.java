@@ -2,8 +2,8 @@ package io.stele.simulator.workload;
 
 import io.stele.simulator.Timeline;
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.Answer;
-import io.stele.simulator.check.Answers;
+import io.stele.simulator.check.CanonicalReply;
+import io.stele.simulator.check.ReplyCheck;
 import io.stele.transport.client.sim.SimClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,7 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 /** One simulated client with its connection and unanswered calls. It survives reconnects and restarts. */
 public final class Session {
     private final int number;
-    private final Answers answers;
+    private final ReplyCheck answers;
     private final Timeline timeline;
 
     /** Unanswered calls, oldest first. */
@@ -21,7 +21,7 @@ public final class Session {
     private SimClient connection;
     private long callCount;
 
-    public Session(int number, Answers answers, Timeline timeline) {
+    public Session(int number, ReplyCheck answers, Timeline timeline) {
         this.number = number;
         this.answers = answers;
         this.timeline = timeline;
@@ -52,7 +52,7 @@ public final class Session {
         answers.onInvoked(call, appliedIndex);
         timeline.fold(call.correlationId);
         if (timeline.isRead()) {
-            timeline.say("client " + number + " sends " + call);
+            timeline.log("client " + number + " sends " + call);
         }
         waiting.put(call.correlationId, call);
         connection.send(new UnsafeBuffer(call.request), 0, call.request.length);
@@ -72,18 +72,18 @@ public final class Session {
 
     private void onFrame(byte[] frame) {
         timeline.fold(frame);
-        Call call = waiting.get(Answer.correlationId(frame));
+        Call call = waiting.get(CanonicalReply.correlationId(frame));
         if (call == null) {
             throw new Violation(
                     "answers",
-                    "client " + number + " got an answer to " + Answer.correlationId(frame)
+                    "client " + number + " got an answer to " + CanonicalReply.correlationId(frame)
                             + ", for which it does not wait");
         }
         call.frames.add(frame);
-        if (!Answer.isPartial(frame)) {
+        if (!CanonicalReply.isPartial(frame)) {
             waiting.remove(call.correlationId);
             if (timeline.isRead()) {
-                timeline.say("client " + number + " has the answer to " + call);
+                timeline.log("client " + number + " has the answer to " + call);
             }
             answers.onAnswered(call);
         }

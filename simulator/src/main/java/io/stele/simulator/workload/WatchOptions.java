@@ -1,6 +1,6 @@
 package io.stele.simulator.workload;
 
-import io.stele.simulator.Dice;
+import io.stele.simulator.Prng;
 import java.util.SplittableRandom;
 
 /** The watch clients that a seed selects. */
@@ -23,13 +23,13 @@ public final class WatchOptions {
 
     public WatchOptions(SplittableRandom random) {
         clientCount = 1 + random.nextInt(4);
-        watchesMax = (int) Dice.logUniform(random, 1, 12);
-        thinkNs = Dice.logUniform(random, 10 * MS_NS, 500 * MS_NS);
+        watchesMax = (int) Prng.logUniform(random, 1, 12);
+        thinkNs = Prng.logUniform(random, 10 * MS_NS, 500 * MS_NS);
         deafOneIn = random.nextBoolean() ? 0 : 3 + random.nextInt(30);
         leaveOneIn = random.nextBoolean() ? 0 : 3 + random.nextInt(60);
         askOneIn = random.nextBoolean() ? 0 : 2 + random.nextInt(10);
         cancelOneIn = random.nextBoolean() ? 0 : 5 + random.nextInt(40);
-        deafNs = Dice.logUniform(random, 100 * MS_NS, 8_000 * MS_NS);
+        deafNs = Prng.logUniform(random, 100 * MS_NS, 8_000 * MS_NS);
     }
 
     @Override

@@ -73,14 +73,14 @@ public final class Workload {
         long lease = options.weight(Kind.LEASE) > 0 && random.nextInt(3) == 0 ? leaseId() : 0;
         int flags = random.nextInt(4) == 0 ? RequestWriter.PREVIOUS : 0;
         if (choice == 0) {
-            say("put", key, "keeping its value");
+            log("put", key, "keeping its value");
             writer.put(correlationId, key, RequestWriter.NO_BYTES, lease, flags | RequestWriter.IGNORE_VALUE);
         } else if (choice == 1) {
-            say("put", key, "keeping its lease");
+            log("put", key, "keeping its lease");
             writer.put(correlationId, key, value(), 0, flags | RequestWriter.IGNORE_LEASE);
         } else {
             byte[] value = value();
-            say("put", key, value.length + " B" + (lease == 0 ? "" : " lease " + lease));
+            log("put", key, value.length + " B" + (lease == 0 ? "" : " lease " + lease));
             writer.put(correlationId, key, value, lease, flags);
         }
     }
@@ -94,7 +94,7 @@ public final class Workload {
             shape.revision = pastRevision();
         }
         byte[] key = key();
-        say("get", key, shape.revision == 0 ? "" : "at revision " + shape.revision);
+        log("get", key, shape.revision == 0 ? "" : "at revision " + shape.revision);
         writer.range(correlationId, key, RequestWriter.NO_BYTES, shape);
     }
 
@@ -102,7 +102,7 @@ public final class Workload {
         byte[] from = key();
         byte[] to = rangeEnd(from);
         RangeShape shape = shape();
-        say("range", from, "to " + name(to) + " revision " + shape.revision + " limit " + shape.pairLimit);
+        log("range", from, "to " + name(to) + " revision " + shape.revision + " limit " + shape.pairLimit);
         writer.range(correlationId, from, to, shape);
     }
 
@@ -133,7 +133,7 @@ public final class Workload {
     private void delete(long correlationId, boolean many) {
         byte[] key = key();
         byte[] end = many ? spare(rangeEnd(key)) : RequestWriter.NO_BYTES;
-        say("delete", key, many ? "to " + name(end) : "");
+        log("delete", key, many ? "to " + name(end) : "");
         writer.delete(correlationId, key, end, random.nextInt(3) == 0);
     }
 
@@ -332,7 +332,7 @@ public final class Workload {
         return Math.max(0, revision - random.nextInt(1 + (int) Math.min(revision + 2, 40)) + random.nextInt(3));
     }
 
-    private void say(String verb, byte[] key, String rest) {
+    private void log(String verb, byte[] key, String rest) {
         text.append(verb).append(' ').append(name(key)).append(' ').append(rest);
     }
 

@@ -1,6 +1,6 @@
 package io.stele.simulator.workload;
 
-import io.stele.simulator.Dice;
+import io.stele.simulator.Prng;
 import java.util.EnumMap;
 import java.util.SplittableRandom;
 
@@ -41,19 +41,19 @@ public final class WorkloadOptions {
     public static WorkloadOptions draw(SplittableRandom random) {
         WorkloadOptions options = new WorkloadOptions();
         for (Kind kind : Kind.values()) {
-            options.weight(kind, random.nextBoolean() ? (int) Dice.logUniform(random, 1, 100) : 0);
+            options.weight(kind, random.nextBoolean() ? (int) Prng.logUniform(random, 1, 100) : 0);
         }
         options.weight(Kind.PUT, options.weight(Kind.PUT) + 10);
         options.weight(Kind.GET, options.weight(Kind.GET) + 3);
         options.weight(Kind.ILL_FORMED, Math.min(options.weight(Kind.ILL_FORMED), 5));
         options.weight(Kind.STATUS, Math.min(options.weight(Kind.STATUS), 3));
-        options.keyCount = (int) Dice.logUniform(random, 1, 300);
+        options.keyCount = (int) Prng.logUniform(random, 1, 300);
         options.valueLengthMax = VALUE_LENGTHS[random.nextInt(VALUE_LENGTHS.length)];
         if (random.nextInt(8) == 0) {
             options.valueLengthMax = 20_000;
         }
         options.clientCount = 1 + random.nextInt(5);
-        options.pipelineMax = (int) Dice.logUniform(random, 1, 32);
+        options.pipelineMax = (int) Prng.logUniform(random, 1, 32);
         options.cutOneIn = random.nextBoolean() ? 0 : 50 + random.nextInt(200);
         return options;
     }

@@ -58,7 +58,7 @@ class ClusterSeedsTest {
 
     private static Coverage run(long seed) {
         Verdict first = ClusterSimulation.run(seed);
-        assertTrue(first.isGood(), first.name() + ": " + first.violation());
+        assertTrue(first.passed(), first.name() + ": " + first.violation());
         if (seed % TWICE_ONE_IN == 0) {
             assertEquals(
                     first.traceHash(), ClusterSimulation.run(seed).traceHash(), "two runs of seed " + seed + " differ");

@@ -10,8 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.server.cli.LogSetup;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.simulator.Decision;
-import io.stele.simulator.Dice;
-import io.stele.simulator.check.Answer;
+import io.stele.simulator.Prng;
+import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.RequestWriter;
 import io.stele.transport.client.sim.SimClient;
@@ -37,7 +37,7 @@ class PlannedTransferTest {
     /** With a shorter timeout, the simulated disks alone would cause elections. */
     private static final int ELECTION_MS_MIN = 400;
 
-    private static final long PATIENCE_NS = 20 * SimTime.SECOND_NS;
+    private static final long TIMEOUT_NS = 20 * SimTime.SECOND_NS;
     private static final long LOAD_NS = 40 * SimTime.MS_NS;
     private static final int CALLS_MIN = 30;
 
@@ -54,12 +54,12 @@ class PlannedTransferTest {
         LogSetup.level("off");
         long seed = ClusterSimulation.FIRST_SEED_WITH_ALL;
         for (int runs = 0; runs < SEEDS; seed++) {
-            Dice dice = new Dice(seed);
-            ClusterOptions options = new ClusterOptions(dice);
+            Prng prng = new Prng(seed);
+            ClusterOptions options = new ClusterOptions(prng);
             if (options.memberCount > 1 && options.electionMs >= ELECTION_MS_MIN) {
                 runs++;
                 try {
-                    new Run(new ClusterWorld(dice, options, ClusterPorts.HONEST, null)).check(cause);
+                    new Run(new ClusterWorld(prng, options, ClusterPorts.NO_BUGS, null)).check(cause);
                 } catch (RuntimeException | AssertionError e) {
                     throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
                 }
@@ -82,7 +82,7 @@ class PlannedTransferTest {
 
         Run(ClusterWorld world) {
             this.world = world;
-            random = world.dice.stream(Decision.ADMIN, 0, 0);
+            random = world.prng.stream(Decision.ADMIN, 0, 0);
         }
 
         void check(Cause cause) {
@@ -100,34 +100,34 @@ class PlannedTransferTest {
                 case REMOVAL_VIA_LEADER -> ask(leader, remove(leader));
                 case REMOVAL_VIA_FOLLOWER -> ask(follower, remove(leader));
             }
-            long deadlineNs = world.time.nanoTime() + PATIENCE_NS;
+            long deadlineNs = world.time.nanoTime() + TIMEOUT_NS;
             while (world.leader() == null || world.leader() == leader) {
                 assertTrue(world.time.nanoTime() < deadlineNs, "no successor");
                 load(SimTime.MS_NS);
             }
             load(LOAD_NS);
-            world.runUntil("answers", PATIENCE_NS, () -> clients.stream().allMatch(ClusterClient::isQuiet));
+            world.runUntil("answers", TIMEOUT_NS, () -> clients.stream().allMatch(ClusterClient::isQuiet));
 
             assertNotSame(leader, world.leader());
             assertTrue(calls.size() >= CALLS_MIN, "calls: " + calls.size());
             for (Call call : calls) {
                 assertEquals(Call.Outcome.ANSWERED, call.outcome, call.toString());
-                assertNull(Answer.errorText(call.frames.get(0)), call.toString());
+                assertNull(CanonicalReply.errorText(call.frames.get(0)), call.toString());
             }
             world.answers.checkHistories();
         }
 
         private void start() {
             world.isPeaceful = true;
-            world.weather.clear();
+            world.networkFaults.clear();
             world.clients.forEach(ClusterClient::stop);
             world.watchers.forEach(WatchClient::settle);
             world.holders.forEach(LeaseClient::settle);
-            world.writers.forEach(OnceClient::settle);
+            world.writers.forEach(ExactlyOnceClient::settle);
             world.members.forEach(SimMember::boot);
             world.runUntil(
                     "readiness",
-                    PATIENCE_NS,
+                    TIMEOUT_NS,
                     () -> world.members.stream()
                             .allMatch(member -> member.node().status().ready()));
             world.runTo(
@@ -145,7 +145,7 @@ class PlannedTransferTest {
             long endNs = world.time.nanoTime() + durationNs;
             while (world.time.nanoTime() < endNs) {
                 ClusterClient client = clients.get(random.nextInt(clients.size()));
-                if (client.member() != null && client.member() != stopping && hasRoom(client)) {
+                if (client.member() != null && client.member() != stopping && hasCapacity(client)) {
                     byte[] key = ("t" + random.nextInt(200)).getBytes(US_ASCII);
                     byte[] value = new byte[random.nextInt(600)];
                     random.nextBytes(value);
@@ -164,7 +164,7 @@ class PlannedTransferTest {
         }
 
         /** A simulated connection takes a limited number of unanswered requests. */
-        private boolean hasRoom(ClusterClient client) {
+        private boolean hasCapacity(ClusterClient client) {
             String suffix = " at " + client.member();
             return calls.stream()
                             .filter(call -> call.outcome == Call.Outcome.WAITING && call.text.endsWith(suffix))
@@ -174,9 +174,9 @@ class PlannedTransferTest {
 
         /** What the server does on SIGTERM: transfer leadership, let the clients leave, close. */
         private void shutDown(SimMember leader) {
-            leader.node().handOver();
+            leader.node().transferLeadership();
             leader.wake(world.time.nanoTime());
-            long deadlineNs = world.time.nanoTime() + PATIENCE_NS;
+            long deadlineNs = world.time.nanoTime() + TIMEOUT_NS;
             while (leader.node().status().leads()) {
                 assertTrue(world.time.nanoTime() < deadlineNs, "the transfer does not end");
                 load(SimTime.MS_NS);
@@ -204,14 +204,14 @@ class PlannedTransferTest {
             SimClient connection = member.connect();
             connection.send(buffer, 0, length);
             member.wake(world.time.nanoTime());
-            long deadlineNs = world.time.nanoTime() + PATIENCE_NS;
+            long deadlineNs = world.time.nanoTime() + TIMEOUT_NS;
             byte[] reply = null;
             while (reply == null && world.time.nanoTime() < deadlineNs) {
                 load(SimTime.MS_NS);
                 reply = connection.receive();
             }
             assertNotNull(reply, "the administrator's request");
-            assertNull(Answer.errorText(reply), "the administrator's request");
+            assertNull(CanonicalReply.errorText(reply), "the administrator's request");
         }
     }
 }

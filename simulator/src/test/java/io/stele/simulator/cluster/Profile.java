@@ -1,6 +1,6 @@
 package io.stele.simulator.cluster;
 
-import io.stele.simulator.Dice;
+import io.stele.simulator.Prng;
 import io.stele.simulator.workload.WorkloadOptions.Kind;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -28,7 +28,7 @@ public enum Profile {
             && options.injects(ClusterFault.DISK_STALL)
             && options.troubleNs > SimTime.SECOND_NS
             && options.downNs < SimTime.SECOND_NS / 5),
-    REPEATED_FRAMES(options -> options.weather.repeated > WeatherOptions.MILLION / 20),
+    REPEATED_FRAMES(options -> options.networkFaults.repeated > NetworkFaultOptions.MILLION / 20),
     SNAPSHOTS(options -> options.walRetainedBytes == 0
             && options.injects(ClusterFault.POWER_CUT)
             && options.injects(ClusterFault.CLEAN_STOP)
@@ -78,7 +78,7 @@ public enum Profile {
     public LongStream seeds() {
         return LongStream.iterate(ClusterSimulation.FIRST_SEED_WITH_ALL + SEED_OFFSET, seed -> seed + 1)
                 .filter(seed -> {
-                    ClusterOptions options = new ClusterOptions(new Dice(seed));
+                    ClusterOptions options = new ClusterOptions(new Prng(seed));
                     return isShortWithManyFaults(options) && condition.test(options);
                 });
     }

@@ -51,14 +51,14 @@ class RegressionsTest {
                         + " | check: a cluster counted as healthy during an election",
                 "FAULTS_ENDED_WITHOUT_LEADER | REPEATED_FRAMES"
                         + " | simulator: a dead leader's heartbeats were repeated in the recovery phase",
-                "ONCE_REPEATED | SESSIONS" + " | check: a write that was answered late had been forgotten",
-                "ONCE_GIVEN_UP | SESSIONS"
+                "SESSION_WRITE_REPEATED | SESSIONS" + " | check: a write that was answered late had been forgotten",
+                "SESSION_WRITE_ABANDONED | SESSIONS"
                         + " | simulator: a client left a session that still had an abandoned write in flight",
                 "LEADER_APPLY_LAGGED_A_SECOND | LEASES_ON_STALLED_DISKS"
                         + " | check: a lease had to expire before the leader had applied its grant",
                 "LEADER_COMMIT_STALLED_A_SECOND | LEASES_ON_STALLED_DISKS"
                         + " | check: a lease had to expire as soon as a leader could commit again",
-                "LEASE_TIME_ASKED | LEASES_ON_STALLED_DISKS"
+                "LEASE_TTL_REQUESTED | LEASES_ON_STALLED_DISKS"
                         + " | a lease's remaining TTL came from a stale clock reading",
                 "LEADER_FENCED | ROT" + " | a fenced leader reported that its pending proposals had had no effect",
                 "FENCED_IN_CYCLE_THAT_APPLIED | ROT"
@@ -71,7 +71,7 @@ class RegressionsTest {
                         + " | simulator: rot destroyed the end of a WAL together with its header copy",
                 "UNREADABLE_WAL_SECTOR | ROT"
                         + " | an unreadable sector in a preallocated WAL segment stopped the member",
-                "LOST_DISK_MADE_GOOD | LOST_DISKS"
+                "LOST_DISK_REPAIRED | LOST_DISKS"
                         + " | check: a lost disk counted as repaired before its entries were back",
                 "RESTARTED_BEFORE_LOST_DISK_WAS_REPAIRED | LOST_DISKS"
                         + " | check: another restart made it forget what a lost disk had held"
@@ -79,7 +79,7 @@ class RegressionsTest {
     void shouldReachTheSituationWithoutAViolation(Sometimes situation, Profile profile, String bug) {
         boolean isReached = profile.seeds().limit(SEEDS_MAX).anyMatch(seed -> {
             Verdict verdict = VERDICTS.computeIfAbsent(seed, ClusterSimulation::run);
-            assertTrue(verdict.isGood(), verdict.name() + ": " + verdict.violation());
+            assertTrue(verdict.passed(), verdict.name() + ": " + verdict.violation());
             return verdict.coverage().count(situation) > 0;
         });
         assertTrue(isReached, SEEDS_MAX + " seeds did not reach the situation of: " + bug);

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.server.cli.LogSetup;
 import io.stele.server.machine.FeatureLevel;
 import io.stele.simulator.Decision;
-import io.stele.simulator.Dice;
-import io.stele.simulator.check.Answer;
+import io.stele.simulator.Prng;
+import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.workload.AuthRequests;
 import io.stele.simulator.workload.Call;
 import io.stele.simulator.workload.Identity;
@@ -36,7 +36,7 @@ class RestartWithoutQuorumTest {
     private static final int SEEDS = Integer.getInteger("restart.seeds", 6);
     private static final int ROUNDS = 8;
     private static final int ELECTION_MS_MIN = 400;
-    private static final long PATIENCE_NS = 30 * SimTime.SECOND_NS;
+    private static final long TIMEOUT_NS = 30 * SimTime.SECOND_NS;
     private static final String USER = "user0";
     private static final String ROLE = "role0";
 
@@ -51,11 +51,11 @@ class RestartWithoutQuorumTest {
         LogSetup.level("off");
         long seed = ClusterSimulation.FIRST_SEED_WITH_ALL;
         for (int runs = 0; runs < SEEDS; seed++) {
-            Dice dice = new Dice(seed);
-            ClusterOptions options = new ClusterOptions(dice);
+            Prng prng = new Prng(seed);
+            ClusterOptions options = new ClusterOptions(prng);
             if (options.memberCount > 1 && options.electionMs >= ELECTION_MS_MIN) {
                 try {
-                    runs += run(new ClusterWorld(dice, options, ClusterPorts.HONEST, null)) ? 1 : 0;
+                    runs += run(new ClusterWorld(prng, options, ClusterPorts.NO_BUGS, null)) ? 1 : 0;
                 } catch (RuntimeException | AssertionError e) {
                     throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
                 }
@@ -67,13 +67,13 @@ class RestartWithoutQuorumTest {
     /** False if the seed's members run a release without authentication. */
     private boolean run(ClusterWorld newWorld) {
         world = newWorld;
-        random = world.dice.stream(Decision.AUTH, 0, 0);
+        random = world.prng.stream(Decision.AUTH, 0, 0);
         world.isPeaceful = true;
-        world.weather.clear();
+        world.networkFaults.clear();
         world.clients.forEach(ClusterClient::stop);
         world.watchers.forEach(WatchClient::settle);
         world.holders.forEach(LeaseClient::settle);
-        world.writers.forEach(OnceClient::settle);
+        world.writers.forEach(ExactlyOnceClient::settle);
         admin = new ClusterClient(world, 100);
         admin.stop();
         bootAll();
@@ -82,7 +82,7 @@ class RestartWithoutQuorumTest {
         }
         world.runUntil(
                 "level 2",
-                PATIENCE_NS,
+                TIMEOUT_NS,
                 () -> world.members.stream()
                         .allMatch(member -> member.node().machine().featureLevel() >= FeatureLevel.AUTH));
         change(AuthChange.USER_ADD, "root", "");
@@ -98,7 +98,7 @@ class RestartWithoutQuorumTest {
         world.members.forEach(SimMember::boot);
         world.runUntil(
                 "readiness",
-                PATIENCE_NS,
+                TIMEOUT_NS,
                 () -> world.members.stream()
                         .allMatch(member -> member.node().status().ready()));
         admin.connect(world.members.get(random.nextInt(world.members.size())));
@@ -118,7 +118,7 @@ class RestartWithoutQuorumTest {
             case 2 -> change(AuthChange.USER_REVOKE, USER, ROLE);
             default -> change(AuthChange.ROLE_DELETE, ROLE, "");
         };
-        assertNull(Answer.errorText(last.frames.get(0)), last.toString());
+        assertNull(CanonicalReply.errorText(last.frames.get(0)), last.toString());
         pass(List.of(0L, SimTime.MS_NS, 7 * SimTime.SECOND_NS).get(random.nextInt(3)));
         List<SimMember> bound = world.members.stream()
                 .filter(member -> member == admin.member() || member.applied() >= last.logIndex)
@@ -148,11 +148,11 @@ class RestartWithoutQuorumTest {
         connection.send(request, 0, get.length);
         member.wake(world.time.nanoTime());
         List<byte[]> replies = new ArrayList<>();
-        world.runUntil("a reply", PATIENCE_NS, () -> {
+        world.runUntil("a reply", TIMEOUT_NS, () -> {
             Optional.ofNullable(connection.receive()).ifPresent(replies::add);
             return !replies.isEmpty();
         });
-        String error = Answer.errorText(replies.get(0));
+        String error = CanonicalReply.errorText(replies.get(0));
         assertTrue(
                 error != null || world.answers.access().newest().allows(user, get),
                 member + " served '" + user + "' after " + change);
@@ -162,7 +162,7 @@ class RestartWithoutQuorumTest {
 
     private Call change(AuthChange change, String name, String role) {
         Call call = admin.send(id -> AuthRequests.change(id, change, name, role, random));
-        world.runUntil("an answer", PATIENCE_NS, admin::isQuiet);
+        world.runUntil("an answer", TIMEOUT_NS, admin::isQuiet);
         return call;
     }
 

@@ -18,21 +18,21 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class ScenariosTest {
     private static final int SEEDS_MAX = 40;
-    private static final long PATIENCE_NS = 60 * SimTime.SECOND_NS;
+    private static final long TIMEOUT_NS = 60 * SimTime.SECOND_NS;
 
     /** Such a leader lacks entries that later terms have committed, which does not violate leader completeness. */
     @Test
     void shouldAllowAPausedCandidateToWinATermThatIsOver() {
         assertReaches(
                 Sometimes.ELECTED_IN_SUPERSEDED_TERM,
-                seed -> ClusterSimulation.runScript(seed, ClusterPorts.HONEST, world -> {
+                seed -> ClusterSimulation.runScript(seed, ClusterPorts.NO_BUGS, world -> {
                     SimMember first = awaitLeader(world, 0);
                     first.pause(Long.MAX_VALUE);
                     await(world, "a candidate", () -> candidate(world) != null);
                     SimMember candidate = candidate(world);
                     long term = candidate.node().raft().term();
                     candidate.pause(Long.MAX_VALUE);
-                    first.goOn();
+                    first.resume();
                     awaitLeader(world, term);
                 }));
     }
@@ -42,12 +42,12 @@ class ScenariosTest {
     void shouldAllowAMemberToCrashWhileItTruncatesItsLog() {
         assertReaches(
                 Sometimes.STOPPED_WHILE_TRUNCATING_LOG,
-                seed -> ClusterSimulation.runScript(seed, ClusterPorts.HONEST, world -> {
+                seed -> ClusterSimulation.runScript(seed, ClusterPorts.NO_BUGS, world -> {
                     SimMember first = awaitLeader(world, 0);
                     long term = first.node().raft().term();
                     world.members.stream()
                             .filter(member -> member != first)
-                            .forEach(member -> world.weather.cutBothWays(first, member));
+                            .forEach(member -> world.networkFaults.cutBothWays(first, member));
                     ClusterClient client = new ClusterClient(world, 200);
                     client.stop();
                     client.connect(first);
@@ -59,7 +59,7 @@ class ScenariosTest {
                             "uncommitted put"));
                     long newTerm = awaitLeader(world, term).node().raft().term();
                     client.cut();
-                    world.weather.calm();
+                    world.networkFaults.calm();
                     await(world, "the new term", () -> first.node().raft().term() >= newTerm);
                     first.trouble.arm(seed % 3, DiskFault.CRASH_INSIDE);
                     world.runTo(world.time.nanoTime() + SimTime.SECOND_NS);
@@ -84,7 +84,7 @@ class ScenariosTest {
     void shouldAllowLeasesToExpireLateOnALeaderThatPauses() {
         assertReaches(
                 Sometimes.LEASE_SLEPT,
-                seed -> ClusterSimulation.runScript(seed, ClusterPorts.HONEST, world -> {
+                seed -> ClusterSimulation.runScript(seed, ClusterPorts.NO_BUGS, world -> {
                     long tooShortForAnElectionNs = world.options.electionMs * SimTime.MS_NS * 2 / 3;
                     for (int i = 0; i < 10; i++) {
                         awaitLeader(world, 0).pause(world.time.nanoTime() + tooShortForAnElectionNs);
@@ -115,7 +115,7 @@ class ScenariosTest {
                 .limit(SEEDS_MAX)
                 .mapToObj(script)
                 .anyMatch(verdict -> {
-                    assertTrue(verdict.isGood(), verdict.name() + ": " + verdict.violation());
+                    assertTrue(verdict.passed(), verdict.name() + ": " + verdict.violation());
                     return verdict.coverage().count(situation) > 0;
                 });
         assertTrue(isReached, SEEDS_MAX + " seeds did not reach " + situation);
@@ -140,6 +140,6 @@ class ScenariosTest {
     }
 
     private static void await(ClusterWorld world, String what, BooleanSupplier condition) {
-        world.runUntil(what, PATIENCE_NS, condition);
+        world.runUntil(what, TIMEOUT_NS, condition);
     }
 }

@@ -45,23 +45,23 @@ record ClusterBug(String name, Profile profile, Supplier<ClusterPorts> ports, Li
     private static ClusterPorts in(int count, Ports ports) {
         return new ClusterPorts() {
             @Override
-            public FileStore files(FileStore files, Place place) {
-                return place.member() < count ? ports.files(files, place.life()) : files;
+            public FileStore files(FileStore files, MemberProcess process) {
+                return process.member() < count ? ports.files(files, process.bootNumber()) : files;
             }
 
             @Override
-            public ClientLink clients(ClientLink link, Place place) {
-                return place.member() < count ? ports.clients(link) : link;
+            public ClientLink clients(ClientLink link, MemberProcess process) {
+                return process.member() < count ? ports.clients(link) : link;
             }
 
             @Override
-            public KeyIndex index(KeyIndex index, Place place) {
-                return place.member() < count ? ports.index(index) : index;
+            public KeyIndex index(KeyIndex index, MemberProcess process) {
+                return process.member() < count ? ports.index(index) : index;
             }
 
             @Override
-            public void afterCrash(SimDisk disk, Place place) {
-                if (place.member() < count) {
+            public void afterCrash(SimDisk disk, MemberProcess process) {
+                if (process.member() < count) {
                     ports.afterCrash(disk);
                 }
             }

@@ -3,8 +3,8 @@ package io.stele.simulator.planted;
 import io.stele.simulator.cluster.ClusterPorts;
 import io.stele.transport.SendResult;
 import io.stele.transport.peer.PeerHandler;
-import io.stele.transport.peer.PeerLane;
 import io.stele.transport.peer.PeerLink;
+import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.ForwardingPeerLink;
 import java.util.ArrayDeque;
 import java.util.function.Supplier;
@@ -42,17 +42,17 @@ final class FlawedPeers extends ForwardingPeerLink {
     static ClusterPorts of(Supplier<Flaw> flaw) {
         return new ClusterPorts() {
             @Override
-            public PeerLink peers(PeerLink link, Place place) {
+            public PeerLink peers(PeerLink link, MemberProcess process) {
                 return new FlawedPeers(link, flaw.get());
             }
         };
     }
 
     @Override
-    public int send(long memberId, PeerLane lane, DirectBuffer buffer, int offset, int length) {
+    public int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length) {
         PeerFrame frame = new PeerFrame(buffer, offset, length);
         return flaw.onSend(memberId, frame)
-                ? link.send(memberId, lane, frame.bytes, 0, frame.bytes.capacity())
+                ? link.send(memberId, streamKind, frame.bytes, 0, frame.bytes.capacity())
                 : SendResult.QUEUED;
     }
 
@@ -80,8 +80,8 @@ final class FlawedPeers extends ForwardingPeerLink {
     private PeerHandler flawed(PeerHandler handler) {
         return new PeerHandler() {
             @Override
-            public void onNewLife(long memberId) {
-                handler.onNewLife(memberId);
+            public void onPeerRestarted(long memberId) {
+                handler.onPeerRestarted(memberId);
             }
 
             @Override
@@ -93,8 +93,8 @@ final class FlawedPeers extends ForwardingPeerLink {
             }
 
             @Override
-            public void onStranger(long memberId) {
-                handler.onStranger(memberId);
+            public void onUnknownPeer(long memberId) {
+                handler.onUnknownPeer(memberId);
             }
         };
     }

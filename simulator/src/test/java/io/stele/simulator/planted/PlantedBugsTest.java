@@ -22,15 +22,15 @@ class PlantedBugsTest {
         return Stream.of(
                 new Bug(
                         "the WAL is never synced",
-                        PlantedDiskBugs.neverForced(PlantedBugsTest::isLog),
+                        PlantedDiskBugs.neverSynced(PlantedBugsTest::isLog),
                         "durability",
                         "log"),
                 new Bug(
                         "each WAL fsync covers only the previous write",
-                        PlantedDiskBugs.forcedOneTooLate(PlantedBugsTest::isLog),
+                        PlantedDiskBugs.syncedOneTooLate(PlantedBugsTest::isLog),
                         "durability",
                         "log"),
-                new Bug("the pages are never synced", PlantedDiskBugs.neverForced(PlantedBugsTest::isPages), "pages"),
+                new Bug("the pages are never synced", PlantedDiskBugs.neverSynced(PlantedBugsTest::isPages), "pages"),
                 new Bug("a slice of the pages is not synced", PlantedDiskBugs.forgetsASlice(), "pages"),
                 new Bug("page writes are misdirected", PlantedDiskBugs.misdirected(PlantedBugsTest::isPages), "pages"),
                 new Bug("recovery truncates the WAL", PlantedDiskBugs.cutsTheTail(), "durability", "log"),

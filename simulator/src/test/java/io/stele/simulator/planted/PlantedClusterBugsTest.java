@@ -18,18 +18,18 @@ class PlantedClusterBugsTest {
                 new ClusterBug(
                         "the WAL is never synced",
                         Profile.FAULTS,
-                        () -> ClusterBug.inAll(PlantedDiskBugs.neverForced(name -> name.startsWith("wal"))),
+                        () -> ClusterBug.inAll(PlantedDiskBugs.neverSynced(name -> name.startsWith("wal"))),
                         "acknowledged is durable",
                         "committed is durable"),
                 new ClusterBug(
                         "one member's WAL is never synced",
                         Profile.FAULTS,
-                        () -> ClusterBug.inOneMember(PlantedDiskBugs.neverForced(name -> name.startsWith("wal"))),
+                        () -> ClusterBug.inOneMember(PlantedDiskBugs.neverSynced(name -> name.startsWith("wal"))),
                         "acknowledged is durable"),
                 new ClusterBug(
                         "votes are not synced",
                         Profile.FAULTS,
-                        () -> ClusterBug.inAll(PlantedDiskBugs.neverForced(name -> name.startsWith("superblock"))),
+                        () -> ClusterBug.inAll(PlantedDiskBugs.neverSynced(name -> name.startsWith("superblock"))),
                         "term durable",
                         "vote durable"),
                 new ClusterBug(

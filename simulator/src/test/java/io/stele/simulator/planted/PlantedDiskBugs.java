@@ -15,7 +15,7 @@ final class PlantedDiskBugs {
     private PlantedDiskBugs() {}
 
     /** Files with these names are never synced. */
-    static Ports neverForced(Predicate<String> names) {
+    static Ports neverSynced(Predicate<String> names) {
         return onFiles(file -> !names.test(file.name())
                 ? file
                 : new PassingFile(file) {
@@ -28,7 +28,7 @@ final class PlantedDiskBugs {
     }
 
     /** Every other fsync is skipped, so its data becomes durable only with the next one. */
-    static Ports forcedOneTooLate(Predicate<String> names) {
+    static Ports syncedOneTooLate(Predicate<String> names) {
         return onFiles(file -> !names.test(file.name())
                 ? file
                 : new PassingFile(file) {
@@ -149,7 +149,7 @@ final class PlantedDiskBugs {
     private static Ports onFiles(UnaryOperator<StoredFile> wrapper) {
         return new Ports() {
             @Override
-            public FileStore files(FileStore files, int life) {
+            public FileStore files(FileStore files, int bootNumber) {
                 return new FaultyFiles(files, wrapper);
             }
         };

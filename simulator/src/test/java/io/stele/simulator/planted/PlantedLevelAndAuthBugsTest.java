@@ -52,8 +52,8 @@ class PlantedLevelAndAuthBugsTest {
     private static ClusterPorts writesBeforeTheVersionCheck() {
         return new ClusterPorts() {
             @Override
-            public FileStore files(FileStore files, Place place) {
-                files.create("start" + place.life(), 1).close();
+            public FileStore files(FileStore files, MemberProcess process) {
+                files.create("start" + process.bootNumber(), 1).close();
                 return files;
             }
         };
@@ -62,7 +62,7 @@ class PlantedLevelAndAuthBugsTest {
     private static ClusterPorts takesEveryCallerForRoot() {
         return new ClusterPorts() {
             @Override
-            public ClientLink clients(ClientLink clients, Place place) {
+            public ClientLink clients(ClientLink clients, MemberProcess process) {
                 return new PlantedNodeBugs.PassingLink(clients) {
                     @Override
                     public Caller caller() {

@@ -92,16 +92,16 @@ final class PlantedPeerBugs {
     }
 
     /** The incarnation handshake never reports a rollback. */
-    static ClusterPorts forgetsWhoWasMet() {
+    static ClusterPorts ignoresRollbacks() {
         return FlawedPeers.of(() -> new Flaw() {
             private long bootId;
-            private long life;
+            private long incarnation;
 
             @Override
             boolean onSend(long to, PeerFrame frame) {
                 if (frame.templateId == IntroductionDecoder.TEMPLATE_ID) {
                     bootId = introduction(frame).bootId();
-                    life = introduction(frame).life();
+                    incarnation = introduction(frame).life();
                 }
                 return true;
             }
@@ -109,11 +109,11 @@ final class PlantedPeerBugs {
             @Override
             boolean onReceive(long from, PeerFrame frame) {
                 if (frame.templateId == IntroductionDecoder.TEMPLATE_ID
-                        && introduction(frame).knownLife() >= life
+                        && introduction(frame).knownLife() >= incarnation
                         && introduction(frame).knownBootId() != bootId) {
                     new IntroductionEncoder()
                             .wrap(frame.bytes, PeerFrame.BODY)
-                            .knownLife(life)
+                            .knownLife(incarnation)
                             .knownBootId(bootId);
                 }
                 return true;
@@ -273,10 +273,10 @@ final class PlantedPeerBugs {
             private final Map<Integer, byte[]> before = new HashMap<>();
 
             @Override
-            public void afterCrash(SimDisk disk, Place place) {
+            public void afterCrash(SimDisk disk, MemberProcess process) {
                 if (disk.names().contains(Superblock.NAME)) {
                     byte[] now = disk.bytes(Superblock.NAME);
-                    byte[] old = before.put(place.member(), now);
+                    byte[] old = before.put(process.member(), now);
                     if (old != null) {
                         disk.replace(Superblock.NAME, old);
                     }

@@ -22,7 +22,7 @@ class PlantedRotBugsTest {
                 new ClusterBug(
                         "peers do not recognize a member that lost its disk",
                         Profile.LOST_DISKS,
-                        PlantedPeerBugs::forgetsWhoWasMet,
+                        PlantedPeerBugs::ignoresRollbacks,
                         "leader completeness",
                         "commit:",
                         "one vote",
@@ -39,7 +39,7 @@ class PlantedRotBugsTest {
         Ports tail = PlantedDiskBugs.cutsTheTail();
         return new ClusterPorts() {
             @Override
-            public void afterRot(SimDisk disk, Place place) {
+            public void afterRot(SimDisk disk, MemberProcess process) {
                 tail.afterCrash(disk);
             }
         };

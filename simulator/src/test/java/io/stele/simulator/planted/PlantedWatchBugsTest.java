@@ -87,7 +87,7 @@ class PlantedWatchBugsTest {
     private static ClusterPorts clock(int times, int over) {
         return new ClusterPorts() {
             @Override
-            public NanoClock clock(NanoClock clock, Place place) {
+            public NanoClock clock(NanoClock clock, MemberProcess process) {
                 return () -> clock.nanoTime() / over * times;
             }
         };

@@ -19,7 +19,7 @@ final class Search {
      */
     static void assertFound(String bug, List<String> checks, Stream<Verdict> runs) {
         List<String> others = new ArrayList<>();
-        boolean isFound = runs.filter(verdict -> !verdict.isGood()).anyMatch(verdict -> {
+        boolean isFound = runs.filter(verdict -> !verdict.passed()).anyMatch(verdict -> {
             others.add(verdict.violation().check());
             return checks.stream().anyMatch(verdict.violation().getMessage()::startsWith);
         });

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.simulator.Decision;
-import io.stele.simulator.Dice;
 import io.stele.simulator.Ports;
+import io.stele.simulator.Prng;
 import io.stele.simulator.Verdict;
 import io.stele.storage.file.sim.DiskFault;
 import java.util.stream.Stream;
@@ -27,14 +27,14 @@ class SweepTest {
     @MethodSource("scripts")
     @Tag("slow")
     void shouldLoseNothingAfterAFaultAtAnyDiskCall(Script script) {
-        Sweep sweep = new Sweep(script, Ports.HONEST, null);
+        Sweep sweep = new Sweep(script, Ports.NO_BUGS, null);
         long calls = sweep.countCalls();
         assertTrue(calls >= CALLS_MIN, script.name() + " makes only " + calls + " calls");
         for (long call = 1; call <= calls; call++) {
-            long drawn = Dice.hash(script.name().hashCode(), Decision.FAULT, 0, call);
+            long drawn = Prng.hash(script.name().hashCode(), Decision.FAULT, 0, call);
             int variant = (int) Long.remainderUnsigned(drawn, Sweep.variants(TEARS));
             Verdict verdict = sweep.run(Sweep.point(call, variant, TEARS));
-            assertTrue(verdict.isGood(), verdict.name() + ": " + verdict.violation());
+            assertTrue(verdict.passed(), verdict.name() + ": " + verdict.violation());
         }
     }
 

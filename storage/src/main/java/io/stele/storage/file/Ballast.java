@@ -29,7 +29,7 @@ public final class Ballast {
     }
 
     /** Creates the file if as much space again would stay free. Slow. Returns whether the file now exists. */
-    public boolean takeUp() {
+    public boolean acquire() {
         if (isHeld()) {
             return true;
         }

@@ -27,8 +27,8 @@ public final class BallastedFileStore implements FileStore {
     }
 
     /** Recreates the ballast if there is enough free space. Slow: keep it off the hot path. */
-    public synchronized void takeUp() {
-        if (ballast.takeUp()) {
+    public synchronized void acquire() {
+        if (ballast.acquire()) {
             dropped = false;
         }
     }
@@ -37,7 +37,7 @@ public final class BallastedFileStore implements FileStore {
      * Drops the ballast so that a failed call can be retried. Rethrows the failure unless the disk was full and a drop
      * has happened since the call began.
      */
-    private synchronized void makeRoom(int dropsBefore, StorageException failure) {
+    private synchronized void makeSpace(int dropsBefore, StorageException failure) {
         if (failure.kind() != Kind.NO_SPACE) {
             throw failure;
         }
@@ -56,7 +56,7 @@ public final class BallastedFileStore implements FileStore {
         try {
             return new BallastedFile(files.create(name, length));
         } catch (StorageException e) {
-            makeRoom(drops, e);
+            makeSpace(drops, e);
             return new BallastedFile(files.create(name, length));
         }
     }
@@ -119,7 +119,7 @@ public final class BallastedFileStore implements FileStore {
             try {
                 file.extend(newLength);
             } catch (StorageException e) {
-                makeRoom(drops, e);
+                makeSpace(drops, e);
                 file.extend(newLength);
             }
         }
@@ -130,7 +130,7 @@ public final class BallastedFileStore implements FileStore {
             try {
                 return file.reserve(newLength);
             } catch (StorageException e) {
-                makeRoom(drops, e);
+                makeSpace(drops, e);
                 return file.reserve(newLength);
             }
         }

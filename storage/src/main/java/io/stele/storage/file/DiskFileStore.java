@@ -79,7 +79,7 @@ public final class DiskFileStore implements FileStore {
                         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(DIRECTORY_MODE)));
                 Path parent = directory.toAbsolutePath().getParent();
                 if (parent != null) {
-                    forceDirectory(parent);
+                    syncDirectory(parent);
                 }
             }
         } catch (FileAlreadyExistsException e) {
@@ -157,7 +157,7 @@ public final class DiskFileStore implements FileStore {
                 throw new StorageException(
                         Kind.FOREIGN, "data directory " + directory + " is in use by another process" + holder);
             }
-            sayWhoHolds(channel);
+            writeHolderPid(channel);
             return channel;
         } catch (OverlappingFileLockException e) {
             closeQuietly(channel, e);
@@ -172,7 +172,7 @@ public final class DiskFileStore implements FileStore {
     /**
      * Writes the process ID for operators. Overwrites in place, because truncating could lose the block on a full disk.
      */
-    private static void sayWhoHolds(FileChannel channel) {
+    private static void writeHolderPid(FileChannel channel) {
         String pid = ProcessHandle.current().pid() + " ".repeat(LOCK_TEXT_MAX);
         byte[] text = (pid.substring(0, LOCK_TEXT_MAX - 1) + "\n").getBytes(StandardCharsets.US_ASCII);
         try {
@@ -201,7 +201,7 @@ public final class DiskFileStore implements FileStore {
             file = open(name, temporary);
             file.extend(length);
             Files.move(temporary, path(name), StandardCopyOption.ATOMIC_MOVE);
-            forceDirectory(directory);
+            syncDirectory(directory);
             return file;
         } catch (IOException e) {
             discard(temporary, file, e);
@@ -261,7 +261,7 @@ public final class DiskFileStore implements FileStore {
     public void rename(String from, String to) {
         try {
             Files.move(path(from), path(to), StandardCopyOption.ATOMIC_MOVE);
-            forceDirectory(directory);
+            syncDirectory(directory);
         } catch (IOException e) {
             throw failure("cannot rename " + path(from) + " to " + to, e);
         }
@@ -271,7 +271,7 @@ public final class DiskFileStore implements FileStore {
     public void delete(String name) {
         try {
             Files.delete(path(name));
-            forceDirectory(directory);
+            syncDirectory(directory);
         } catch (IOException e) {
             throw failure("cannot delete " + path(name), e);
         }
@@ -339,7 +339,7 @@ public final class DiskFileStore implements FileStore {
         return directory.resolve(name);
     }
 
-    private static void forceDirectory(Path directory) throws IOException {
+    private static void syncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, READ)) {
             channel.force(true);
         }

@@ -26,7 +26,7 @@ final class DiskStoredFile implements StoredFile {
     private static final long RANDOM_LENGTH_MIN = 32 << 20;
 
     private static final System.Logger LOG = System.getLogger(DiskStoredFile.class.getName());
-    private static final int FORCED_LENGTH = 1 << 20;
+    private static final int SYNC_INTERVAL_BYTES = 1 << 20;
     private static final int MAPPING_MAX = 1 << 30;
 
     private final String name;
@@ -99,13 +99,13 @@ final class DiskStoredFile implements StoredFile {
         try {
             ByteBuffer zeros = ByteBuffer.allocateDirect(writeLength);
             long position = oldLength;
-            long forced = oldLength;
+            long synced = oldLength;
             while (position < newLength) {
                 zeros.clear().limit((int) Math.min(writeLength, newLength - position));
                 position += growth.write(zeros, position);
-                if (isSynced && (position - forced >= FORCED_LENGTH || position == newLength)) {
-                    forceRange(forced, (int) (position - forced));
-                    forced = position;
+                if (isSynced && (position - synced >= SYNC_INTERVAL_BYTES || position == newLength)) {
+                    syncWrittenRange(synced, (int) (position - synced));
+                    synced = position;
                 }
             }
             lengthenTo(newLength);
@@ -122,7 +122,7 @@ final class DiskStoredFile implements StoredFile {
      * Syncs one range, so that a concurrent fsync of another file waits for that range at most. The rest of the file
      * may have dirty pages that should not be written yet.
      */
-    private void forceRange(long position, int count) throws IOException {
+    private void syncWrittenRange(long position, int count) throws IOException {
         MappedByteBuffer mapped = growth.map(FileChannel.MapMode.READ_WRITE, position, count);
         try {
             mapped.force();

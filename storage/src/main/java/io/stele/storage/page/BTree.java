@@ -85,7 +85,7 @@ public final class BTree {
             int valueLength,
             boolean counted) {
         requireLengths(keyLength, valueLength);
-        store.requirePutRoom();
+        store.requireSpaceForPut();
         searchKey.set(key, keyOffset, keyLength);
         sought = false;
         return put(value, valueOffset, valueLength, counted ? FLAG_COUNTED : 0);
@@ -109,7 +109,7 @@ public final class BTree {
     /** Puts an entry of the key that was sought, like {@link #put}. */
     public boolean putSought(DirectBuffer value, int valueOffset, int valueLength, boolean counted) {
         requireLengths(searchKey.length(), valueLength);
-        store.requirePutRoom();
+        store.requireSpaceForPut();
         return put(value, valueOffset, valueLength, counted ? FLAG_COUNTED : 0);
     }
 
@@ -149,7 +149,7 @@ public final class BTree {
 
     /** Removes the entry that {@link #get} has just found. Nothing else may be done with this tree in between. */
     public void removeFound() {
-        store.requireRemoveRoom();
+        store.requireSpaceForRemove();
         writer.makePathWritable();
         int leaf = path.leaf();
         if (release(leaf, path.indexes[leaf]) != 0) {
@@ -201,7 +201,7 @@ public final class BTree {
             removeFound();
             return;
         }
-        store.requireRemoveRoom();
+        store.requireSpaceForRemove();
         writer.makePathWritable();
         int leaf = path.leaf();
         int first = path.indexes[leaf];
@@ -418,7 +418,7 @@ public final class BTree {
         writer.makePathWritable();
         boolean fits = found && valueLengthAt(leaf, index) == valueLength;
         if (!fits) {
-            writer.reserveRoom(searchKey.length(), valueLength);
+            writer.reserveEntrySpace(searchKey.length(), valueLength);
         }
 
         int weight = flags >>> 31;

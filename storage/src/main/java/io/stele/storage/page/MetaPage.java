@@ -17,19 +17,19 @@ import static io.stele.storage.page.PageDescriptor.META_REGION_COUNT;
 import static io.stele.storage.page.PageDescriptor.META_REMOVED_BYTES;
 import static io.stele.storage.page.PageDescriptor.META_SEQUENCE;
 import static io.stele.storage.page.PageDescriptor.META_SLOT_COUNT;
-import static io.stele.storage.page.PageDescriptor.META_STAMP;
 import static io.stele.storage.page.PageDescriptor.META_TREES;
 import static io.stele.storage.page.PageDescriptor.META_TREE_BYTES;
 import static io.stele.storage.page.PageDescriptor.META_UNCONVERTED;
 import static io.stele.storage.page.PageDescriptor.META_USED_BLOCKS;
+import static io.stele.storage.page.PageDescriptor.META_USER_METADATA;
 import static io.stele.storage.page.PageDescriptor.META_VERSION;
-import static io.stele.storage.page.PageDescriptor.STAMP_BYTES;
 import static io.stele.storage.page.PageDescriptor.TREE_COUNT;
 import static io.stele.storage.page.PageDescriptor.TREE_ENTRY_COUNT;
 import static io.stele.storage.page.PageDescriptor.TREE_HEIGHT;
 import static io.stele.storage.page.PageDescriptor.TREE_ROOT_BLOCK;
 import static io.stele.storage.page.PageDescriptor.TREE_ROOT_CRC;
 import static io.stele.storage.page.PageDescriptor.TREE_WEIGHT;
+import static io.stele.storage.page.PageDescriptor.USER_METADATA_BYTES;
 import static io.stele.storage.page.PageDescriptor.VERSION;
 import static io.stele.storage.page.PageDescriptor.VERSION_WHOLE_REGIONS;
 import static io.stele.storage.page.PageDescriptor.VERSION_WITHOUT_EXTENTS;
@@ -44,7 +44,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class MetaPage {
     final TreeRoot[] trees = new TreeRoot[TREE_COUNT];
-    final UnsafeBuffer stamp = new UnsafeBuffer(new byte[STAMP_BYTES]);
+    final UnsafeBuffer userMetadata = new UnsafeBuffer(new byte[USER_METADATA_BYTES]);
     int blockBytes;
     int regionBytes;
     long sequence;
@@ -119,7 +119,7 @@ final class MetaPage {
             b.putLong(offset + TREE_ENTRY_COUNT, trees[i].entryCount);
             b.putLong(offset + TREE_WEIGHT, trees[i].weight);
         }
-        b.putBytes(META_STAMP, stamp, 0, STAMP_BYTES);
+        b.putBytes(META_USER_METADATA, userMetadata, 0, USER_METADATA_BYTES);
         for (int i = 0; i < mapPieceCount; i++) {
             int offset = META_MAP_PIECES + i * META_MAP_PIECE_BYTES;
             b.putInt(offset, mapBlocks[i]);
@@ -164,7 +164,7 @@ final class MetaPage {
             tree.entryCount = b.getLong(offset + TREE_ENTRY_COUNT);
             tree.weight = b.getLong(offset + TREE_WEIGHT);
         }
-        meta.stamp.putBytes(0, b, META_STAMP, STAMP_BYTES);
+        meta.userMetadata.putBytes(0, b, META_USER_METADATA, USER_METADATA_BYTES);
         for (int i = 0; i < Math.min(meta.mapPieceCount, MAP_PIECE_MAX); i++) {
             int offset = META_MAP_PIECES + i * META_MAP_PIECE_BYTES;
             meta.mapBlocks[i] = b.getInt(offset);

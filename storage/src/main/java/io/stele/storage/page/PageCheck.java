@@ -110,7 +110,7 @@ public final class PageCheck {
     /** Compares what the trees reach with the free map and the value maps, unless one of these is damaged. */
     private void freeMap(MetaPage meta) {
         for (int i = 0; i < meta.mapPieceCount; i++) {
-            if (!isMapSound(meta.mapBlocks[i], meta.mapLengths[i], meta.mapCrcs[i], "free map")) {
+            if (!isMapIntact(meta.mapBlocks[i], meta.mapLengths[i], meta.mapCrcs[i], "free map")) {
                 return;
             }
         }
@@ -123,7 +123,7 @@ public final class PageCheck {
         for (int region = 0; region < freeMap.valueMaps.length; region++) {
             int block = FreeMap.block(freeMap.valueMaps[region]);
             if (block != 0) {
-                if (!isMapSound(block, mapBytes, FreeMap.crc(freeMap.valueMaps[region]), "value map")) {
+                if (!isMapIntact(block, mapBytes, FreeMap.crc(freeMap.valueMaps[region]), "value map")) {
                     return;
                 }
                 extents.compare(region, pages.buffer(block), pages.offset(block), live);
@@ -132,9 +132,9 @@ public final class PageCheck {
         reachability(live);
     }
 
-    private boolean isMapSound(int block, int length, int crc, String what) {
+    private boolean isMapIntact(int block, int length, int crc, String what) {
         return reach(block, (length + pages.blockBytes() - 1) / pages.blockBytes(), what)
-                && isRunSound(block, length, crc);
+                && isRunIntact(block, length, crc);
     }
 
     private void reachability(BitSet live) {
@@ -200,7 +200,7 @@ public final class PageCheck {
             return 0;
         }
         pageCount++;
-        if (!isHeapSound(block, b, p, level)) {
+        if (!isHeapIntact(block, b, p, level)) {
             return 0;
         }
         checkPrefix(block, b, p, level);
@@ -292,11 +292,11 @@ public final class PageCheck {
         int length = b.getInt(ref + RUN_LENGTH);
         runCount++;
         if (reach(block, Math.max(1, (length + pages.blockBytes() - 1) / pages.blockBytes()), "overflow run")) {
-            isRunSound(block, length, b.getInt(ref + RUN_CRC));
+            isRunIntact(block, length, b.getInt(ref + RUN_CRC));
         }
     }
 
-    private boolean isRunSound(int block, int length, int crc) {
+    private boolean isRunIntact(int block, int length, int crc) {
         try {
             pages.verifyRun(block, length, crc);
             return true;
@@ -307,7 +307,7 @@ public final class PageCheck {
     }
 
     /** Every entry within the heap, none overlapping another. */
-    private boolean isHeapSound(int block, UnsafeBuffer b, int p, int level) {
+    private boolean isHeapIntact(int block, UnsafeBuffer b, int p, int level) {
         int stride = Page.stride(level);
         int bytes = pages.pageBytes(block);
         int heap = b.getInt(p + PAGE_HEAP_OFFSET);

@@ -58,7 +58,7 @@ final class PageDescriptor {
     static final int META_REMOVED_BYTES = 56;
     static final int META_TREES = 64;
     static final int META_TREE_BYTES = 32;
-    static final int META_STAMP = 320;
+    static final int META_USER_METADATA = 320;
     static final int META_NINTH_TREE = 832;
     static final int META_REGION_COUNT = 864;
     static final int META_UNCONVERTED = 868;
@@ -73,7 +73,7 @@ final class PageDescriptor {
     static final int TREE_WEIGHT = 24;
 
     static final int TREE_COUNT = 9;
-    static final int STAMP_BYTES = 512;
+    static final int USER_METADATA_BYTES = 512;
     static final int MAP_PIECE_MAX = 128;
 
     static final int PAGE_CRC = 0;

@@ -1,8 +1,8 @@
 package io.stele.storage.page;
 
 import static io.stele.storage.page.PageDescriptor.MAP_PIECE_MAX;
-import static io.stele.storage.page.PageDescriptor.STAMP_BYTES;
 import static io.stele.storage.page.PageDescriptor.TREE_COUNT;
+import static io.stele.storage.page.PageDescriptor.USER_METADATA_BYTES;
 
 import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.FileStore;
@@ -51,7 +51,7 @@ public final class PageStore implements AutoCloseable {
     private final PageCachePolicy cache;
     private final DiskWrites writes;
     private final BTree[] trees = new BTree[TREE_COUNT];
-    private final UnsafeBuffer stamp = new UnsafeBuffer(new byte[STAMP_BYTES]);
+    private final UnsafeBuffer userMetadata = new UnsafeBuffer(new byte[USER_METADATA_BYTES]);
     private final UnsafeBuffer scratch;
     private final SpaceKeeper space;
     private final Reclaimer reclaimer;
@@ -97,7 +97,7 @@ public final class PageStore implements AutoCloseable {
         this.space = new SpaceKeeper(files, file, map, values, writes);
         adopt();
         loadMap(meta);
-        stamp.putBytes(0, meta.stamp, 0, STAMP_BYTES);
+        userMetadata.putBytes(0, meta.userMetadata, 0, USER_METADATA_BYTES);
         for (int i = 0; i < TREE_COUNT; i++) {
             trees[i] = new BTree(this, meta.trees[i].copy(), context.pageBytes(i));
         }
@@ -124,13 +124,13 @@ public final class PageStore implements AutoCloseable {
     }
 
     /**
-     * A copy of the newest durable {@link #stamp}, read without writing; zeros if the file has no valid root. Throws
-     * {@link UnsupportedVersionException} if the file is of a newer format.
+     * A copy of the newest durable {@link #userMetadata}, read without writing; zeros if the file has no valid root.
+     * Throws {@link UnsupportedVersionException} if the file is of a newer format.
      */
-    public static MutableDirectBuffer readStamp(FileStore files, String fileName) {
+    public static MutableDirectBuffer readUserMetadata(FileStore files, String fileName) {
         try (StoredFile file = files.open(fileName)) {
             MetaPage meta = MetaPage.readNewest(file);
-            return meta == null ? new UnsafeBuffer(new byte[STAMP_BYTES]) : meta.stamp;
+            return meta == null ? new UnsafeBuffer(new byte[USER_METADATA_BYTES]) : meta.userMetadata;
         }
     }
 
@@ -145,8 +145,8 @@ public final class PageStore implements AutoCloseable {
     }
 
     /** Caller's state, saved atomically with the trees. */
-    public MutableDirectBuffer stamp() {
-        return stamp;
+    public MutableDirectBuffer userMetadata() {
+        return userMetadata;
     }
 
     public int keyLengthMax() {
@@ -183,9 +183,9 @@ public final class PageStore implements AutoCloseable {
             pins[at] = pins[at - 1];
         }
         pins[at] = pinned;
-        UnsafeBuffer stampCopy = new UnsafeBuffer(new byte[STAMP_BYTES]);
-        stampCopy.putBytes(0, stamp, 0, STAMP_BYTES);
-        return new ReadView(this, pinned, pages.forFrozenState(), copyRoots(), stampCopy);
+        UnsafeBuffer userMetadataCopy = new UnsafeBuffer(new byte[USER_METADATA_BYTES]);
+        userMetadataCopy.putBytes(0, userMetadata, 0, USER_METADATA_BYTES);
+        return new ReadView(this, pinned, pages.forFrozenState(), copyRoots(), userMetadataCopy);
     }
 
     /**
@@ -210,7 +210,7 @@ public final class PageStore implements AutoCloseable {
         fitFile();
         TreeRoot[] roots = copyRoots();
         System.arraycopy(roots, 0, meta.trees, 0, TREE_COUNT);
-        meta.stamp.putBytes(0, stamp, 0, STAMP_BYTES);
+        meta.userMetadata.putBytes(0, userMetadata, 0, USER_METADATA_BYTES);
         meta.blockBytes = blockBytes;
         meta.regionBytes = regionBytes;
         meta.sequence = durable.sequence + 1;
@@ -306,10 +306,10 @@ public final class PageStore implements AutoCloseable {
         int runBlocks = (int) Math.min(allBlocks, blocksFor(valueLengthMax()));
         long words = (allBlocks + Long.SIZE - 1) / Long.SIZE + wordsForPages(operations, bytes);
         int headroom = bytes > 0 ? space.putHeadroom() : space.removeHeadroom();
-        if (space.hasRoom(words, runBlocks, headroom) || space.canGrow(words)) {
+        if (space.hasSpace(words, runBlocks, headroom) || space.canGrow(words)) {
             return true;
         }
-        while (!space.hasRoom(words, runBlocks, headroom)) {
+        while (!space.hasSpace(words, runBlocks, headroom)) {
             if (!tryGrow()) {
                 return false;
             }
@@ -479,14 +479,14 @@ public final class PageStore implements AutoCloseable {
     }
 
     /** Refuses a put, before anything changes, that would take the last free blocks. */
-    void requirePutRoom() {
+    void requireSpaceForPut() {
         if (map.freeCount() < space.putHeadroom()) {
             grow();
         }
     }
 
     /** Refuses a removal, before anything changes, that would leave too little for a checkpoint. */
-    void requireRemoveRoom() {
+    void requireSpaceForRemove() {
         if (map.freeCount() < space.removeHeadroom()) {
             grow();
         }

@@ -15,7 +15,7 @@ public final class PageStoreContext {
     /** Number of trees in a store. */
     public static final int TREE_COUNT = PageDescriptor.TREE_COUNT;
     /** Bytes of caller state saved with each root. */
-    public static final int STAMP_BYTES = PageDescriptor.STAMP_BYTES;
+    public static final int USER_METADATA_BYTES = PageDescriptor.USER_METADATA_BYTES;
 
     private static final int DEFAULT_PAGE_BYTES = 8 * 1024;
 

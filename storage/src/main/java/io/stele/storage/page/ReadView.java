@@ -13,16 +13,16 @@ public final class ReadView implements AutoCloseable {
     private final PageStore store;
     private final Pages pages;
     private final TreeRoot[] trees;
-    private final UnsafeBuffer stamp;
+    private final UnsafeBuffer userMetadata;
     private final Cursor[] countCursors;
     private boolean closed;
 
-    ReadView(PageStore store, long epoch, Pages pages, TreeRoot[] trees, UnsafeBuffer stamp) {
+    ReadView(PageStore store, long epoch, Pages pages, TreeRoot[] trees, UnsafeBuffer userMetadata) {
         this.store = store;
         this.epoch = epoch;
         this.pages = pages;
         this.trees = trees;
-        this.stamp = stamp;
+        this.userMetadata = userMetadata;
         this.countCursors = new Cursor[trees.length];
     }
 
@@ -56,8 +56,8 @@ public final class ReadView implements AutoCloseable {
     }
 
     /** The caller's metadata at the time of the pin. */
-    public DirectBuffer stamp() {
-        return stamp;
+    public DirectBuffer userMetadata() {
+        return userMetadata;
     }
 
     @Override

@@ -78,7 +78,7 @@ final class Reclaimer {
 
     private boolean begin() {
         boolean isSparse = removedBytes * REMOVED_SHARE > (long) store.map().liveCount() * pages.blockBytes();
-        if (!isSparse && !(mayHaveRoom() && target.isFileTooLong())) {
+        if (!isSparse && !(mayHaveFreeSpace() && target.isFileTooLong())) {
             return false;
         }
         if (isSparse) { // else what was removed adds up until it is worth a pass
@@ -92,7 +92,7 @@ final class Reclaimer {
         return true;
     }
 
-    private boolean mayHaveRoom() {
+    private boolean mayHaveFreeSpace() {
         long neededBytes = Math.min(store.space().expectedGrowth(), store.spaceUsed() / RETRY_SHARE);
         return releasedAtIdlePass < 0 || store.spaceReleased() - releasedAtIdlePass > neededBytes;
     }

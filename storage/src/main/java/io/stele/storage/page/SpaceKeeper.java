@@ -150,7 +150,7 @@ final class SpaceKeeper {
     /**
      * Whether the free blocks are certain to suffice. {@code words}: groups of 64 blocks that pages may take at most.
      */
-    boolean hasRoom(long words, int runBlocks, int headroom) {
+    boolean hasSpace(long words, int runBlocks, int headroom) {
         return map.freeWordCount() >= words
                 && map.freeCount() >= words * Long.SIZE + headroom
                 && (runBlocks <= Long.SIZE || map.find(Math.min(runBlocks, regionBlocks)) >= 0)

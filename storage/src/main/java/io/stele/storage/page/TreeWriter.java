@@ -209,7 +209,7 @@ final class TreeWriter {
     }
 
     /** Reserves space for one insertion and any splits that it causes. Throws on a full disk, before any change. */
-    void reserveRoom(int keyLength, int valueLength) {
+    void reserveEntrySpace(int keyLength, int valueLength) {
         int entryBytes = entryBytes(keyLength, valueLength);
         int leaf = path.leaf();
         UnsafeBuffer b = path.buffers[leaf];

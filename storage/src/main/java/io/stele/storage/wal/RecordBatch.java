@@ -29,14 +29,14 @@ final class RecordBatch {
         return length == 0;
     }
 
-    boolean hasRoom(int frameLength) {
+    boolean hasSpace(int frameLength) {
         return frameLength <= records.capacity() - length;
     }
 
     /** Grows, for a record that is longer than any before. The batch must be empty. */
-    void makeRoom(int frameLength) {
+    void makeSpace(int frameLength) {
         assert isEmpty() : "records would be lost";
-        if (!hasRoom(frameLength)) {
+        if (!hasSpace(frameLength)) {
             allocate(frameLength);
         }
     }

@@ -35,7 +35,7 @@ public final class Superblock implements AutoCloseable {
     public static final String NAME = "superblock";
 
     /** The lowest incarnation number that may vote. A member stays below it until its first incarnation handshake. */
-    public static final long FIRST_VOTING_LIFE = 1_000_000;
+    public static final long FIRST_VOTING_INCARNATION = 1_000_000;
 
     private static final String NEW_NAME = "superblock.new";
     private static final int COPY_COUNT = 4;
@@ -180,27 +180,27 @@ public final class Superblock implements AutoCloseable {
     }
 
     /** The member's incarnation number; 0 if none was saved. */
-    public long life() {
-        return content.life;
+    public long incarnation() {
+        return content.incarnation;
     }
 
     /** The vote floor: the last entry that the member may have acknowledged before losing log; 0 for none. */
-    public long pledgeIndex() {
-        return content.pledgeIndex;
+    public long voteFloorIndex() {
+        return content.voteFloorIndex;
     }
 
-    public long pledgeTerm() {
-        return content.pledgeTerm;
+    public long voteFloorTerm() {
+        return content.voteFloorTerm;
     }
 
     /** The highest known incarnation number of a peer; 0 if unknown. */
-    public long peerLife(long peerId) {
-        return content.peerLife(peerId);
+    public long peerIncarnation(long peerId) {
+        return content.peerIncarnation(peerId);
     }
 
     /** The boot ID of that incarnation of the peer. */
-    public long peerBoot(long peerId) {
-        return content.peerBoot(peerId);
+    public long peerBootId(long peerId) {
+        return content.peerBootId(peerId);
     }
 
     /** Saves term and vote durably. After a failure, every further save fails. */
@@ -223,37 +223,37 @@ public final class Superblock implements AutoCloseable {
     }
 
     /** Saves the member's incarnation number durably. */
-    public void saveLife(long newLife) {
-        noteLife(newLife);
+    public void saveIncarnation(long newIncarnation) {
+        noteIncarnation(newIncarnation);
         save(noted);
     }
 
-    /** Saves the vote floor durably; see {@link #pledgeIndex}. */
-    public void savePledge(long index, long pledgedTerm) {
+    /** Saves the vote floor durably; see {@link #voteFloorIndex}. */
+    public void saveVoteFloor(long index, long floorTerm) {
         SuperblockContent next = noted.next();
-        next.pledgeIndex = index;
-        next.pledgeTerm = pledgedTerm;
+        next.voteFloorIndex = index;
+        next.voteFloorTerm = floorTerm;
         save(next);
     }
 
     /** Saves a peer's incarnation durably. If the table is full, another peer is evicted. */
-    public void savePeer(long peerId, long peerLife, long peerBoot) {
-        notePeer(peerId, peerLife, peerBoot);
+    public void savePeer(long peerId, long peerIncarnation, long peerBootId) {
+        notePeer(peerId, peerIncarnation, peerBootId);
         save(noted);
     }
 
     /** Stages the member's incarnation number for the next save. */
-    public void noteLife(long newLife) {
-        assert newLife > content.life;
+    public void noteIncarnation(long newIncarnation) {
+        assert newIncarnation > content.incarnation;
         SuperblockContent next = noted.next();
-        next.life = newLife;
+        next.incarnation = newIncarnation;
         noted = next;
     }
 
     /** Stages a peer's incarnation for the next save. */
-    public void notePeer(long peerId, long peerLife, long peerBoot) {
+    public void notePeer(long peerId, long peerIncarnation, long peerBootId) {
         SuperblockContent next = noted.next();
-        next.peer(peerId, peerLife, peerBoot);
+        next.peer(peerId, peerIncarnation, peerBootId);
         noted = next;
     }
 

@@ -46,9 +46,9 @@ final class SuperblockContent {
     private static final int TERM_OFFSET = 40;
     private static final int VOTE_OFFSET = 48;
     private static final int FLAGS_OFFSET = 56;
-    private static final int LIFE_OFFSET = 64;
-    private static final int PLEDGE_INDEX_OFFSET = 72;
-    private static final int PLEDGE_TERM_OFFSET = 80;
+    private static final int INCARNATION_OFFSET = 64;
+    private static final int VOTE_FLOOR_INDEX_OFFSET = 72;
+    private static final int VOTE_FLOOR_TERM_OFFSET = 80;
     private static final int PEER_COUNT_OFFSET = 88;
     private static final int PEERS_OFFSET = 96;
     private static final int FEATURE_LEVEL_OFFSET = 1016;
@@ -63,9 +63,9 @@ final class SuperblockContent {
     long term;
     long vote;
     long flags;
-    long life;
-    long pledgeIndex;
-    long pledgeTerm;
+    long incarnation;
+    long voteFloorIndex;
+    long voteFloorTerm;
     int featureLevel = 1;
     private int peerCount;
     private long[] peers = new long[PEER_FIELDS * PEERS_MAX];
@@ -79,9 +79,9 @@ final class SuperblockContent {
         next.term = term;
         next.vote = vote;
         next.flags = flags;
-        next.life = life;
-        next.pledgeIndex = pledgeIndex;
-        next.pledgeTerm = pledgeTerm;
+        next.incarnation = incarnation;
+        next.voteFloorIndex = voteFloorIndex;
+        next.voteFloorTerm = voteFloorTerm;
         next.featureLevel = featureLevel;
         next.peerCount = peerCount;
         next.peers = peers.clone();
@@ -89,25 +89,25 @@ final class SuperblockContent {
     }
 
     /** The highest known incarnation number of a peer; 0 if unknown. */
-    long peerLife(long peerId) {
+    long peerIncarnation(long peerId) {
         int at = peer(peerId);
         return at < 0 ? 0 : peers[at + 1];
     }
 
-    long peerBoot(long peerId) {
+    long peerBootId(long peerId) {
         int at = peer(peerId);
         return at < 0 ? 0 : peers[at + 2];
     }
 
     /** Records a peer's incarnation. If the table is full, another peer is evicted. */
-    void peer(long peerId, long peerLife, long peerBoot) {
+    void peer(long peerId, long peerIncarnation, long peerBootId) {
         int at = peer(peerId);
         if (at < 0) {
             at = PEER_FIELDS * (peerCount < PEERS_MAX ? peerCount++ : (int) (sequence % PEERS_MAX));
         }
         peers[at] = peerId;
-        peers[at + 1] = peerLife;
-        peers[at + 2] = peerBoot;
+        peers[at + 1] = peerIncarnation;
+        peers[at + 2] = peerBootId;
     }
 
     private int peer(long peerId) {
@@ -130,9 +130,9 @@ final class SuperblockContent {
         block.putLong(TERM_OFFSET, term, ORDER);
         block.putLong(VOTE_OFFSET, vote, ORDER);
         block.putLong(FLAGS_OFFSET, flags, ORDER);
-        block.putLong(LIFE_OFFSET, life, ORDER);
-        block.putLong(PLEDGE_INDEX_OFFSET, pledgeIndex, ORDER);
-        block.putLong(PLEDGE_TERM_OFFSET, pledgeTerm, ORDER);
+        block.putLong(INCARNATION_OFFSET, incarnation, ORDER);
+        block.putLong(VOTE_FLOOR_INDEX_OFFSET, voteFloorIndex, ORDER);
+        block.putLong(VOTE_FLOOR_TERM_OFFSET, voteFloorTerm, ORDER);
         block.putLong(PEER_COUNT_OFFSET, peerCount, ORDER);
         for (int i = 0; i < PEER_FIELDS * peerCount; i++) {
             block.putLong(PEERS_OFFSET + i * Long.BYTES, peers[i], ORDER);
@@ -160,9 +160,9 @@ final class SuperblockContent {
         content.term = block.getLong(TERM_OFFSET, ORDER);
         content.vote = block.getLong(VOTE_OFFSET, ORDER);
         content.flags = block.getLong(FLAGS_OFFSET, ORDER);
-        content.life = block.getLong(LIFE_OFFSET, ORDER);
-        content.pledgeIndex = block.getLong(PLEDGE_INDEX_OFFSET, ORDER);
-        content.pledgeTerm = block.getLong(PLEDGE_TERM_OFFSET, ORDER);
+        content.incarnation = block.getLong(INCARNATION_OFFSET, ORDER);
+        content.voteFloorIndex = block.getLong(VOTE_FLOOR_INDEX_OFFSET, ORDER);
+        content.voteFloorTerm = block.getLong(VOTE_FLOOR_TERM_OFFSET, ORDER);
         content.featureLevel = version > VERSION_OF_LEVEL_1 ? block.getInt(FEATURE_LEVEL_OFFSET, ORDER) : 1;
         content.peerCount = (int) Math.min(PEERS_MAX, block.getLong(PEER_COUNT_OFFSET, ORDER));
         for (int i = 0; i < PEER_FIELDS * content.peerCount; i++) {

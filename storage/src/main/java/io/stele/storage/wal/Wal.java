@@ -339,7 +339,7 @@ public final class Wal implements AutoCloseable {
         throwIfFailed();
         long target = appendedPosition.get();
         try {
-            force(target);
+            fsync(target);
         } catch (StorageException e) {
             failure = e;
             throw e;
@@ -402,7 +402,7 @@ public final class Wal implements AutoCloseable {
         CloseHelper.closeAll(pool, ring);
     }
 
-    private void force(long target) {
+    private void fsync(long target) {
         long position = durablePosition.get();
         if (position == target) {
             return;
@@ -469,9 +469,9 @@ public final class Wal implements AutoCloseable {
         record.previousDigest = digest;
         record.durablePosition = durablePosition.get();
         int frameLength = WalDescriptor.frameLength(length);
-        if (!batch.hasRoom(frameLength)) {
+        if (!batch.hasSpace(frameLength)) {
             flush();
-            batch.makeRoom(frameLength);
+            batch.makeSpace(frameLength);
         }
         int offset = tail;
         digest = batch.add(active, offset, record, checksum);

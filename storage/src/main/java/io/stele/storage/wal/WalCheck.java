@@ -32,7 +32,7 @@ public final class WalCheck {
             long lastIndex,
             boolean headerCopies) {
 
-        public boolean isSound() {
+        public boolean isIntact() {
             return problems.isEmpty();
         }
     }

@@ -44,7 +44,7 @@ final class WalRecovery {
             opened.add(old);
         }
         long salt = segments.isEmpty() ? context.salt() : segments.get(0).salt();
-        WalScanner scanner = judge(segments, old, checksum);
+        WalScanner scanner = scanAndValidate(segments, old, checksum);
         HeaderRing ring = old;
         if (old == null || old.salt() != salt) {
             CloseHelper.close(old);
@@ -64,7 +64,7 @@ final class WalRecovery {
         return Wal.resume(context, pool, ring, scanner);
     }
 
-    private static WalScanner judge(List<WalSegment> segments, HeaderRing ring, Checksum checksum) {
+    private static WalScanner scanAndValidate(List<WalSegment> segments, HeaderRing ring, Checksum checksum) {
         if (segments.isEmpty()) {
             if (ring != null && ring.evidence(checksum) > 0) {
                 throw new StorageException(Kind.CORRUPT, missingSegments(ring.evidence(checksum)));

@@ -47,7 +47,7 @@ final class WalScanner {
             apply(segments.get(current));
         }
         if (fault == null) {
-            judge();
+            scanAndValidate();
         }
     }
 
@@ -146,19 +146,19 @@ final class WalScanner {
         recordCount++;
     }
 
-    private void judge() {
+    private void scanAndValidate() {
         long end = endPosition();
         if (ring != null) {
             evidence = Math.max(evidence, ring.evidence(checksum));
         }
         WalSegment last = segments.get(current);
-        evidence = Math.max(evidence, evidenceBeyond(last, offset, last.capacity()));
+        evidence = Math.max(evidence, findHeadersBeyond(last, offset, last.capacity()));
         for (int i = current + 1; i < segments.size(); i++) {
             // A segment begins with short records: if its start holds none it was never used, and is not read further.
             WalSegment later = segments.get(i);
-            long atStart = evidenceBeyond(later, WalDescriptor.SEGMENT_HEADER_LENGTH, UNUSED_LOOK_LENGTH);
+            long atStart = findHeadersBeyond(later, WalDescriptor.SEGMENT_HEADER_LENGTH, UNUSED_LOOK_LENGTH);
             if (atStart > 0) {
-                long further = evidenceBeyond(later, UNUSED_LOOK_LENGTH, later.capacity());
+                long further = findHeadersBeyond(later, UNUSED_LOOK_LENGTH, later.capacity());
                 evidence = Math.max(evidence, Math.max(atStart, further));
             }
         }
@@ -168,7 +168,7 @@ final class WalScanner {
     }
 
     /** Searches a segment for intact record headers, which may be at any offset once the chain is broken. */
-    private long evidenceBeyond(WalSegment segment, int from, int to) {
+    private long findHeadersBeyond(WalSegment segment, int from, int to) {
         long found = 0;
         int last = Math.min(to, segment.capacity() - WalDescriptor.RECORD_HEADER_LENGTH);
         for (int at = from; at <= last; at += WalDescriptor.ALIGNMENT) {

@@ -138,7 +138,7 @@ final class CrashSweepTest {
                     assertEquals(List.of(), PageCheck.check(files, "pages").problems());
                 }
                 PageStore store = PageStore.open(files, context);
-                long found = store.stamp().getLong(0);
+                long found = store.userMetadata().getLong(0);
                 assertTrue(found == done || found == underWay, "found " + found + ", not " + done + " or " + underWay);
                 model = begun.get(found).copy();
                 model.assertSame(store.tree(0).cursor());
@@ -188,7 +188,7 @@ final class CrashSweepTest {
                 model.put(store.tree(0), key, value, random.nextBoolean());
             }
             operation++;
-            store.stamp().putLong(0, operation);
+            store.userMetadata().putLong(0, operation);
         }
     }
 }

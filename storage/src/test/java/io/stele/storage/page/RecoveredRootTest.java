@@ -77,14 +77,14 @@ class RecoveredRootTest {
         disk.kill();
 
         PageStore second = PageStore.open(disk.mount(), CONTEXT);
-        long opened = second.stamp().getLong(0);
+        long opened = second.userMetadata().getLong(0);
         write(second, 3); // reuses the previous root's blocks
         disk.crash(seed);
 
         FileStore files = disk.mount();
         assertTrue(PageCheck.check(files, CONTEXT.fileName()).isClean());
         try (PageStore third = PageStore.open(files, CONTEXT)) {
-            assertEquals(opened, third.stamp().getLong(0), fault + " at call " + call + ", seed " + seed);
+            assertEquals(opened, third.userMetadata().getLong(0), fault + " at call " + call + ", seed " + seed);
         }
         return interrupted;
     }
@@ -97,7 +97,7 @@ class RecoveredRootTest {
             key.putLong(0, i);
             store.tree(0).put(key, 0, Long.BYTES, value, 0, value.capacity(), false);
         }
-        store.stamp().putLong(0, generation);
+        store.userMetadata().putLong(0, generation);
     }
 
     private static PageStoreContext context() {

@@ -121,8 +121,8 @@ class SuperblockTest {
         }
         try (Superblock superblock = Superblock.open(store)) {
             for (int peer = 1; peer <= 31; peer++) {
-                assertEquals(100 + peer, superblock.peerLife(peer));
-                assertEquals(200 + peer, superblock.peerBoot(peer));
+                assertEquals(100 + peer, superblock.peerIncarnation(peer));
+                assertEquals(200 + peer, superblock.peerBootId(peer));
             }
         }
     }
@@ -131,15 +131,15 @@ class SuperblockTest {
     void shouldSaveStagedUpdatesInTheBackground() {
         try (Superblock superblock = Superblock.open(store)) {
             assertFalse(superblock.saveNotes());
-            superblock.noteLife(7);
+            superblock.noteIncarnation(7);
             superblock.notePeer(55, 8, 9);
             assertFalse(superblock.takeNotes());
-            assertEquals(0, superblock.life(), "it could still be forgotten");
+            assertEquals(0, superblock.incarnation(), "it could still be forgotten");
             assertTrue(superblock.saveNotes());
-            assertEquals(0, superblock.life(), "nothing changes while the node is at work");
+            assertEquals(0, superblock.incarnation(), "nothing changes while the node is at work");
             assertTrue(superblock.takeNotes());
-            assertEquals(7, superblock.life());
-            assertEquals(8, superblock.peerLife(55));
+            assertEquals(7, superblock.incarnation());
+            assertEquals(8, superblock.peerIncarnation(55));
             assertFalse(superblock.takeNotes());
         }
     }
@@ -147,13 +147,13 @@ class SuperblockTest {
     @Test
     void shouldSaveStagedUpdatesTogetherWithAVote() {
         try (Superblock superblock = Superblock.open(store)) {
-            superblock.noteLife(7);
+            superblock.noteIncarnation(7);
             superblock.save(8, 9);
-            assertEquals(7, superblock.life());
+            assertEquals(7, superblock.incarnation());
             assertFalse(superblock.saveNotes());
         }
         try (Superblock superblock = Superblock.open(store)) {
-            assertEquals(7, superblock.life());
+            assertEquals(7, superblock.incarnation());
             assertEquals(8, superblock.term());
         }
     }
@@ -166,7 +166,7 @@ class SuperblockTest {
             superblock.raiseFeatureLevel(2);
             assertVersionOfAllCopies(store, 3);
             superblock.raiseFeatureLevel(1);
-            superblock.saveLife(9);
+            superblock.saveIncarnation(9);
         }
         assertEquals(2, Superblock.featureLevel(store));
         shouldRemember();

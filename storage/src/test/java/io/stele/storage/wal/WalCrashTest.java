@@ -178,7 +178,7 @@ class WalCrashTest {
                     try {
                         runWithFault(script, model, call, fault);
                         // One seed in three is a crash of the process alone.
-                        endLife(model.disk(), seed);
+                        endProcess(model.disk(), seed);
                         goOn(model);
                     } catch (AssertionError | RuntimeException e) {
                         throw new AssertionError(fault + " at call " + call + " seed " + seed, e);
@@ -188,7 +188,7 @@ class WalCrashTest {
         }
     }
 
-    private static void endLife(SimDisk disk, int seed) {
+    private static void endProcess(SimDisk disk, int seed) {
         if (seed == 2) {
             disk.kill();
         } else {
@@ -313,7 +313,7 @@ class WalCrashTest {
         for (int seed = 0; seed < 40; seed++) {
             Random random = new Random(seed);
             WalModel model = new WalModel(new SimDisk(), CONTEXT, seed);
-            for (int life = 0; life < 12; life++) {
+            for (int boot = 0; boot < 12; boot++) {
                 model.disk().resetCallCount();
                 DiskFault fault = CRASHES.get(random.nextInt(3));
                 model.disk().plan(FaultPlan.at(1L + random.nextInt(120), fault));
@@ -325,7 +325,7 @@ class WalCrashTest {
                 } catch (SimCrash e) {
                     assertTrue(e.getMessage().contains("call"));
                 }
-                endLife(model.disk(), random.nextInt(3));
+                endProcess(model.disk(), random.nextInt(3));
             }
             goOn(model);
         }

@@ -80,23 +80,23 @@ class WalDamageTest {
         return wal.lastIndex();
     }
 
-    private static boolean isSound(SimDisk disk) {
-        return WalCheck.run(disk.copy().mount()).isSound();
+    private static boolean isIntact(SimDisk disk) {
+        return WalCheck.run(disk.copy().mount()).isIntact();
     }
 
     @Test
     void shouldNoticeAFlippedBitInAnyByte() {
-        SimDisk sound = log(true);
+        SimDisk intact = log(true);
         Random random = new Random(3);
         int refused = 0;
-        for (String name : sound.names()) {
-            int length = sound.bytes(name).length;
+        for (String name : intact.names()) {
+            int length = intact.bytes(name).length;
             for (int position = 0; position < length; position++) {
-                SimDisk disk = sound.copy();
+                SimDisk disk = intact.copy();
                 int bit = random.nextInt(8);
                 disk.flipBit(name, position, bit);
                 String what = name + " byte " + position + " bit " + bit;
-                boolean checked = isSound(disk);
+                boolean checked = isIntact(disk);
                 long last = open(disk, what);
                 assertTrue(last == -1 || last == ENTRY_COUNT, what + ": silently ends at " + last);
                 assertEquals(checked, last != -1, what + ": the check and the log disagree");
@@ -113,14 +113,14 @@ class WalDamageTest {
 
     @Test
     void shouldDetectCorruptionBeforeTheLastGroupWithoutTheHeaderRing() {
-        SimDisk sound = log(true);
-        sound.lose(HeaderRing.NAME);
+        SimDisk intact = log(true);
+        intact.lose(HeaderRing.NAME);
         Random random = new Random(4);
         int silentlyShorter = 0;
-        for (String name : sound.names()) {
-            int length = sound.bytes(name).length;
+        for (String name : intact.names()) {
+            int length = intact.bytes(name).length;
             for (int position = 0; position < length; position++) {
-                SimDisk disk = sound.copy();
+                SimDisk disk = intact.copy();
                 disk.flipBit(name, position, random.nextInt(8));
                 long last = open(disk, name + " byte " + position);
                 // No later record shows that the last group of three was durable.
@@ -134,13 +134,13 @@ class WalDamageTest {
     @Test
     void shouldTreatTruncationAsATornTailUnlessSynced() {
         for (boolean ring : new boolean[] {true, false}) {
-            SimDisk sound = log(false);
+            SimDisk intact = log(false);
             if (!ring) {
-                sound.lose(HeaderRing.NAME);
+                intact.lose(HeaderRing.NAME);
             }
-            byte[] bytes = sound.bytes(SECOND_SEGMENT);
+            byte[] bytes = intact.bytes(SECOND_SEGMENT);
             for (int length = 0; length < bytes.length; length++) {
-                SimDisk disk = sound.copy();
+                SimDisk disk = intact.copy();
                 disk.replace(SECOND_SEGMENT, Arrays.copyOf(bytes, length));
                 long last = open(disk, "cut at " + length);
                 if (ring || length < WalDescriptor.SEGMENT_HEADER_LENGTH) {
@@ -151,7 +151,7 @@ class WalDamageTest {
                     assertTrue(last >= ENTRY_COUNT - 8 || last == -1, "cut at " + length + " ends at " + last);
                 }
             }
-            assertEquals(ENTRY_COUNT, open(sound.copy(), "whole"));
+            assertEquals(ENTRY_COUNT, open(intact.copy(), "whole"));
         }
     }
 
@@ -164,7 +164,7 @@ class WalDamageTest {
             append(wal, index);
         }
         wal.sync();
-        int forced = WalDescriptor.offset(wal.appendedPosition());
+        int synced = WalDescriptor.offset(wal.appendedPosition());
         int[] ends = new int[20];
         for (int index = 6; index < 15; index++) {
             append(wal, index);
@@ -172,7 +172,7 @@ class WalDamageTest {
         }
         disk.kill();
         byte[] bytes = disk.bytes(FIRST_SEGMENT);
-        for (int length = forced; length <= bytes.length; length++) {
+        for (int length = synced; length <= bytes.length; length++) {
             SimDisk cut = disk.copy();
             cut.replace(FIRST_SEGMENT, Arrays.copyOf(bytes, length));
             long expected = 5;
@@ -275,11 +275,11 @@ class WalDamageTest {
 
     @Test
     void shouldDetectAMisdirectedWrite() {
-        SimDisk sound = log(true);
-        int end = usedLength(sound.bytes(SECOND_SEGMENT));
+        SimDisk intact = log(true);
+        int end = usedLength(intact.bytes(SECOND_SEGMENT));
         for (int from = 0; from < 4096; from += 512) {
             for (int to = 0; to < end / 512 * 512; to += 512) {
-                SimDisk disk = sound.copy();
+                SimDisk disk = intact.copy();
                 disk.copySector(SECOND_SEGMENT, from, to);
                 long last = open(disk, from + " to " + to);
                 assertEquals(from == to ? ENTRY_COUNT : -1, last, from + " to " + to);
@@ -388,7 +388,7 @@ class WalDamageTest {
     void shouldReportWhatACheckHasSeen() {
         SimDisk disk = log(true);
         WalCheck.Report report = WalCheck.run(disk.mount());
-        assertTrue(report.isSound());
+        assertTrue(report.isIntact());
         assertEquals(2, report.segmentCount());
         assertEquals(1, report.firstIndex());
         assertEquals(ENTRY_COUNT, report.lastIndex());
@@ -398,7 +398,7 @@ class WalDamageTest {
         disk.flipBit(SECOND_SEGMENT, 500, 0);
         byte[] before = disk.bytes(SECOND_SEGMENT);
         report = WalCheck.run(disk.mount());
-        assertFalse(report.isSound());
+        assertFalse(report.isIntact());
         assertTrue(report.problems().get(0).startsWith(SECOND_SEGMENT + " offset "));
         assertTrue(Arrays.equals(before, disk.bytes(SECOND_SEGMENT)));
     }
@@ -406,7 +406,7 @@ class WalDamageTest {
     @Test
     void shouldFindNoProblemInAnEmptyDirectory() {
         WalCheck.Report report = WalCheck.run(new SimDisk().mount());
-        assertTrue(report.isSound());
+        assertTrue(report.isIntact());
         assertEquals(0, report.segmentCount());
     }
 

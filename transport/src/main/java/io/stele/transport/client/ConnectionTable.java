@@ -50,8 +50,8 @@ final class ConnectionTable {
         return id;
     }
 
-    /** See {@link LocalLink#hasRoomToStay}. */
-    synchronized boolean hasRoomToStay() {
+    /** See {@link LocalLink#hasCapacityForLongLived}. */
+    synchronized boolean hasCapacityForLongLived() {
         return freeForLocals.size() > (localCapacity + RESERVE_SHARE - 1) / RESERVE_SHARE;
     }
 

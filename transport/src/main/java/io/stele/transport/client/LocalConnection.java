@@ -31,7 +31,7 @@ public final class LocalConnection implements Recipient {
     private boolean isPaused;
     private boolean isDelivering;
     private boolean isClosed;
-    private Runnable onRoom;
+    private Runnable onCapacity;
 
     LocalConnection(NettyClientLink link, NetworkLoop loop, LocalHandler handler) {
         this.link = link;
@@ -41,26 +41,26 @@ public final class LocalConnection implements Recipient {
     }
 
     /** Sends one request frame as {@link Caller#ANONYMOUS}. */
-    public int send(DirectBuffer request, int offset, int length, Runnable whenRoom) {
-        return send(Caller.ANONYMOUS, request, offset, length, whenRoom);
+    public int send(DirectBuffer request, int offset, int length, Runnable whenWritable) {
+        return send(Caller.ANONYMOUS, request, offset, length, whenWritable);
     }
 
     /**
-     * Sends one request frame to the node. {@code BACK_PRESSURED}: nothing was sent; {@code onRoom} is called once when
-     * it may be tried again.
+     * Sends one request frame to the node. {@code BACK_PRESSURED}: nothing was sent; {@code onCapacity} is called once
+     * when it may be tried again.
      */
-    public int send(Caller caller, DirectBuffer request, int offset, int length, Runnable whenRoom) {
+    public int send(Caller caller, DirectBuffer request, int offset, int length, Runnable whenWritable) {
         if (isClosed) {
             return SendResult.CLOSED;
         }
         assert RequestFrame.check(request, offset, length) == GoodbyeReason.CLOSING : "not a request";
         Caller newCaller = caller.equals(lastCaller) ? null : caller;
         if (!link.ingress().offerRequest(id, newCaller, loop.nowNs(), request, offset, length)) {
-            if (onRoom == null) {
+            if (onCapacity == null) {
                 loop.block(this);
                 loop.announce();
             }
-            onRoom = whenRoom;
+            onCapacity = whenWritable;
             return SendResult.BACK_PRESSURED;
         }
         lastCaller = caller;
@@ -170,8 +170,8 @@ public final class LocalConnection implements Recipient {
 
     @Override
     public void resume() {
-        Runnable waiting = onRoom;
-        onRoom = null;
+        Runnable waiting = onCapacity;
+        onCapacity = null;
         if (waiting != null && !isClosed) {
             waiting.run();
         }

@@ -15,7 +15,7 @@ public interface LocalLink {
      * Whether there is room for one more connection that stays open for what may come, as those of watches do. Some
      * places are kept for the others. Any thread.
      */
-    boolean hasRoomToStay();
+    boolean hasCapacityForLongLived();
 
     /** I/O handlers for threads that take over this link's sockets: epoll or NIO, matching the link's threads. */
     IoHandlerFactory ioHandlers();

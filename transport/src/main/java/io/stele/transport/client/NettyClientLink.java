@@ -232,8 +232,8 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     }
 
     @Override
-    public boolean hasRoomToStay() {
-        return table.hasRoomToStay();
+    public boolean hasCapacityForLongLived() {
+        return table.hasCapacityForLongLived();
     }
 
     private synchronized NetworkLoop loopFor(EventLoop eventLoop) {
@@ -342,13 +342,13 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         }
         Egress egress = connection.egress();
         int framed = length + FrameDescriptor.LENGTH_LENGTH;
-        if (!hasRoom(egress.queuedBytes(), framed)) {
+        if (!hasCapacity(egress.queuedBytes(), framed)) {
             egress.refuse();
             if (egress.queuedBytes() == 0) {
                 isCrowded.set(true); // it is the others' replies that have to be taken
             }
             // Room may have appeared before the wish for it was noted: look once more.
-            if (!hasRoom(egress.queuedBytes(), framed)) {
+            if (!hasCapacity(egress.queuedBytes(), framed)) {
                 return SendResult.BACK_PRESSURED;
             }
         }
@@ -372,7 +372,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     }
 
     /** Dynamic threshold: a connection may queue as much as all together leave free, up to its own limit. */
-    private boolean hasRoom(long queuedBytes, int framed) {
+    private boolean hasCapacity(long queuedBytes, int framed) {
         long totalBytes = acceptedBytes;
         for (NetworkLoop loop : loops) {
             totalBytes -= loop.flushedBytes();

@@ -33,15 +33,15 @@ final class AeronFrames {
         if (end - at < HEADER_LENGTH || buffer.getByte(at + VERSION_FIELD_OFFSET) != CURRENT_VERSION) {
             return 0;
         }
-        PeerLane lane = lane(buffer, at);
-        if (lane == null) {
+        StreamKind streamKind = streamKind(buffer, at);
+        if (streamKind == null) {
             return 0;
         }
         if (isSetup(buffer, at)) {
             return end - at < SetupFlyweight.HEADER_LENGTH ? 0 : SetupFlyweight.HEADER_LENGTH;
         }
         int termOffset = field(buffer, at, TERM_OFFSET_FIELD_OFFSET);
-        int room = PeerDriver.termLength(lane) - termOffset;
+        int room = PeerDriver.termLength(streamKind) - termOffset;
         if (termOffset < 0 || termOffset % FRAME_ALIGNMENT != 0 || room <= 0) {
             return 0;
         }
@@ -88,8 +88,8 @@ final class AeronFrames {
     }
 
     /** Null if the stream is no lane's. */
-    static PeerLane lane(DirectBuffer buffer, int at) {
-        return PeerDriver.lane(field(buffer, at, STREAM_ID_FIELD_OFFSET));
+    static StreamKind streamKind(DirectBuffer buffer, int at) {
+        return PeerDriver.streamKind(field(buffer, at, STREAM_ID_FIELD_OFFSET));
     }
 
     private static int type(DirectBuffer buffer, int at) {

@@ -64,7 +64,7 @@ public final class AeronPeerLink implements PeerLink {
     private final Long2ObjectHashMap<Peer> peers = new Long2ObjectHashMap<>();
     private final List<Peer> inOrder = new ArrayList<>();
     private PeerDriver driver;
-    private final LongArrayList takenForClone = new LongArrayList();
+    private final LongArrayList rejectedAsDuplicate = new LongArrayList();
     private final LongArrayList resetPublications = new LongArrayList();
     private PeerHandler handler;
     private Image speaking;
@@ -93,7 +93,7 @@ public final class AeronPeerLink implements PeerLink {
         this.context = context;
         refusalLog = new RefusalLog(context.log, context.clock);
         sealer = new FrameSealer(context.identity);
-        gate = new FrameGate(context.identity, context.frameLengthMax, counters, this::onRefused, new Doorstep());
+        gate = new FrameGate(context.identity, context.frameLengthMax, counters, this::onRefused, new GateOutlet());
         sessions = new PeerSessions(context.identity);
         datagrams = new DatagramLayer(context, counters, refusalLog, sessions, this::onSetup);
         authenticator = new FrameAuthenticator(gate, this::keysOf);
@@ -153,8 +153,8 @@ public final class AeronPeerLink implements PeerLink {
             keys.offerDatagramAuthentication();
         }
         PeerStream[] streams = {
-            new PeerStream(memberId, PeerLane.URGENT, sealer, encrypter, keys),
-            new PeerStream(memberId, PeerLane.BULK, sealer, encrypter, keys)
+            new PeerStream(memberId, StreamKind.URGENT, sealer, encrypter, keys),
+            new PeerStream(memberId, StreamKind.BULK, sealer, encrypter, keys)
         };
         PeerRoute route = new PeerRoute(streams, this::openStreams, context, this::onError);
         Peer peer = new Peer(route, keys, new KeyRenewal(route, keys, keyExchange, context));
@@ -225,10 +225,10 @@ public final class AeronPeerLink implements PeerLink {
                         .controlEndpoint(PeerTarget.endpoint(context.dialer.sourceFor(place.getAddress())))
                         .tags((long) attempt, null)
                         .alias(Long.toString(stream.receiver()))
-                        .sessionId(sessions.outgoing(stream.receiver(), stream.lane(), attempt))
-                        .termLength(PeerDriver.termLength(stream.lane()))
+                        .sessionId(sessions.outgoing(stream.receiver(), stream.streamKind(), attempt))
+                        .termLength(PeerDriver.termLength(stream.streamKind()))
                         .build();
-                stream.open(driver.aeron().addExclusivePublication(channel, PeerDriver.streamId(stream.lane())));
+                stream.open(driver.aeron().addExclusivePublication(channel, PeerDriver.streamId(stream.streamKind())));
                 unusedAttempts.remove(destination);
                 backing.onNewStream();
             }
@@ -237,22 +237,22 @@ public final class AeronPeerLink implements PeerLink {
 
     @Override
     public int poll(PeerHandler newHandler, int limit) {
-        return poll(newHandler, limit, PeerLane.BULK);
+        return poll(newHandler, limit, StreamKind.BULK);
     }
 
     @Override
     public int pollUrgent(PeerHandler newHandler, int limit) {
-        return poll(newHandler, limit, PeerLane.URGENT);
+        return poll(newHandler, limit, StreamKind.URGENT);
     }
 
-    private int poll(PeerHandler newHandler, int limit, PeerLane last) {
+    private int poll(PeerHandler newHandler, int limit, StreamKind last) {
         nowNs = context.clock.nanoTime();
         if (driver == null && (isClosed || inOrder.isEmpty() || nowNs - nextLaunchNs < 0 || !launchAgain())) {
             return 0;
         }
         int workCount = 0;
         // Arrivals are not reported during the long work in which only URGENT frames are polled.
-        boolean readsAll = !datagrams.reads().isWatched() || last == PeerLane.URGENT || nowNs - nextReadAllNs >= 0;
+        boolean readsAll = !datagrams.reads().isWatched() || last == StreamKind.URGENT || nowNs - nextReadAllNs >= 0;
         if (readsAll || hasArrivals() || hasUnflushed || nowNs - nextLookNs >= 0) {
             workCount = drive(readsAll);
         }
@@ -260,7 +260,7 @@ public final class AeronPeerLink implements PeerLink {
         workCount += listeners.poll(last, limit);
         speaking = null;
         throwFailure();
-        tellTakenForClone(newHandler);
+        reportRejectedAsDuplicate(newHandler);
         workCount += datagrams.drainAbsences(absences);
         handler = null;
         for (int i = 0; i < inOrder.size(); i++) {
@@ -268,11 +268,11 @@ public final class AeronPeerLink implements PeerLink {
             if (peer.keys.hasAdded()) {
                 peer.keys.update(nowNs);
             }
-            int pieces = peer.route.goOn();
+            int pieces = peer.route.resume();
             hasUnflushed |= pieces > 0;
             workCount += pieces;
         }
-        takeCare();
+        maintain();
         return workCount;
     }
 
@@ -295,7 +295,7 @@ public final class AeronPeerLink implements PeerLink {
     private void onAbsent(InetSocketAddress address) {
         for (int i = 0; i < inOrder.size(); i++) {
             if (inOrder.get(i).route.leadsTo(address)) {
-                handler.onGone(inOrder.get(i).route.memberId());
+                handler.onPeerStopped(inOrder.get(i).route.memberId());
             }
         }
     }
@@ -309,7 +309,7 @@ public final class AeronPeerLink implements PeerLink {
 
     private void reset(Image image, String damage) {
         DatagramPeer sender =
-                datagrams.senderOf(PeerDriver.lane(image.subscription().streamId()), image.sessionId());
+                datagrams.senderOf(PeerDriver.streamKind(image.subscription().streamId()), image.sessionId());
         counters.onStreamReset();
         refusalLog.onReset(sender == null ? 0 : sender.memberId(), damage);
         try {
@@ -342,12 +342,12 @@ public final class AeronPeerLink implements PeerLink {
     }
 
     /** How the gate speaks. A clone is told by closing its stream: what is sent to the member does not reach it. */
-    private final class Doorstep implements FrameGate.Outlet {
+    private final class GateOutlet implements FrameGate.Outlet {
         @Override
-        public void send(long memberId, byte kind, long question) {
+        public void send(long memberId, byte kind, long challenge) {
             Peer peer = peers.get(memberId);
             if (peer != null) {
-                peer.route.stream(PeerLane.URGENT).sendQuestion(kind, question);
+                peer.route.stream(StreamKind.URGENT).sendChallenge(kind, challenge);
                 hasUnflushed = true;
             }
         }
@@ -373,20 +373,20 @@ public final class AeronPeerLink implements PeerLink {
         for (Peer peer : inOrder) {
             if (peer.route.isPublication(error.registrationId())
                     && peer.keys.isDuplicateToken(message.substring(CLONE.length()))) {
-                takenForClone.addLong(peer.route.memberId());
+                rejectedAsDuplicate.addLong(peer.route.memberId());
             }
         }
     }
 
-    private void tellTakenForClone(PeerHandler newHandler) {
-        for (int i = 0; i < takenForClone.size(); i++) {
-            newHandler.onTakenForClone(takenForClone.getLong(i));
+    private void reportRejectedAsDuplicate(PeerHandler newHandler) {
+        for (int i = 0; i < rejectedAsDuplicate.size(); i++) {
+            newHandler.onRejectedAsDuplicate(rejectedAsDuplicate.getLong(i));
         }
-        takenForClone.clear();
+        rejectedAsDuplicate.clear();
     }
 
     /** Now and then: opens what could not be opened, follows hosts that have moved, begins anew after the driver. */
-    private void takeCare() {
+    private void maintain() {
         if (nowNs - nextCareNs < 0) {
             return;
         }
@@ -446,12 +446,12 @@ public final class AeronPeerLink implements PeerLink {
     }
 
     @Override
-    public int send(long memberId, PeerLane lane, DirectBuffer buffer, int offset, int length) {
+    public int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length) {
         Peer peer = peers.get(memberId);
         if (isClosed || peer == null || length > context.frameLengthMax) {
             return SendResult.CLOSED;
         }
-        int result = peer.route.stream(lane).send(buffer, offset, length);
+        int result = peer.route.stream(streamKind).send(buffer, offset, length);
         if (result == SendResult.QUEUED) {
             counters.onSent(length);
             hasUnflushed = true;
@@ -466,14 +466,14 @@ public final class AeronPeerLink implements PeerLink {
     @Override
     public boolean isBackPressured(long memberId) {
         Peer peer = peers.get(memberId);
-        return peer != null && peer.route.stream(PeerLane.BULK).isBackPressured();
+        return peer != null && peer.route.stream(StreamKind.BULK).isBackPressured();
     }
 
     @Override
     public void flush() {
         if (hasUnflushed) {
             for (int i = 0; i < inOrder.size(); i++) {
-                inOrder.get(i).route.goOn();
+                inOrder.get(i).route.resume();
             }
             if (datagrams.reads().isWatched()) {
                 hasUnflushed = false;
@@ -495,8 +495,8 @@ public final class AeronPeerLink implements PeerLink {
         Peer peer = peers.get(memberId);
         return peer != null
                 && peer.keys.canSend()
-                && listeners.hasStream(memberId, PeerLane.URGENT, sessions)
-                && listeners.hasStream(memberId, PeerLane.BULK, sessions);
+                && listeners.hasStream(memberId, StreamKind.URGENT, sessions)
+                && listeners.hasStream(memberId, StreamKind.BULK, sessions);
     }
 
     @Override

@@ -72,7 +72,7 @@ final class DatagramFilter {
         int sessionId = AeronFrames.sessionId(buffer, at);
         PeerRefusal refusal = PeerRefusal.UNKNOWN_STREAM;
         for (DatagramPeer peer : layer.peers()) {
-            if (!sessions.isFrom(peer.memberId(), AeronFrames.lane(buffer, at), sessionId)) {
+            if (!sessions.isFrom(peer.memberId(), AeronFrames.streamKind(buffer, at), sessionId)) {
                 continue;
             }
             SessionKeys keys = hasTrailer ? peer.verify(FLOW_STREAM, buffer, at, length) : null;
@@ -99,7 +99,7 @@ final class DatagramFilter {
         packet.wrap(buffer, at, length);
         if (AeronFrames.isSetup(buffer, at)) {
             setup.wrap(packet);
-            if (setup.termLength() > PeerDriver.termLength(AeronFrames.lane(buffer, at))
+            if (setup.termLength() > PeerDriver.termLength(AeronFrames.streamKind(buffer, at))
                     || setup.mtuLength() <= FrameDescriptor.FRAME_ALIGNMENT) {
                 layer.refuse(PeerRefusal.MALFORMED_DATAGRAM, source);
                 return;

@@ -67,9 +67,9 @@ final class DatagramLayer {
     }
 
     /** The sender of an incoming stream; null if it has been removed. */
-    DatagramPeer senderOf(PeerLane lane, int sessionId) {
+    DatagramPeer senderOf(StreamKind streamKind, int sessionId) {
         for (DatagramPeer peer : peers) {
-            if (sessions.isFrom(peer.memberId(), lane, sessionId)) {
+            if (sessions.isFrom(peer.memberId(), streamKind, sessionId)) {
                 return peer;
             }
         }

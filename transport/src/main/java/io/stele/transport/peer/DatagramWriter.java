@@ -71,8 +71,9 @@ final class DatagramWriter implements AutoCloseable {
     @SuppressWarnings("ReferenceEquality") // the same memory is meant, not the same bytes
     boolean send(ByteBuffer payload, int at, int length, DatagramKeys keys) {
         int overhead = keys == null ? 0 : OVERHEAD;
-        boolean joins =
-                batch != null && hasRoom() && (keys == null ? batch == payload && end == at : batch == authenticated);
+        boolean joins = batch != null
+                && hasCapacity()
+                && (keys == null ? batch == payload && end == at : batch == authenticated);
         if (!joins) {
             if (!flush()) {
                 return false;
@@ -87,7 +88,7 @@ final class DatagramWriter implements AutoCloseable {
         }
         end += length + overhead;
         hasGrown = true;
-        if ((length == payloadLengthMax && hasRoom()) || flush()) {
+        if ((length == payloadLengthMax && hasCapacity()) || flush()) {
             return true;
         }
         end -= length + overhead;
@@ -95,7 +96,7 @@ final class DatagramWriter implements AutoCloseable {
         return false;
     }
 
-    private boolean hasRoom() {
+    private boolean hasCapacity() {
         int next = end + segmentLength;
         return isSegmenting && next - start <= BATCH_COUNT_MAX * segmentLength && next - start <= BATCH_LENGTH_MAX;
     }

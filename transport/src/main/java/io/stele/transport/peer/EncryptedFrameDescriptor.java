@@ -22,7 +22,7 @@ final class EncryptedFrameDescriptor {
     static final short MAGIC = 0x6553;
 
     static final int FRAME_NUMBER_OFFSET = 0;
-    static final int LANE_OFFSET = 5;
+    static final int STREAM_KIND_OFFSET = 5;
     static final int MAGIC_OFFSET = PeerFrameDescriptor.MAGIC_OFFSET;
     static final int SENDER_OFFSET = 8;
     static final int KEY_ID_OFFSET = 16;

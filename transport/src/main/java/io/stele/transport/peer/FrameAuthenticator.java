@@ -2,12 +2,12 @@ package io.stele.transport.peer;
 
 import static io.stele.transport.peer.EncryptedFrameDescriptor.FRAME_NUMBER_OFFSET;
 import static io.stele.transport.peer.EncryptedFrameDescriptor.KEY_ID_OFFSET;
-import static io.stele.transport.peer.EncryptedFrameDescriptor.LANE_OFFSET;
 import static io.stele.transport.peer.EncryptedFrameDescriptor.MAGIC;
 import static io.stele.transport.peer.EncryptedFrameDescriptor.MAGIC_OFFSET;
 import static io.stele.transport.peer.EncryptedFrameDescriptor.OVERHEAD;
 import static io.stele.transport.peer.EncryptedFrameDescriptor.SENDER_OFFSET;
 import static io.stele.transport.peer.EncryptedFrameDescriptor.SEQUENCE_OFFSET;
+import static io.stele.transport.peer.EncryptedFrameDescriptor.STREAM_KIND_OFFSET;
 
 import java.nio.ByteOrder;
 import java.util.function.LongFunction;
@@ -61,9 +61,9 @@ final class FrameAuthenticator {
 
     private void onPlaintext(DirectBuffer buffer, int offset, int length, long nowNs, PeerHandler handler) {
         long sender = buffer.getLong(offset + PeerFrameDescriptor.SENDER_OFFSET, LITTLE);
-        boolean isBulk = buffer.getByte(offset + PeerFrameDescriptor.LANE_OFFSET) == PeerLane.BULK.code();
+        boolean isBulk = buffer.getByte(offset + PeerFrameDescriptor.STREAM_KIND_OFFSET) == StreamKind.BULK.code();
         PeerKeys peer = peers.apply(sender);
-        if (peer == null || peer.admitPlaintext(isBulk ? PeerLane.BULK : PeerLane.URGENT, nowNs)) {
+        if (peer == null || peer.admitPlaintext(isBulk ? StreamKind.BULK : StreamKind.URGENT, nowNs)) {
             gate.onPiece(buffer, offset, length, nowNs, handler);
         } else {
             gate.refuse(PeerRefusal.PLAINTEXT, sender, 0);
@@ -105,15 +105,15 @@ final class FrameAuthenticator {
         if (!keys.decrypt(piece.byteArray(), length, plaintext.byteArray())) {
             return PeerRefusal.NOT_AUTHENTIC;
         }
-        PeerLane lane = PeerLane.of(piece.getByte(LANE_OFFSET));
-        if (lane == null) {
+        StreamKind streamKind = StreamKind.of(piece.getByte(STREAM_KIND_OFFSET));
+        if (streamKind == null) {
             return PeerRefusal.NOT_AUTHENTIC;
         }
-        if (!keys.advance(lane, piece.getLong(SEQUENCE_OFFSET, LITTLE))) {
+        if (!keys.advance(streamKind, piece.getLong(SEQUENCE_OFFSET, LITTLE))) {
             return PeerRefusal.REPLAY;
         }
         keys.confirm();
-        peer.onEncrypted(lane);
+        peer.onEncrypted(streamKind);
         delivering = keys;
         view.wrap(plaintext.byteArray(), 0, length - OVERHEAD);
         return null;

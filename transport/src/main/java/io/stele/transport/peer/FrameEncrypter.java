@@ -2,12 +2,12 @@ package io.stele.transport.peer;
 
 import static io.stele.transport.peer.EncryptedFrameDescriptor.FRAME_NUMBER_OFFSET;
 import static io.stele.transport.peer.EncryptedFrameDescriptor.KEY_ID_OFFSET;
-import static io.stele.transport.peer.EncryptedFrameDescriptor.LANE_OFFSET;
 import static io.stele.transport.peer.EncryptedFrameDescriptor.MAGIC;
 import static io.stele.transport.peer.EncryptedFrameDescriptor.MAGIC_OFFSET;
 import static io.stele.transport.peer.EncryptedFrameDescriptor.OVERHEAD;
 import static io.stele.transport.peer.EncryptedFrameDescriptor.SENDER_OFFSET;
 import static io.stele.transport.peer.EncryptedFrameDescriptor.SEQUENCE_OFFSET;
+import static io.stele.transport.peer.EncryptedFrameDescriptor.STREAM_KIND_OFFSET;
 
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
@@ -28,7 +28,7 @@ final class FrameEncrypter {
     /** Encrypts a plaintext header and the bytes that follow it into {@link #piece()}; returns the length. */
     int encrypt(
             SessionKeys keys,
-            PeerLane lane,
+            StreamKind streamKind,
             int number,
             DirectBuffer header,
             DirectBuffer body,
@@ -39,7 +39,7 @@ final class FrameEncrypter {
         plaintext.putBytes(PeerFrameDescriptor.HEADER_LENGTH, body, offset, length);
         piece.checkLimit(plaintextLength + OVERHEAD);
         piece.putInt(FRAME_NUMBER_OFFSET, number, LITTLE);
-        piece.putByte(LANE_OFFSET, (byte) lane.code());
+        piece.putByte(STREAM_KIND_OFFSET, (byte) streamKind.code());
         piece.putShort(MAGIC_OFFSET, MAGIC, LITTLE);
         piece.putLong(SENDER_OFFSET, keys.own().sender(), LITTLE);
         piece.putLong(KEY_ID_OFFSET, keys.own().keyId(), LITTLE);

@@ -1,20 +1,20 @@
 package io.stele.transport.peer;
 
-import static io.stele.transport.peer.PeerFrameDescriptor.ANSWER;
 import static io.stele.transport.peer.PeerFrameDescriptor.BOOT_OFFSET;
+import static io.stele.transport.peer.PeerFrameDescriptor.CHALLENGE;
+import static io.stele.transport.peer.PeerFrameDescriptor.CHALLENGE_LENGTH;
+import static io.stele.transport.peer.PeerFrameDescriptor.CHALLENGE_REPLY;
 import static io.stele.transport.peer.PeerFrameDescriptor.CHECKED_OFFSET;
 import static io.stele.transport.peer.PeerFrameDescriptor.CLUSTER_OFFSET;
 import static io.stele.transport.peer.PeerFrameDescriptor.CRC_OFFSET;
 import static io.stele.transport.peer.PeerFrameDescriptor.FRAME_LENGTH_OFFSET;
 import static io.stele.transport.peer.PeerFrameDescriptor.HEADER_LENGTH;
-import static io.stele.transport.peer.PeerFrameDescriptor.LANE_OFFSET;
 import static io.stele.transport.peer.PeerFrameDescriptor.MAGIC;
 import static io.stele.transport.peer.PeerFrameDescriptor.MAGIC_OFFSET;
 import static io.stele.transport.peer.PeerFrameDescriptor.PIECE_OFFSET_OFFSET;
-import static io.stele.transport.peer.PeerFrameDescriptor.QUESTION;
-import static io.stele.transport.peer.PeerFrameDescriptor.QUESTION_LENGTH;
 import static io.stele.transport.peer.PeerFrameDescriptor.RECEIVER_OFFSET;
 import static io.stele.transport.peer.PeerFrameDescriptor.SENDER_OFFSET;
+import static io.stele.transport.peer.PeerFrameDescriptor.STREAM_KIND_OFFSET;
 import static io.stele.transport.peer.PeerFrameDescriptor.VERSION;
 import static io.stele.transport.peer.PeerFrameDescriptor.VERSION_OFFSET;
 
@@ -31,7 +31,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>Memory: per known member and lane at most one frame of the longest length; nothing for anybody else.
  *
  * <p>A frame of another life of a member than the one that is believed is refused; which one that is,
- * {@link LifeClaims} finds out. Its questions and answers go between gates, and nobody behind them sees any.
+ * {@link BootIdTracker} finds out. Its questions and answers go between gates, and nobody behind them sees any.
  */
 public final class FrameGate {
     private static final ByteOrder LITTLE = ByteOrder.LITTLE_ENDIAN;
@@ -57,9 +57,9 @@ public final class FrameGate {
         /**
          * Sends a question of the gate, or an answer, to where the member lives.
          *
-         * @param kind goes into the frame's header instead of a lane; see {@link FrameSealer#sealQuestion}
+         * @param kind goes into the frame's header instead of a lane; see {@link FrameSealer#sealChallenge}
          */
-        void send(long memberId, byte kind, long question);
+        void send(long memberId, byte kind, long challenge);
 
         /** The piece that is just being taken is of a process that is not the member: it should know. */
         void refuse(long memberId);
@@ -91,7 +91,7 @@ public final class FrameGate {
 
     /** The boot ID of the process that is accepted as a known member; 0 if there is none yet. */
     long acceptedBootId(long memberId) {
-        return senders.get(memberId).claims.believed();
+        return senders.get(memberId).claims.acceptedBootId();
     }
 
     /** Takes a piece; delivers the frame that it completes. Returns whether it did. */
@@ -109,44 +109,44 @@ public final class FrameGate {
         PeerRefusal reason = headerRefusal(buffer, offset, length, sender, cluster);
         if (reason != null) {
             if (reason == PeerRefusal.STRANGER && counters.refused(reason) % STRANGER_EVERY == 0) {
-                handler.onStranger(sender);
+                handler.onUnknownPeer(sender);
             }
             return refuse(reason, sender, cluster);
         }
         Sender known = senders.get(sender);
         long bootId = buffer.getLong(offset + BOOT_OFFSET, LITTLE);
-        byte kind = buffer.getByte(offset + LANE_OFFSET);
-        if (kind == QUESTION) {
-            outlet.send(sender, ANSWER, buffer.getLong(offset + HEADER_LENGTH, LITTLE));
-            handler.onDoubted(sender);
+        byte kind = buffer.getByte(offset + STREAM_KIND_OFFSET);
+        if (kind == CHALLENGE) {
+            outlet.send(sender, CHALLENGE_REPLY, buffer.getLong(offset + HEADER_LENGTH, LITTLE));
+            handler.onChallenged(sender);
             return false;
         }
-        if (kind == ANSWER) {
-            if (known.claims.onAnswer(bootId, buffer.getLong(offset + HEADER_LENGTH, LITTLE), nowNs)) {
-                known.beginLife(sender, handler);
+        if (kind == CHALLENGE_REPLY) {
+            if (known.claims.onChallengeReply(bootId, buffer.getLong(offset + HEADER_LENGTH, LITTLE), nowNs)) {
+                known.acceptBootId(sender, handler);
             }
             return false;
         }
-        if (bootId == known.claims.believed()) {
-            known.claims.onBelieved();
+        if (bootId == known.claims.acceptedBootId()) {
+            known.claims.onAcceptedFrame();
         } else if (known.claims.onClaim(bootId, nowNs)) {
-            known.beginLife(sender, handler);
+            known.acceptBootId(sender, handler);
         } else {
             return refuseClaim(known.claims, sender, bootId, nowNs);
         }
         return deliver(known, sender, frameNumber, buffer, offset, length, handler);
     }
 
-    private boolean refuseClaim(LifeClaims claims, long sender, long bootId, long nowNs) {
-        if (claims.mustAsk(nowNs)) {
-            outlet.send(sender, QUESTION, claims.ask(nowNs));
+    private boolean refuseClaim(BootIdTracker claims, long sender, long bootId, long nowNs) {
+        if (claims.isChallengeDue(nowNs)) {
+            outlet.send(sender, CHALLENGE, claims.nextChallenge(nowNs));
         }
         if (claims.isRefuted(bootId)) {
             outlet.refuse(sender);
             return refuse(PeerRefusal.CLONE, sender, identity.clusterId());
         }
         return refuse(
-                claims.wasBelieved(bootId) ? PeerRefusal.STALE_LIFE : PeerRefusal.NEW_LIFE,
+                claims.wasAccepted(bootId) ? PeerRefusal.STALE_BOOT_ID : PeerRefusal.UNCONFIRMED_BOOT_ID,
                 sender,
                 identity.clusterId());
     }
@@ -158,9 +158,9 @@ public final class FrameGate {
         if (frameLength <= 0 || frameLength > frameLengthMax || pieceLength <= 0 || pieceAt < 0) {
             return PeerRefusal.MALFORMED;
         }
-        byte kind = buffer.getByte(offset + LANE_OFFSET);
-        boolean isQuestion = (kind == QUESTION || kind == ANSWER) && pieceLength == QUESTION_LENGTH;
-        if (pieceLength > frameLength - pieceAt || (PeerLane.of(kind) == null && !isQuestion)) {
+        byte kind = buffer.getByte(offset + STREAM_KIND_OFFSET);
+        boolean isChallenge = (kind == CHALLENGE || kind == CHALLENGE_REPLY) && pieceLength == CHALLENGE_LENGTH;
+        if (pieceLength > frameLength - pieceAt || (StreamKind.of(kind) == null && !isChallenge)) {
             return PeerRefusal.MALFORMED;
         }
         checksum.begin().update(buffer, offset + CHECKED_OFFSET, length - CHECKED_OFFSET);
@@ -195,7 +195,7 @@ public final class FrameGate {
             handler.onFrame(sender, buffer, offset + HEADER_LENGTH, frameLength);
             return true;
         }
-        Assembly assembly = known.assemblies[buffer.getByte(offset + LANE_OFFSET)];
+        Assembly assembly = known.assemblies[buffer.getByte(offset + STREAM_KIND_OFFSET)];
         if (!assembly.take(frameNumber, frameLength, pieceAt, buffer, offset + HEADER_LENGTH, pieceLength)) {
             return refuse(PeerRefusal.GAP, sender, identity.clusterId());
         }
@@ -217,17 +217,17 @@ public final class FrameGate {
 
     private static final class Sender {
         private final Assembly[] assemblies = {new Assembly(), new Assembly()};
-        private final LifeClaims claims;
+        private final BootIdTracker claims;
 
-        Sender(long firstQuestion) {
-            claims = new LifeClaims(firstQuestion);
+        Sender(long firstChallenge) {
+            claims = new BootIdTracker(firstChallenge);
         }
 
-        void beginLife(long memberId, PeerHandler handler) {
+        void acceptBootId(long memberId, PeerHandler handler) {
             for (Assembly assembly : assemblies) {
                 assembly.clear();
             }
-            handler.onNewLife(memberId);
+            handler.onPeerRestarted(memberId);
         }
     }
 

@@ -29,7 +29,7 @@ final class NoPeers implements PeerLink {
     }
 
     @Override
-    public int send(long memberId, PeerLane lane, DirectBuffer buffer, int offset, int length) {
+    public int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length) {
         return SendResult.CLOSED;
     }
 

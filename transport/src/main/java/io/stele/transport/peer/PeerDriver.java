@@ -44,7 +44,7 @@ final class PeerDriver implements AutoCloseable {
     /** Streams of one kind that may come in: two lives of each of the most members there may be. */
     static final int SESSIONS_MAX = 64;
 
-    private static final long PATIENCE_MS = TimeUnit.DAYS.toMillis(1);
+    private static final long TIMEOUT_MS = TimeUnit.DAYS.toMillis(1);
 
     private static final int FIRST_STREAM_ID = 1;
     private static final int URGENT_TERM_LENGTH = 256 * 1024;
@@ -113,7 +113,7 @@ final class PeerDriver implements AutoCloseable {
                     .epochClock(clock)
                     .errorHandler(errorHandler)
                     .publicationErrorFrameHandler(refusals)
-                    .driverTimeoutMs(PATIENCE_MS) // it sees an old sign of life right after a pause of the process
+                    .driverTimeoutMs(TIMEOUT_MS) // it sees an old sign of life right after a pause of the process
                     .useConductorAgentInvoker(true);
             if (!context.dedicated) {
                 clientContext.driverAgentInvoker(driver.sharedAgentInvoker());
@@ -215,18 +215,18 @@ final class PeerDriver implements AutoCloseable {
         return new ChannelUriStringBuilder().media("udp").endpoint(PeerTarget.endpoint(address));
     }
 
-    static int streamId(PeerLane lane) {
-        return FIRST_STREAM_ID + lane.code();
+    static int streamId(StreamKind streamKind) {
+        return FIRST_STREAM_ID + streamKind.code();
     }
 
     /** Null if the stream is no lane's. */
-    static PeerLane lane(int streamId) {
-        return PeerLane.of(streamId - FIRST_STREAM_ID);
+    static StreamKind streamKind(int streamId) {
+        return StreamKind.of(streamId - FIRST_STREAM_ID);
     }
 
     /** The same in every release. */
-    static int termLength(PeerLane lane) {
-        return lane == PeerLane.URGENT ? URGENT_TERM_LENGTH : BULK_TERM_LENGTH;
+    static int termLength(StreamKind streamKind) {
+        return streamKind == StreamKind.URGENT ? URGENT_TERM_LENGTH : BULK_TERM_LENGTH;
     }
 
     /** The longest UDP payload that needs no IP fragments. */

@@ -31,7 +31,7 @@ package io.stele.transport.peer;
  * 48|                        piece ...
  * </pre>
  *
- * <p>Instead of a lane there may be a {@link #QUESTION} or an {@link #ANSWER}; its 8 bytes are the question's number.
+ * <p>A {@link #CHALLENGE} or {@link #CHALLENGE_REPLY} may replace the stream kind; its 8 bytes are its number.
  *
  * <p>Every piece says who speaks to whom, so there is no handshake whose outcome could be lost or out of date.
  */
@@ -39,18 +39,18 @@ final class PeerFrameDescriptor {
     static final byte VERSION = 1;
     static final short MAGIC = 0x7053;
 
-    /** Who listens where this member lives? Put when two processes claim to be it; see {@link LifeClaims}. */
-    static final byte QUESTION = 2;
+    /** Who listens where this member lives? Put when two processes claim to be it; see {@link BootIdTracker}. */
+    static final byte CHALLENGE = 2;
 
     /** This life does. */
-    static final byte ANSWER = 3;
+    static final byte CHALLENGE_REPLY = 3;
 
-    static final int QUESTION_LENGTH = 8;
+    static final int CHALLENGE_LENGTH = 8;
 
     static final int CRC_OFFSET = 0;
     static final int CHECKED_OFFSET = 4;
     static final int VERSION_OFFSET = 4;
-    static final int LANE_OFFSET = 5;
+    static final int STREAM_KIND_OFFSET = 5;
     static final int MAGIC_OFFSET = 6;
     static final int CLUSTER_OFFSET = 8;
     static final int SENDER_OFFSET = 16;

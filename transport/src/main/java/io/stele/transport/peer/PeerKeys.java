@@ -52,7 +52,7 @@ final class PeerKeys {
     private final List<SessionKeys> sessions = new ArrayList<>();
 
     /** By lane, whether the last accepted piece was plaintext. */
-    private final boolean[] isLanePlaintext = new boolean[PeerLane.values().length];
+    private final boolean[] isStreamPlaintext = new boolean[StreamKind.values().length];
 
     private boolean isOwnUrlSecure;
     private boolean isPeerUrlSecure;
@@ -160,9 +160,9 @@ final class PeerKeys {
         boolean wasRequired = isRequired;
         isRequired = isOwnUrlSecure ? isPeerUrlSecure || hasExchanged : isPeerUrlSecure && hasCertificate;
         if (isRequired && !wasRequired) {
-            isSwitching = isLanePlaintext[0] || isLanePlaintext[1];
+            isSwitching = isStreamPlaintext[0] || isStreamPlaintext[1];
             switchDeadlineNs = nowNs + SWITCH_NS;
-            Arrays.fill(isLanePlaintext, isSwitching);
+            Arrays.fill(isStreamPlaintext, isSwitching);
         }
         isSwitching &= nowNs - switchDeadlineNs < 0;
         SessionKeys newest = newestOf(0);
@@ -222,20 +222,20 @@ final class PeerKeys {
         return null;
     }
 
-    void onEncrypted(PeerLane lane) {
-        isLanePlaintext[lane.code()] = false;
+    void onEncrypted(StreamKind streamKind) {
+        isStreamPlaintext[streamKind.code()] = false;
     }
 
     /** Handles the arrival of a plaintext piece; returns whether it is accepted. */
-    boolean admitPlaintext(PeerLane lane, long nowNs) {
+    boolean admitPlaintext(StreamKind streamKind, long nowNs) {
         if (isRequired) {
             isOutOfSync |= isSettled(nowNs);
-            return isSwitching && isLanePlaintext[lane.code()];
+            return isSwitching && isStreamPlaintext[streamKind.code()];
         }
         while (!sessions.isEmpty() && isSettled(nowNs)) {
             drop(0); // the URLs are http again, and the peer has restarted without keys
         }
-        isLanePlaintext[lane.code()] = true;
+        isStreamPlaintext[streamKind.code()] = true;
         return true;
     }
 

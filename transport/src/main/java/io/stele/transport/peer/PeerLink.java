@@ -54,7 +54,7 @@ public interface PeerLink extends AutoCloseable {
      * BACK_PRESSURED} (nothing was taken; later it will be), {@code NOT_CONNECTED} (the peer is not there), {@code
      * CLOSED} (it is not known, or the frame is longer than {@link #frameLengthMax}).
      */
-    int send(long memberId, PeerLane lane, DirectBuffer buffer, int offset, int length);
+    int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length);
 
     /** Whether a BULK frame would be refused for now, so that a long one need not be built; a hint. */
     default boolean isBackPressured(long memberId) {

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 final class PeerListeners {
     private static final long REFRESH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
-    private record Listener(PeerLane lane, Subscription subscription) {}
+    private record Listener(StreamKind streamKind, Subscription subscription) {}
 
     private final List<PeerAddress> urls;
     private final IncomingStreams streams;
@@ -115,35 +115,36 @@ final class PeerListeners {
             return;
         }
         String channel = PeerDriver.channel(address).build();
-        for (PeerLane lane : PeerLane.values()) {
+        for (StreamKind streamKind : StreamKind.values()) {
             Subscription subscription = aeron.addSubscription(
                     channel,
-                    PeerDriver.streamId(lane),
+                    PeerDriver.streamId(streamKind),
                     image -> streams.onAvailable(image, aeron.countersReader()),
                     streams::onUnavailable);
-            listeners.add(lane == PeerLane.URGENT ? 0 : listeners.size(), new Listener(lane, subscription));
+            listeners.add(
+                    streamKind == StreamKind.URGENT ? 0 : listeners.size(), new Listener(streamKind, subscription));
         }
         bound.add(address);
     }
 
     /** Polls the lanes up to {@code last}, URGENT first. */
-    int poll(PeerLane last, int limit) {
+    int poll(StreamKind last, int limit) {
         int workCount = 0;
         for (int i = 0; i < listeners.size(); i++) {
             Listener listener = listeners.get(i);
-            if (listener.lane.code() <= last.code()) {
+            if (listener.streamKind.code() <= last.code()) {
                 workCount += listener.subscription.poll(streams, limit);
             }
         }
         return workCount;
     }
 
-    boolean hasStream(long memberId, PeerLane lane, PeerSessions sessions) {
+    boolean hasStream(long memberId, StreamKind streamKind, PeerSessions sessions) {
         for (int i = 0; i < listeners.size(); i++) {
             Subscription subscription = listeners.get(i).subscription;
             for (int image = 0; image < subscription.imageCount(); image++) {
                 if (sessions.isFrom(
-                        memberId, lane, subscription.imageAtIndex(image).sessionId())) {
+                        memberId, streamKind, subscription.imageAtIndex(image).sessionId())) {
                     return true;
                 }
             }

@@ -139,8 +139,8 @@ final class PeerReceiveEndpoint extends ReceiveChannelEndpoint {
         int length = buffer.remaining();
         reply.wrap(buffer, buffer.position(), length);
         int sessionId = reply.getInt(REPLY_SESSION_OFFSET, ByteOrder.LITTLE_ENDIAN);
-        PeerLane lane = PeerDriver.lane(reply.getInt(REPLY_STREAM_OFFSET, ByteOrder.LITTLE_ENDIAN));
-        DatagramPeer peer = layer.senderOf(lane, sessionId);
+        StreamKind streamKind = PeerDriver.streamKind(reply.getInt(REPLY_STREAM_OFFSET, ByteOrder.LITTLE_ENDIAN));
+        DatagramPeer peer = layer.senderOf(streamKind, sessionId);
         DatagramKeys keys = layer.filter().replyKeys(sessionId);
         if (keys != null) {
             keys.wrap(FLOW_REPLY, buffer, buffer.position(), length, authenticatedReply.clear(), 0);

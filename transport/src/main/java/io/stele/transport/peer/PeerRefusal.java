@@ -9,9 +9,9 @@ public enum PeerRefusal {
     FOREIGN_CLUSTER(false, "cluster ID mismatch"),
     WRONG_RECEIVER(false, "addressed to another member; check the peer URLs"),
     STRANGER(true, "the sender is not in the member list"),
-    STALE_LIFE(true, "boot ID from before the member's last restart"),
+    STALE_BOOT_ID(true, "boot ID from before the member's last restart"),
     /** While it is being checked whether the previous process has stopped. */
-    NEW_LIFE(true, "unconfirmed boot ID; check for a second process with the same member ID"),
+    UNCONFIRMED_BOOT_ID(true, "unconfirmed boot ID; check for a second process with the same member ID"),
     /** Another process has responded from the member's own address. */
     CLONE(false, "a second process uses the ID of a running member"),
     /** Rejected before it can cost memory. */

@@ -102,8 +102,8 @@ final class PeerRoute {
         return target != null && target.address().equals(address);
     }
 
-    PeerStream stream(PeerLane lane) {
-        return streams[lane.code()];
+    PeerStream stream(StreamKind streamKind) {
+        return streams[streamKind.code()];
     }
 
     boolean isPublication(long registrationId) {
@@ -124,8 +124,8 @@ final class PeerRoute {
     }
 
     /** Sends more of what is unfinished; returns how many pieces. */
-    int goOn() {
-        return streams[0].goOn() + streams[1].goOn();
+    int resume() {
+        return streams[0].resume() + streams[1].resume();
     }
 
     /** Follows the member to another address, and reopens streams that failed or got no response. */

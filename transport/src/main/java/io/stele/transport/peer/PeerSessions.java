@@ -25,13 +25,13 @@ final class PeerSessions {
     }
 
     /** A session id for the stream to a peer. */
-    int outgoing(long receiver, PeerLane lane, int attempt) {
-        int life = (int) mix(identity.bootId() + attempt);
-        return tag(identity.memberId(), receiver, lane) | (life & ~TAG_MASK);
+    int outgoing(long receiver, StreamKind streamKind, int attempt) {
+        int boot = (int) mix(identity.bootId() + attempt);
+        return tag(identity.memberId(), receiver, streamKind) | (boot & ~TAG_MASK);
     }
 
-    private int tag(long sender, long receiver, PeerLane lane) {
-        long mixed = mix(mix(mix(identity.clusterId()) + sender) + receiver) + lane.code();
+    private int tag(long sender, long receiver, StreamKind streamKind) {
+        long mixed = mix(mix(mix(identity.clusterId()) + sender) + receiver) + streamKind.code();
         return (int) (mix(mixed) >>> 32) & TAG_MASK;
     }
 
@@ -41,7 +41,7 @@ final class PeerSessions {
     }
 
     /** Whether a peer has chosen the id for its stream to this member. */
-    boolean isFrom(long memberId, PeerLane lane, int sessionId) {
-        return (sessionId & TAG_MASK) == tag(memberId, identity.memberId(), lane);
+    boolean isFrom(long memberId, StreamKind streamKind, int sessionId) {
+        return (sessionId & TAG_MASK) == tag(memberId, identity.memberId(), streamKind);
     }
 }

@@ -18,7 +18,7 @@ final class PeerStream {
     private static final int BATCH_LENGTH_MAX = 8000;
 
     private final long receiver;
-    private final PeerLane lane;
+    private final StreamKind streamKind;
     private final FrameSealer sealer;
     private final FrameEncrypter encrypter;
     private final PeerKeys keys;
@@ -34,9 +34,9 @@ final class PeerStream {
     private int sent;
     private boolean isUnfinished;
 
-    PeerStream(long receiver, PeerLane lane, FrameSealer sealer, FrameEncrypter encrypter, PeerKeys keys) {
+    PeerStream(long receiver, StreamKind streamKind, FrameSealer sealer, FrameEncrypter encrypter, PeerKeys keys) {
         this.receiver = receiver;
-        this.lane = lane;
+        this.streamKind = streamKind;
         this.sealer = sealer;
         this.encrypter = encrypter;
         this.keys = keys;
@@ -46,8 +46,8 @@ final class PeerStream {
         return receiver;
     }
 
-    PeerLane lane() {
-        return lane;
+    StreamKind streamKind() {
+        return streamKind;
     }
 
     boolean isOpen() {
@@ -85,7 +85,8 @@ final class PeerStream {
             return SendResult.BACK_PRESSURED;
         }
         int pieceLength = PeerFrameDescriptor.HEADER_LENGTH + length;
-        boolean isBatched = lane == PeerLane.BULK && pieceLength <= BATCH_LENGTH_MAX && keys.forSending() != null;
+        boolean isBatched =
+                streamKind == StreamKind.BULK && pieceLength <= BATCH_LENGTH_MAX && keys.forSending() != null;
         if (!isBatched || batchLength + pieceLength > BATCH_LENGTH_MAX) {
             int flushed = flush();
             if (flushed != SendResult.QUEUED) {
@@ -99,7 +100,7 @@ final class PeerStream {
         if (!publication.isConnected()) {
             return SendResult.NOT_CONNECTED;
         }
-        sealer.seal(receiver, lane, length, 0, buffer, offset, length);
+        sealer.seal(receiver, streamKind, length, 0, buffer, offset, length);
         batch.putBytes(batchLength, sealer.header(), 0, PeerFrameDescriptor.HEADER_LENGTH);
         batch.putBytes(batchLength + PeerFrameDescriptor.HEADER_LENGTH, buffer, offset, length);
         batchLength += PeerFrameDescriptor.HEADER_LENGTH + length;
@@ -130,7 +131,7 @@ final class PeerStream {
             unfinished.wrap(buffer, offset, length);
             sent = first;
             isUnfinished = true;
-            goOn();
+            resume();
             if (isUnfinished && !(buffer instanceof LongBuffer)) { // the caller will reuse its buffer
                 unfinished.wrap(LongBuffer.copyOf(buffer, offset + sent, length - sent));
             }
@@ -142,17 +143,17 @@ final class PeerStream {
      * Sends a gate's question or answer, if it can go at once. It is not known which process listens at the member's
      * address, so there is a copy that each can read.
      */
-    void sendQuestion(byte kind, long number) {
+    void sendChallenge(byte kind, long number) {
         if (publication == null) {
             return;
         }
-        sealer.sealQuestion(receiver, kind, number);
+        sealer.sealChallenge(receiver, kind, number);
         Collection<SessionKeys> processes = keys.forEachProcess();
         for (SessionKeys session : processes) {
-            publish(session, sealer.header(), sealer.question(), 0, PeerFrameDescriptor.QUESTION_LENGTH);
+            publish(session, sealer.header(), sealer.challenge(), 0, PeerFrameDescriptor.CHALLENGE_LENGTH);
         }
         if (processes.isEmpty()) {
-            publish(null, sealer.header(), sealer.question(), 0, PeerFrameDescriptor.QUESTION_LENGTH);
+            publish(null, sealer.header(), sealer.challenge(), 0, PeerFrameDescriptor.CHALLENGE_LENGTH);
         }
     }
 
@@ -161,7 +162,7 @@ final class PeerStream {
     }
 
     /** Sends the batch, or more of an unfinished frame; returns how many pieces. */
-    int goOn() {
+    int resume() {
         int pieces = batchLength > 0 && flush() == SendResult.QUEUED ? 1 : 0;
         while (isUnfinished) {
             int left = frameLength - sent;
@@ -185,7 +186,7 @@ final class PeerStream {
     }
 
     private int offer(int pieceAt, DirectBuffer buffer, int offset, int length) {
-        sealer.seal(receiver, lane, frameLength, pieceAt, buffer, offset, length);
+        sealer.seal(receiver, streamKind, frameLength, pieceAt, buffer, offset, length);
         return offer(sealer.header(), buffer, offset, length);
     }
 
@@ -219,7 +220,7 @@ final class PeerStream {
         if (!publication.isClosed() && publication.availableWindow() <= 0) { // do not encrypt what cannot be sent
             return publication.isConnected() ? Publication.BACK_PRESSURED : Publication.NOT_CONNECTED;
         }
-        int pieceLength = encrypter.encrypt(session, lane, frameNumber, header, body, offset, length);
+        int pieceLength = encrypter.encrypt(session, streamKind, frameNumber, header, body, offset, length);
         return publication.offer(encrypter.piece(), 0, pieceLength);
     }
 

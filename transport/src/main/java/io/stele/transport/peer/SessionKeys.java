@@ -43,7 +43,7 @@ final class SessionKeys {
     private final long createdNs;
 
     /** By lane: each lane is ordered, but one may overtake the other. */
-    private final long[] receivedSequences = new long[PeerLane.values().length];
+    private final long[] receivedSequences = new long[StreamKind.values().length];
 
     private long sentSequence;
     private long usedBytes;
@@ -110,11 +110,11 @@ final class SessionKeys {
     }
 
     /** Records the sequence number of an authenticated piece; false if the piece is a replay. */
-    boolean advance(PeerLane lane, long sequence) {
-        if (sequence <= receivedSequences[lane.code()]) {
+    boolean advance(StreamKind streamKind, long sequence) {
+        if (sequence <= receivedSequences[streamKind.code()]) {
             return false;
         }
-        receivedSequences[lane.code()] = sequence;
+        receivedSequences[streamKind.code()] = sequence;
         return true;
     }
 

@@ -203,9 +203,9 @@ class LocalConnectionTest {
     @Test
     void shouldKeepPlacesForThoseThatDoNotStay() throws Exception {
         Callable<LocalConnection> connecting = () -> link.connect(thread, SILENT);
-        assertTrue(link.hasRoomToStay());
+        assertTrue(link.hasCapacityForLongLived());
         assertNotNull(thread.submit(connecting).get());
-        assertFalse(link.hasRoomToStay());
+        assertFalse(link.hasCapacityForLongLived());
         assertNotNull(thread.submit(connecting).get());
     }
 

@@ -11,7 +11,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 class AeronFramesTest {
-    private static final int TERM_LENGTH = PeerDriver.termLength(PeerLane.URGENT);
+    private static final int TERM_LENGTH = PeerDriver.termLength(StreamKind.URGENT);
 
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[1024]);
 

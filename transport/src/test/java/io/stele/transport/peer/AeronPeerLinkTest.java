@@ -187,7 +187,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
             two.link.close();
             for (long round = 0; !one.received.gone.contains(2L); round++) {
                 assertFalse(isTimeUp(round), "nobody says so");
-                one.send(2, PeerLane.URGENT, "are you there?");
+                one.send(2, StreamKind.URGENT, "are you there?");
                 one.link.poll(one.received, 100);
                 one.link.flush();
             }
@@ -205,7 +205,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
             two.link.addPeer(1, one.address);
             for (long round = 0; two.received.frames.isEmpty(); round++) {
                 assertFalse(isTimeUp(round), "nothing arrives");
-                one.send(2, PeerLane.URGENT, "hello");
+                one.send(2, StreamKind.URGENT, "hello");
                 one.link.poll(one.received, 100);
                 two.link.poll(two.received, 100);
             }
@@ -305,8 +305,8 @@ class AeronPeerLinkTest extends PeerLinkContract {
             one.link.addPeer(2, two.address);
             for (long round = 0; two.received.frames.size() < 2; round++) {
                 assertFalse(isTimeUp(round), "nothing arrives");
-                one.send(2, PeerLane.URGENT, "can you hear me?");
-                one.send(2, PeerLane.BULK, "can you hear me?");
+                one.send(2, StreamKind.URGENT, "can you hear me?");
+                one.send(2, StreamKind.BULK, "can you hear me?");
                 one.link.poll(one.received, 100);
                 two.link.poll(two.received, 100);
                 assertFalse(one.link.isHeard(2));
@@ -332,14 +332,14 @@ class AeronPeerLinkTest extends PeerLinkContract {
             two.link.addPeer(1, one.address);
             for (long round = 0; one.received.frames.isEmpty(); round++) {
                 assertFalse(isTimeUp(round), "they do not find each other");
-                two.send(1, PeerLane.URGENT, "the member");
+                two.send(1, StreamKind.URGENT, "the member");
                 one.link.poll(one.received, 100);
                 two.link.poll(two.received, 100);
             }
             clone.link.addPeer(1, one.address);
             for (long round = 0; clone.received.takenForCloneBy.isEmpty(); round++) {
                 assertFalse(isTimeUp(round), "nobody says so");
-                clone.send(1, PeerLane.URGENT, "the clone");
+                clone.send(1, StreamKind.URGENT, "the clone");
                 one.link.poll(one.received, 100);
                 two.link.poll(two.received, 100);
                 clone.link.poll(clone.received, 100);
@@ -373,7 +373,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
             for (long round = 0; two.received.frames.isEmpty(); round++) {
                 assertFalse(isTimeUp(round), "nothing arrives");
                 isSent = isSent
-                        || one.link.send(2, PeerLane.BULK, new UnsafeBuffer(frame), 0, frame.length)
+                        || one.link.send(2, StreamKind.BULK, new UnsafeBuffer(frame), 0, frame.length)
                                 == SendResult.QUEUED;
                 one.link.poll(one.received, 100);
                 two.link.poll(two.received, 100);
@@ -410,7 +410,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
             one.link.addPeer(2, advertised);
             for (long round = 0; received.frames.isEmpty(); round++) {
                 assertFalse(isTimeUp(round), "nothing arrives");
-                one.send(2, PeerLane.URGENT, "hello");
+                one.send(2, StreamKind.URGENT, "hello");
                 one.link.poll(one.received, 100);
                 two.poll(received, 100);
             }
@@ -426,14 +426,14 @@ class AeronPeerLinkTest extends PeerLinkContract {
     void shouldOnlyLetItsPeersStreamsIn() {
         PeerSessions one = new PeerSessions(new PeerIdentity(CLUSTER, 1, 11));
         PeerSessions two = new PeerSessions(new PeerIdentity(CLUSTER, 2, 22));
-        int session = two.outgoing(1, PeerLane.BULK, 0);
-        assertTrue(one.isFrom(2, PeerLane.BULK, session));
-        assertFalse(one.isFrom(3, PeerLane.BULK, session));
-        assertTrue(one.isFrom(2, PeerLane.URGENT, two.outgoing(1, PeerLane.URGENT, 7)));
-        assertFalse(one.isFrom(2, PeerLane.BULK, two.outgoing(3, PeerLane.BULK, 0)), "meant for another");
+        int session = two.outgoing(1, StreamKind.BULK, 0);
+        assertTrue(one.isFrom(2, StreamKind.BULK, session));
+        assertFalse(one.isFrom(3, StreamKind.BULK, session));
+        assertTrue(one.isFrom(2, StreamKind.URGENT, two.outgoing(1, StreamKind.URGENT, 7)));
+        assertFalse(one.isFrom(2, StreamKind.BULK, two.outgoing(3, StreamKind.BULK, 0)), "meant for another");
         int let = 0;
         for (int i = 0; i < 100_000; i++) {
-            let += one.isFrom(2, PeerLane.BULK, i * 0x9E3779B9) ? 1 : 0;
+            let += one.isFrom(2, StreamKind.BULK, i * 0x9E3779B9) ? 1 : 0;
         }
         assertTrue(let < 10, "guessed " + let);
     }

@@ -329,7 +329,7 @@ class EncryptedPeerLinkTest {
 
         int send(long to, String text) {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-            return link.send(to, PeerLane.BULK, new UnsafeBuffer(bytes), 0, bytes.length);
+            return link.send(to, StreamKind.BULK, new UnsafeBuffer(bytes), 0, bytes.length);
         }
 
         @Override

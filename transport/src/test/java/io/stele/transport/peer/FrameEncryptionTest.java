@@ -26,7 +26,7 @@ class FrameEncryptionTest {
     private final FrameGate gate =
             new FrameGate(ONE, 1024, counters, (reason, sender, cluster) -> {}, new FrameGate.Outlet() {
                 @Override
-                public void send(long memberId, byte kind, long question) {
+                public void send(long memberId, byte kind, long challenge) {
                     gateOutput.add("question");
                 }
 
@@ -49,7 +49,7 @@ class FrameEncryptionTest {
 
     @Test
     void shouldRejectEveryFlippedBitAndEveryTruncation() {
-        byte[] piece = encrypted(exchange(TWO), PeerLane.BULK, "value");
+        byte[] piece = encrypted(exchange(TWO), StreamKind.BULK, "value");
         for (int bit = 0; bit < piece.length * Byte.SIZE; bit++) {
             byte[] altered = piece.clone();
             altered[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
@@ -70,8 +70,8 @@ class FrameEncryptionTest {
     @Test
     void shouldRejectReplaysButLetOneLaneOvertakeTheOther() {
         SessionKeys two = exchange(TWO);
-        byte[] bulk = encrypted(two, PeerLane.BULK, "entry");
-        byte[] urgent = encrypted(two, PeerLane.URGENT, "vote");
+        byte[] bulk = encrypted(two, StreamKind.BULK, "entry");
+        byte[] urgent = encrypted(two, StreamKind.URGENT, "vote");
 
         deliver(urgent, bulk, bulk);
         exchange(TWO);
@@ -100,8 +100,8 @@ class FrameEncryptionTest {
         SessionKeys two = exchange(TWO);
 
         deliver(
-                encrypt(two, PeerLane.BULK, 1, piece(TWO, PeerLane.BULK, "aa", 0, 4)),
-                encrypt(two, PeerLane.BULK, 2, piece(TWO, PeerLane.BULK, "bb", 2, 4)));
+                encrypt(two, StreamKind.BULK, 1, piece(TWO, StreamKind.BULK, "aa", 0, 4)),
+                encrypt(two, StreamKind.BULK, 2, piece(TWO, StreamKind.BULK, "bb", 2, 4)));
 
         assertEquals(List.of("2 lives"), received.events);
         assertEquals(1, counters.refused(PeerRefusal.GAP));
@@ -110,11 +110,11 @@ class FrameEncryptionTest {
     @Test
     void shouldKeepUnauthenticatedBootIdsFromTheGate() {
         SessionKeys two = exchange(TWO);
-        deliver(encrypted(two, PeerLane.BULK, "first"));
-        byte[] claim = piece(TWO_RESTARTED, PeerLane.URGENT, "x", 0, 1);
+        deliver(encrypted(two, StreamKind.BULK, "first"));
+        byte[] claim = piece(TWO_RESTARTED, StreamKind.URGENT, "x", 0, 1);
 
         for (int i = 0; i < 3; i++) {
-            deliver(claim, encrypt(two, PeerLane.URGENT, 0, claim));
+            deliver(claim, encrypt(two, StreamKind.URGENT, 0, claim));
             advance(TimeUnit.SECONDS.toNanos(1));
         }
 
@@ -127,7 +127,7 @@ class FrameEncryptionTest {
 
     @Test
     void shouldKeepSendingToTheAcceptedProcessWhileAnotherExchangesKeys() {
-        deliver(encrypted(exchange(TWO), PeerLane.BULK, "first"));
+        deliver(encrypted(exchange(TWO), StreamKind.BULK, "first"));
         for (int i = 0; i < 2 * PeerKeys.SESSIONS_MAX; i++) {
             exchange(TWO_RESTARTED);
         }
@@ -143,7 +143,7 @@ class FrameEncryptionTest {
         assertTrue(keys.needsExchange(nowNs) && keys.canSend());
 
         advance(SessionKeys.AGE_NS_MAX);
-        deliver(encrypted(two, PeerLane.BULK, "late"), plaintext(PeerLane.BULK, "plain"));
+        deliver(encrypted(two, StreamKind.BULK, "late"), plaintext(StreamKind.BULK, "plain"));
 
         assertFalse(keys.canSend());
         assertEquals(List.of(), received.events);
@@ -152,14 +152,14 @@ class FrameEncryptionTest {
     @Test
     void shouldSwitchARunningPairLaneByLaneAndWithinALimit() {
         keys.onUrls(true, false, nowNs);
-        deliver(plaintext(PeerLane.URGENT, "before"));
+        deliver(plaintext(StreamKind.URGENT, "before"));
 
         deliver(
-                encrypted(exchange(TWO), PeerLane.URGENT, "encrypted"),
-                plaintext(PeerLane.URGENT, "after"),
-                plaintext(PeerLane.BULK, "in flight"));
+                encrypted(exchange(TWO), StreamKind.URGENT, "encrypted"),
+                plaintext(StreamKind.URGENT, "after"),
+                plaintext(StreamKind.BULK, "in flight"));
         advance(PeerKeys.SWITCH_NS);
-        deliver(plaintext(PeerLane.BULK, "late"));
+        deliver(plaintext(StreamKind.BULK, "late"));
 
         assertEquals(List.of("2 lives", "2: before", "2: encrypted", "2: in flight"), received.events);
         assertFalse(keys.allowsPlaintext());
@@ -206,28 +206,28 @@ class FrameEncryptionTest {
         }
     }
 
-    private static byte[] plaintext(PeerLane lane, String text) {
-        return piece(TWO, lane, text, 0, text.length());
+    private static byte[] plaintext(StreamKind streamKind, String text) {
+        return piece(TWO, streamKind, text, 0, text.length());
     }
 
-    private static byte[] encrypted(SessionKeys session, PeerLane lane, String text) {
-        return encrypt(session, lane, 0, plaintext(lane, text));
+    private static byte[] encrypted(SessionKeys session, StreamKind streamKind, String text) {
+        return encrypt(session, streamKind, 0, plaintext(streamKind, text));
     }
 
-    private static byte[] piece(PeerIdentity sender, PeerLane lane, String text, int pieceAt, int frameLength) {
+    private static byte[] piece(PeerIdentity sender, StreamKind streamKind, String text, int pieceAt, int frameLength) {
         byte[] body = text.getBytes(StandardCharsets.US_ASCII);
         FrameSealer sealer = new FrameSealer(sender);
-        sealer.seal(1, lane, frameLength, pieceAt, new UnsafeBuffer(body), 0, body.length);
+        sealer.seal(1, streamKind, frameLength, pieceAt, new UnsafeBuffer(body), 0, body.length);
         byte[] piece = Arrays.copyOf(sealer.header().byteArray(), sealer.headerLength() + body.length);
         System.arraycopy(body, 0, piece, sealer.headerLength(), body.length);
         return piece;
     }
 
-    private static byte[] encrypt(SessionKeys session, PeerLane lane, int frameNumber, byte[] piece) {
+    private static byte[] encrypt(SessionKeys session, StreamKind streamKind, int frameNumber, byte[] piece) {
         FrameEncrypter encrypter = new FrameEncrypter();
         UnsafeBuffer buffer = new UnsafeBuffer(piece);
         int bodyAt = PeerFrameDescriptor.HEADER_LENGTH;
-        int length = encrypter.encrypt(session, lane, frameNumber, buffer, buffer, bodyAt, piece.length - bodyAt);
+        int length = encrypter.encrypt(session, streamKind, frameNumber, buffer, buffer, bodyAt, piece.length - bodyAt);
         return Arrays.copyOf(encrypter.piece().byteArray(), length);
     }
 }

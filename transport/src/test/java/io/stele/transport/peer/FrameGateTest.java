@@ -20,9 +20,9 @@ class FrameGateTest {
     private final FrameGate gate = new FrameGate(
             new PeerIdentity(1, 2, 3), LENGTH_MAX, counters, (reason, sender, cluster) -> {}, new FrameGate.Outlet() {
                 @Override
-                public void send(long memberId, byte kind, long question) {
-                    said.add((kind == PeerFrameDescriptor.QUESTION ? "ask " : "answer ") + memberId);
-                    lastQuestion = question;
+                public void send(long memberId, byte kind, long challenge) {
+                    said.add((kind == PeerFrameDescriptor.CHALLENGE ? "ask " : "answer ") + memberId);
+                    lastChallenge = challenge;
                 }
 
                 @Override
@@ -30,11 +30,11 @@ class FrameGateTest {
                     said.add("refuse " + memberId);
                 }
             });
-    private long lastQuestion;
+    private long lastChallenge;
     private long nowMs;
     private final FrameSealer sealer = new FrameSealer(new PeerIdentity(1, 9, 4));
 
-    private final FrameSealer laterLife = new FrameSealer(new PeerIdentity(1, 9, 5));
+    private final FrameSealer laterBoot = new FrameSealer(new PeerIdentity(1, 9, 5));
 
     private UnsafeBuffer piece(byte[] frame, int from, int to) {
         return piece(sealer, frame, from, to);
@@ -42,7 +42,7 @@ class FrameGateTest {
 
     private static UnsafeBuffer piece(FrameSealer sealer, byte[] frame, int from, int to) {
         UnsafeBuffer body = new UnsafeBuffer(frame);
-        sealer.seal(2, PeerLane.BULK, frame.length, from, body, from, to - from);
+        sealer.seal(2, StreamKind.BULK, frame.length, from, body, from, to - from);
         UnsafeBuffer piece = new UnsafeBuffer(new byte[sealer.headerLength() + to - from]);
         piece.putBytes(0, sealer.header(), 0, sealer.headerLength());
         piece.putBytes(sealer.headerLength(), body, from, to - from);
@@ -95,15 +95,15 @@ class FrameGateTest {
         assertEquals(100, counters.refused(PeerRefusal.STRANGER));
     }
 
-    private void say(FrameSealer life) {
-        take(piece(life, new byte[] {1}, 0, 1));
+    private void say(FrameSealer boot) {
+        take(piece(boot, new byte[] {1}, 0, 1));
     }
 
-    private void answer(FrameSealer life, long question) {
-        life.sealQuestion(2, PeerFrameDescriptor.ANSWER, question);
-        UnsafeBuffer piece = new UnsafeBuffer(new byte[life.headerLength() + 8]);
-        piece.putBytes(0, life.header(), 0, life.headerLength());
-        piece.putBytes(life.headerLength(), life.question(), 0, 8);
+    private void answer(FrameSealer boot, long challenge) {
+        boot.sealChallenge(2, PeerFrameDescriptor.CHALLENGE_REPLY, challenge);
+        UnsafeBuffer piece = new UnsafeBuffer(new byte[boot.headerLength() + 8]);
+        piece.putBytes(0, boot.header(), 0, boot.headerLength());
+        piece.putBytes(boot.headerLength(), boot.challenge(), 0, 8);
         take(piece);
     }
 
@@ -111,27 +111,27 @@ class FrameGateTest {
     void shouldBelieveANewLifeAsSoonAsItAnswersFromTheMembersAddress() {
         gate.addPeer(9);
         say(sealer);
-        say(laterLife);
+        say(laterBoot);
         assertEquals(List.of("ask 9"), said);
-        assertEquals(1, counters.refused(PeerRefusal.NEW_LIFE));
-        answer(laterLife, lastQuestion);
-        say(laterLife);
+        assertEquals(1, counters.refused(PeerRefusal.UNCONFIRMED_BOOT_ID));
+        answer(laterBoot, lastChallenge);
+        say(laterBoot);
         assertEquals(2, received.frames.size());
         say(sealer);
         assertEquals(2, received.frames.size(), "the earlier life is not heard any more");
-        assertEquals(1, counters.refused(PeerRefusal.STALE_LIFE));
+        assertEquals(1, counters.refused(PeerRefusal.STALE_BOOT_ID));
     }
 
     @Test
     void shouldBelieveANewLifeWhereNobodyAnswers() {
         gate.addPeer(9);
         say(sealer);
-        for (nowMs = 0; nowMs < LifeClaims.PATIENCE_MS; nowMs += 50) {
-            say(laterLife);
+        for (nowMs = 0; nowMs < BootIdTracker.TIMEOUT_MS; nowMs += 50) {
+            say(laterBoot);
         }
         assertEquals(1, received.frames.size());
-        assertEquals(LifeClaims.PATIENCE_MS / 50, said.size(), "asked again in case that it was lost");
-        say(laterLife);
+        assertEquals(BootIdTracker.TIMEOUT_MS / 50, said.size(), "asked again in case that it was lost");
+        say(laterBoot);
         assertEquals(2, received.frames.size());
     }
 
@@ -140,8 +140,8 @@ class FrameGateTest {
         gate.addPeer(9);
         say(sealer);
         for (nowMs = 0; nowMs < 10_000; nowMs += 50) {
-            say(laterLife);
-            answer(sealer, lastQuestion);
+            say(laterBoot);
+            answer(sealer, lastChallenge);
         }
         assertEquals(1, received.frames.size());
         assertTrue(counters.refused(PeerRefusal.CLONE) > 190);
@@ -153,14 +153,14 @@ class FrameGateTest {
     void shouldTellTheEarlierLifeToGoWhereTheLaterOneLivesAtTheMembersAddress() {
         gate.addPeer(9);
         say(sealer);
-        say(laterLife);
-        answer(laterLife, lastQuestion);
+        say(laterBoot);
+        answer(laterBoot, lastChallenge);
         for (nowMs = 0; nowMs < 1_000; nowMs += 50) {
             say(sealer);
-            answer(laterLife, lastQuestion);
+            answer(laterBoot, lastChallenge);
         }
         assertTrue(said.contains("refuse 9"));
-        say(laterLife);
+        say(laterBoot);
         assertEquals(2, received.frames.size());
     }
 
@@ -168,14 +168,14 @@ class FrameGateTest {
     void shouldTakeNoLateAnswerForAProof() {
         gate.addPeer(9);
         say(sealer);
-        say(laterLife);
-        long first = lastQuestion;
-        answer(laterLife, first);
-        for (nowMs = 0; nowMs < LifeClaims.PATIENCE_MS; nowMs += 50) {
+        say(laterBoot);
+        long first = lastChallenge;
+        answer(laterBoot, first);
+        for (nowMs = 0; nowMs < BootIdTracker.TIMEOUT_MS; nowMs += 50) {
             say(new FrameSealer(new PeerIdentity(1, 9, 6)));
             answer(sealer, first);
-            answer(laterLife, first);
-            answer(laterLife, lastQuestion + 1);
+            answer(laterBoot, first);
+            answer(laterBoot, lastChallenge + 1);
         }
         assertTrue(!said.contains("refuse 9"));
         assertEquals(0, counters.refused(PeerRefusal.CLONE));
@@ -185,16 +185,16 @@ class FrameGateTest {
 
     @Test
     void shouldAnswerQuestionsOfKnownMembers() {
-        sealer.sealQuestion(2, PeerFrameDescriptor.QUESTION, 77);
+        sealer.sealChallenge(2, PeerFrameDescriptor.CHALLENGE, 77);
         UnsafeBuffer piece = new UnsafeBuffer(new byte[sealer.headerLength() + 8]);
         piece.putBytes(0, sealer.header(), 0, sealer.headerLength());
-        piece.putBytes(sealer.headerLength(), sealer.question(), 0, 8);
+        piece.putBytes(sealer.headerLength(), sealer.challenge(), 0, 8);
         take(piece);
         assertEquals(List.of(), said);
         gate.addPeer(9);
         take(piece);
         assertEquals(List.of("answer 9"), said);
-        assertEquals(77, lastQuestion);
+        assertEquals(77, lastChallenge);
         assertEquals(0, received.frames.size());
     }
 
@@ -202,17 +202,17 @@ class FrameGateTest {
     @Test
     void shouldFindBackToTheLifeThatALateFrameHasReplaced() {
         gate.addPeer(9);
-        say(laterLife);
+        say(laterBoot);
         say(sealer);
-        nowMs = LifeClaims.PATIENCE_MS;
+        nowMs = BootIdTracker.TIMEOUT_MS;
         say(sealer);
         assertEquals(2, received.frames.size(), "the late one is taken for a newer life");
-        for (int i = 1; i < LifeClaims.INSISTENT_PIECES; i++) {
-            say(laterLife);
+        for (int i = 1; i < BootIdTracker.INSISTENT_PIECES; i++) {
+            say(laterBoot);
         }
         assertEquals(2, received.frames.size());
-        nowMs += LifeClaims.PATIENCE_MS;
-        say(laterLife);
+        nowMs += BootIdTracker.TIMEOUT_MS;
+        say(laterBoot);
         assertEquals(3, received.frames.size());
         say(sealer);
         assertEquals(3, received.frames.size());
@@ -221,10 +221,10 @@ class FrameGateTest {
     @Test
     void shouldNotLetTwoThatClaimToBeAMemberTakeTurns() {
         gate.addPeer(9);
-        for (int i = 0; i < 10 * LifeClaims.INSISTENT_PIECES; i++) {
+        for (int i = 0; i < 10 * BootIdTracker.INSISTENT_PIECES; i++) {
             nowMs += 10;
             say(sealer);
-            say(laterLife);
+            say(laterBoot);
         }
         assertTrue(received.events.stream().filter("9 lives"::equals).count() <= 2);
     }

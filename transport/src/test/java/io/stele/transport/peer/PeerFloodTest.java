@@ -59,7 +59,7 @@ final class PeerFloodTest {
         PeerSessions forger = new PeerSessions(two);
         try (AeronPeerLink link = open(new PeerIdentity(CLUSTER, 1, 11), address, "one")) {
             link.addPeer(2, other);
-            flood(link, address, i -> forger.outgoing(1, i % LANES == 0 ? PeerLane.URGENT : PeerLane.BULK, i));
+            flood(link, address, i -> forger.outgoing(1, i % LANES == 0 ? StreamKind.URGENT : StreamKind.BULK, i));
             long images = imageCount("one");
             assertTrue(images > 0, "nothing was let in: the test forges badly");
             assertTrue(images <= (long) LANES * PeerDriver.SESSIONS_MAX * GENERATIONS, images + " streams were let in");
@@ -69,7 +69,7 @@ final class PeerFloodTest {
                 UnsafeBuffer hello = new UnsafeBuffer("hello".getBytes(StandardCharsets.US_ASCII));
                 until("the real peer is heard", link, () -> {
                     peer.poll(atPeer, 100);
-                    peer.send(1, PeerLane.URGENT, hello, 0, hello.capacity());
+                    peer.send(1, StreamKind.URGENT, hello, 0, hello.capacity());
                     peer.flush();
                     return received.events.contains("2: hello");
                 });

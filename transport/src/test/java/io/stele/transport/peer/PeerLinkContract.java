@@ -35,12 +35,12 @@ public abstract class PeerLinkContract {
             this.address = address;
         }
 
-        int send(long to, PeerLane lane, String text) {
-            return send(to, lane, text.getBytes(StandardCharsets.UTF_8));
+        int send(long to, StreamKind streamKind, String text) {
+            return send(to, streamKind, text.getBytes(StandardCharsets.UTF_8));
         }
 
-        int send(long to, PeerLane lane, byte[] frame) {
-            return link.send(to, lane, new UnsafeBuffer(frame), 0, frame.length);
+        int send(long to, StreamKind streamKind, byte[] frame) {
+            return link.send(to, streamKind, new UnsafeBuffer(frame), 0, frame.length);
         }
     }
 
@@ -104,8 +104,8 @@ public abstract class PeerLinkContract {
         Member one = member(1);
         Member two = member(2);
         connect(one, two);
-        assertEquals(SendResult.QUEUED, one.send(2, PeerLane.BULK, "entries"));
-        assertEquals(SendResult.QUEUED, two.send(1, PeerLane.URGENT, "vote"));
+        assertEquals(SendResult.QUEUED, one.send(2, StreamKind.BULK, "entries"));
+        assertEquals(SendResult.QUEUED, two.send(1, StreamKind.URGENT, "vote"));
         until("arrived", () -> one.received.frames.size() + two.received.frames.size() == 2);
         assertEquals(List.of("2 lives", "2: vote"), one.received.events);
         assertEquals(List.of("1 lives", "1: entries"), two.received.events);
@@ -120,7 +120,7 @@ public abstract class PeerLinkContract {
         connect(one, two);
         for (int i = 0; i < 500; i++) {
             String text = "frame " + i;
-            until("sent", () -> one.send(2, PeerLane.BULK, text) == SendResult.QUEUED);
+            until("sent", () -> one.send(2, StreamKind.BULK, text) == SendResult.QUEUED);
         }
         until("arrived", () -> two.received.frames.size() == 500);
         for (int i = 0; i < 500; i++) {
@@ -135,19 +135,19 @@ public abstract class PeerLinkContract {
         connect(one, two);
         Random random = new Random(7);
         int[] lengths = {1, 1300, 1400, 9_000, 70_000, 600_000, 3_000_000};
-        for (PeerLane lane : PeerLane.values()) {
+        for (StreamKind streamKind : StreamKind.values()) {
             for (int i = 0; i < lengths.length; i++) {
                 byte[] frame = new byte[lengths[i]];
                 random.nextBytes(frame);
                 byte[] reused = frame.clone();
-                until("sent", () -> one.send(2, lane, reused) == SendResult.QUEUED);
+                until("sent", () -> one.send(2, streamKind, reused) == SendResult.QUEUED);
                 Arrays.fill(reused, (byte) 0); // the longest frames are still being sent
                 until("arrived", () -> two.received.frames.size() == 1);
                 assertArrayEquals(frame, two.received.frames.remove(0));
             }
         }
         byte[] tooLong = new byte[one.link.frameLengthMax() + 1];
-        assertEquals(SendResult.CLOSED, one.send(2, PeerLane.BULK, tooLong));
+        assertEquals(SendResult.CLOSED, one.send(2, StreamKind.BULK, tooLong));
     }
 
     /** It may be a force that has failed: nobody may go on as if nothing had happened. */
@@ -158,7 +158,7 @@ public abstract class PeerLinkContract {
         connect(one, two);
         two.received.failure = new IllegalStateException("a disk");
         for (int i = 0; i < 10; i++) {
-            one.send(2, PeerLane.URGENT, "frame " + i);
+            one.send(2, StreamKind.URGENT, "frame " + i);
         }
         RuntimeException thrown = assertThrows(IllegalStateException.class, () -> until("thrown", () -> false));
         assertSame(two.received.failure, thrown);
@@ -166,9 +166,9 @@ public abstract class PeerLinkContract {
     }
 
     @Test
-    void shouldNotSendToNobody() {
+    void shouldNotSendToAnUnknownMember() {
         Member one = member(1);
-        assertEquals(SendResult.CLOSED, one.send(2, PeerLane.URGENT, "hello"));
+        assertEquals(SendResult.CLOSED, one.send(2, StreamKind.URGENT, "hello"));
         assertFalse(one.link.isConnected(2));
     }
 
@@ -178,26 +178,26 @@ public abstract class PeerLinkContract {
         Member two = member(2);
         connect(one, two);
         two.link.removePeer(1);
-        assertEquals(SendResult.CLOSED, two.send(1, PeerLane.URGENT, "still there?"));
+        assertEquals(SendResult.CLOSED, two.send(1, StreamKind.URGENT, "still there?"));
         until("the stranger was noticed", () -> {
-            one.send(2, PeerLane.URGENT, "here I am");
+            one.send(2, StreamKind.URGENT, "here I am");
             return two.received.events.contains("1 is a stranger")
                     || two.link.counters().rejectedDatagrams() > 0;
         });
         assertTrue(two.received.frames.isEmpty());
         introduce(one, two);
         until("known again", () -> {
-            one.send(2, PeerLane.URGENT, "me again");
+            one.send(2, StreamKind.URGENT, "me again");
             return two.received.events.contains("1: me again");
         });
     }
 
     @Test
-    void shouldNoticeANewLife() {
+    void shouldDetectAPeerRestart() {
         Member one = member(1);
         Member two = member(2);
         connect(one, two);
-        two.send(1, PeerLane.URGENT, "first life");
+        two.send(1, StreamKind.URGENT, "first life");
         until("arrived", () -> one.received.events.contains("2: first life"));
 
         Member again = reopen(two, new PeerIdentity(CLUSTER, 2, 999));
@@ -205,11 +205,11 @@ public abstract class PeerLinkContract {
         members.add(again);
         again.link.addPeer(1, one.address);
         until("heard from the new life", () -> {
-            again.send(1, PeerLane.URGENT, "second life");
+            again.send(1, StreamKind.URGENT, "second life");
             return one.received.events.contains("2: second life");
         });
         until("the new life hears", () -> {
-            one.send(2, PeerLane.BULK, "welcome");
+            one.send(2, StreamKind.BULK, "welcome");
             return again.received.events.contains("1: welcome");
         });
         assertEquals(2, one.received.events.stream().filter("2 lives"::equals).count());
@@ -222,8 +222,8 @@ public abstract class PeerLinkContract {
         members.add(foreign);
         introduce(one, foreign);
         until("refused", () -> {
-            foreign.send(1, PeerLane.URGENT, "join us");
-            one.send(2, PeerLane.BULK, "no, you join us");
+            foreign.send(1, StreamKind.URGENT, "join us");
+            one.send(2, StreamKind.BULK, "no, you join us");
             return refusals(one) > 0 || refusals(foreign) > 0;
         });
         assertTrue(one.received.events.isEmpty());

@@ -21,12 +21,15 @@ class PeerRouteTest {
 
     private final PeerLinkContext context = new PeerLinkContext().log(said::add);
     private final PeerRoute route = new PeerRoute(
-            new PeerStream[] {stream(PeerLane.URGENT), stream(PeerLane.BULK)}, this::open, context, Assertions::fail);
+            new PeerStream[] {stream(StreamKind.URGENT), stream(StreamKind.BULK)},
+            this::open,
+            context,
+            Assertions::fail);
 
-    private static PeerStream stream(PeerLane lane) {
+    private static PeerStream stream(StreamKind streamKind) {
         return new PeerStream(
                 2,
-                lane,
+                streamKind,
                 new FrameSealer(new PeerIdentity(1, 1, 1)),
                 new FrameEncrypter(),
                 new PeerKeys(false, () -> 0));

@@ -20,7 +20,7 @@ public final class Received implements PeerHandler {
     public RuntimeException failure;
 
     @Override
-    public void onNewLife(long memberId) {
+    public void onPeerRestarted(long memberId) {
         events.add(memberId + " lives");
     }
 
@@ -36,17 +36,17 @@ public final class Received implements PeerHandler {
     }
 
     @Override
-    public void onGone(long memberId) {
+    public void onPeerStopped(long memberId) {
         gone.add(memberId);
     }
 
     @Override
-    public void onTakenForClone(long memberId) {
+    public void onRejectedAsDuplicate(long memberId) {
         takenForCloneBy.add(memberId);
     }
 
     @Override
-    public void onStranger(long memberId) {
+    public void onUnknownPeer(long memberId) {
         events.add(memberId + " is a stranger");
     }
 }

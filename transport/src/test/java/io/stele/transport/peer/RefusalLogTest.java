@@ -16,7 +16,7 @@ class RefusalLogTest {
     void shouldStayQuietThroughRestartsButReportWhatPersists() {
         log.addPeer(2, "member b (2)");
         for (; seconds < 100; seconds += 10) {
-            log.onRefused(PeerRefusal.NEW_LIFE, 2, 1);
+            log.onRefused(PeerRefusal.UNCONFIRMED_BOOT_ID, 2, 1);
         }
         assertEquals(List.of(), lines);
 

@@ -122,7 +122,7 @@ class StreamResetTest {
 
     private int send(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        return sender.send(2, PeerLane.BULK, new UnsafeBuffer(bytes), 0, bytes.length);
+        return sender.send(2, StreamKind.BULK, new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
     private void until(BooleanSupplier condition) throws IOException {

@@ -1,8 +1,8 @@
 package io.stele.server.machine.auth;
 
 import io.stele.server.machine.kv.KeySpace;
-import io.stele.server.machine.kv.Pulse;
 import io.stele.server.machine.kv.ReplyEncoder;
+import io.stele.server.machine.kv.YieldHook;
 import io.stele.server.machine.record.AuthRecord;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
@@ -24,7 +24,7 @@ public final class AuthOperations {
     private final AuthTable table;
     private final TokenTable tokens;
     private final KeySpace space;
-    private Pulse pulse = Pulse.NONE;
+    private YieldHook yieldHook = YieldHook.NONE;
     private final AuthChangeRequestDecoder change = new AuthChangeRequestDecoder();
     private final AuthReadRequestDecoder read = new AuthReadRequestDecoder();
 
@@ -40,8 +40,8 @@ public final class AuthOperations {
         this.space = space;
     }
 
-    public void pulse(Pulse value) {
-        pulse = value;
+    public void yieldHook(YieldHook value) {
+        yieldHook = value;
     }
 
     /** {@code canEnforce}: whether the cluster's feature level allows enabling authentication. */
@@ -220,7 +220,7 @@ public final class AuthOperations {
             if (user.revoke(name)) {
                 table.putUser(userName, user);
             }
-            pulse.beat();
+            yieldHook.run();
         }
         return done();
     }

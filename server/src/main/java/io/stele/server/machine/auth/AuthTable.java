@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.stele.server.machine.kv.KeySpace;
 import io.stele.server.machine.record.AuthDescriptor;
 import io.stele.server.machine.record.AuthRecord;
-import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.StateDigest;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
@@ -36,7 +36,7 @@ public final class AuthTable {
     private final BTree tree;
     private final Cursor cursor;
     private final StateDigest digest;
-    private final Stamp stamp;
+    private final MachineMetadata metadata;
     private final Slice slice = new Slice();
     private final UnsafeBuffer key = KeySpace.scratch(PageStoreContext.KEY_LENGTH_MAX);
     private final MutableDirectBuffer value = new ExpandableArrayBuffer(512);
@@ -49,7 +49,7 @@ public final class AuthTable {
         tree = store.tree(TreeIds.AUTH);
         cursor = tree.cursor();
         this.digest = digest;
-        stamp = new Stamp(store.stamp());
+        metadata = new MachineMetadata(store.userMetadata());
         if (find(AuthDescriptor.STATE, NO_NAME)) {
             revision = slice.buffer().getLong(slice.offset(), LITTLE_ENDIAN);
             if (slice.length() >= AuthDescriptor.ENABLED_STATE_LENGTH) {
@@ -182,7 +182,7 @@ public final class AuthTable {
     }
 
     int featureLevel() {
-        return stamp.featureLevel();
+        return metadata.featureLevel();
     }
 
     long tokenCount() {

@@ -2,8 +2,8 @@ package io.stele.server.machine.auth;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.server.machine.kv.Pulse;
 import io.stele.server.machine.kv.ReplyEncoder;
+import io.stele.server.machine.kv.YieldHook;
 import io.stele.server.machine.record.AuthDescriptor;
 import io.stele.server.machine.record.AuthRecord;
 import io.stele.storage.page.Slice;
@@ -30,7 +30,7 @@ public final class TokenTable {
     private final AuthTable table;
     private final TokenRequestDecoder request = new TokenRequestDecoder();
     private final MutableDirectBuffer value = new ExpandableArrayBuffer();
-    private Pulse pulse = Pulse.NONE;
+    private YieldHook yieldHook = YieldHook.NONE;
     private long changeCount;
     /** Null until the table is full. */
     private TokenOwners owners;
@@ -39,8 +39,8 @@ public final class TokenTable {
         this.table = table;
     }
 
-    public void pulse(Pulse newPulse) {
-        pulse = newPulse;
+    public void yieldHook(YieldHook newYieldHook) {
+        yieldHook = newYieldHook;
     }
 
     /** Rises whenever a token is renewed or removed. Not replicated. */
@@ -93,7 +93,7 @@ public final class TokenTable {
             if (Arrays.equals(find(logIndex(name)).user(), user)) {
                 remove(logIndex(name));
             }
-            pulse.beat();
+            yieldHook.run();
             name = table.nameAfter(AuthDescriptor.TOKEN, name);
         }
     }
@@ -133,7 +133,7 @@ public final class TokenTable {
     private void expire(long renewedIndexMax) {
         while (count() > 0 && oldestRenewedIndex() <= renewedIndexMax) {
             removeRenewedAt(oldestRenewedIndex());
-            pulse.beat();
+            yieldHook.run();
         }
         if (count() < TOKENS_MAX / 2) {
             owners = null;
@@ -152,7 +152,7 @@ public final class TokenTable {
                     name != null;
                     name = table.nameAfter(AuthDescriptor.TOKEN, name)) {
                 all.add(find(logIndex(name)));
-                pulse.beat();
+                yieldHook.run();
             }
             owners = all;
         }

@@ -3,7 +3,7 @@ package io.stele.server.machine.index;
 import io.stele.server.machine.kv.KeyRange;
 import io.stele.server.machine.kv.KeySpace;
 import io.stele.server.machine.record.Bytes;
-import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.Slice;
 import java.util.Arrays;
@@ -18,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class IndexCatalog {
     private final IndexTree tree;
     private final KeySpace space;
-    private final Stamp stamp;
+    private final MachineMetadata metadata;
     private final Index[] byId = new Index[IndexDescriptor.ID_MAX + 1];
     /** Without the dropped ones. No prefix begins with another. */
     private Index[] byPrefix = new Index[0];
@@ -28,16 +28,16 @@ public final class IndexCatalog {
     private int definitionCount;
     private long changeCount;
 
-    IndexCatalog(IndexTree tree, KeySpace space, Stamp stamp) {
+    IndexCatalog(IndexTree tree, KeySpace space, MachineMetadata metadata) {
         this.tree = tree;
         this.space = space;
-        this.stamp = stamp;
+        this.metadata = metadata;
         Cursor cursor = tree.cursor();
         for (boolean on = cursor.first(); on && isDefinition(cursor.key()); on = cursor.next()) {
             Slice key = cursor.key();
             int id = key.buffer().getByte(key.offset() + IndexDescriptor.HEADER_LENGTH) & 0xFF;
             byId[id] = IndexDescriptor.decodeDefinition(id, cursor.value());
-            byId[id].markedRevision = stamp.revision();
+            byId[id].markedRevision = metadata.revision();
         }
         refresh();
     }
@@ -131,7 +131,7 @@ public final class IndexCatalog {
 
     /** Of the keys and values of all index entries, those of dropped indexes included. */
     public long byteCount() {
-        return stamp.indexBytes();
+        return metadata.indexBytes();
     }
 
     /** Indexes that are not dropped. */

@@ -5,9 +5,9 @@ import io.stele.server.machine.kv.KeySpace;
 import io.stele.server.machine.label.LabelExtractor;
 import io.stele.server.machine.label.Labels;
 import io.stele.server.machine.record.KeyDescriptor;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.RevisionDescriptor;
 import io.stele.server.machine.record.RevisionView;
-import io.stele.server.machine.record.Stamp;
 import io.stele.server.machine.record.StateDigest;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.Slice;
@@ -19,7 +19,7 @@ final class IndexCheck {
     private final IndexCatalog catalog;
     private final IndexTree tree;
     private final KeySpace space;
-    private final Stamp stamp;
+    private final MachineMetadata metadata;
     private final BiConsumer<String, Slice> problems;
     private final LabelExtractor extractor = new LabelExtractor();
     private final Labels labels = new Labels();
@@ -28,11 +28,16 @@ final class IndexCheck {
     private final KeyRecord version = new KeyRecord();
     private final RevisionView content = new RevisionView();
 
-    IndexCheck(IndexCatalog catalog, IndexTree tree, KeySpace space, Stamp stamp, BiConsumer<String, Slice> problems) {
+    IndexCheck(
+            IndexCatalog catalog,
+            IndexTree tree,
+            KeySpace space,
+            MachineMetadata metadata,
+            BiConsumer<String, Slice> problems) {
         this.catalog = catalog;
         this.tree = tree;
         this.space = space;
-        this.stamp = stamp;
+        this.metadata = metadata;
         this.problems = problems;
     }
 
@@ -59,11 +64,11 @@ final class IndexCheck {
             expect(cursor.counted() != isCatalog, "index entry is counted wrongly", key);
             if (IndexDescriptor.isMarker(key)) {
                 long revision = IndexDescriptor.markerRevision(cursor.value());
-                boolean isKept = revision >= stamp.sweptMain() && revision <= stamp.revision();
+                boolean isKept = revision >= metadata.sweptMain() && revision <= metadata.revision();
                 expect(isKept, "index change marker of revision " + revision + " is outside the history", key);
             }
         }
-        String problem = totals.problem(stamp);
+        String problem = totals.problem(metadata);
         expect(problem == null, problem, null);
     }
 
@@ -118,7 +123,7 @@ final class IndexCheck {
             Index index = catalog.containing(content.buffer(), content.keyOffset(), content.keyLength());
             if (index != null
                     && index.isReady()
-                    && revision > Math.max(index.readyRevision, stamp.compactRevision())
+                    && revision > Math.max(index.readyRevision, metadata.compactRevision())
                     && content.previousMain() != 0
                     && !content.isPreviousTombstone()) {
                 checkChange(index, revision);

@@ -9,8 +9,8 @@ import io.stele.server.machine.kv.ReplyEncoder;
 import io.stele.server.machine.label.LabelSource;
 import io.stele.server.machine.label.Quoted;
 import io.stele.server.machine.record.KeyDescriptor;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.RevisionView;
-import io.stele.server.machine.record.Stamp;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.Slice;
 import io.stele.transport.ApiError;
@@ -38,18 +38,19 @@ public final class IndexOperations {
     private final IndexTree tree;
     private final IndexWriter writer;
     private final KeySpace space;
-    private final Stamp stamp;
+    private final MachineMetadata metadata;
     private final Cursor keyCursor;
     private final KeyRecord record = new KeyRecord();
     private final RevisionView content = new RevisionView();
     private final ExpandableArrayBuffer key = new ExpandableArrayBuffer();
 
-    IndexOperations(IndexCatalog catalog, IndexTree tree, IndexWriter writer, KeySpace space, Stamp stamp) {
+    IndexOperations(
+            IndexCatalog catalog, IndexTree tree, IndexWriter writer, KeySpace space, MachineMetadata metadata) {
         this.catalog = catalog;
         this.tree = tree;
         this.writer = writer;
         this.space = space;
-        this.stamp = stamp;
+        this.metadata = metadata;
         keyCursor = space.keys.cursor();
     }
 
@@ -121,7 +122,7 @@ public final class IndexOperations {
         describe(List.of(index), drop.correlationId(), reply);
         index.state = Index.State.DROPPED;
         catalog.save(index);
-        stamp.indexDropRevision(space.revision());
+        metadata.indexDropRevision(space.revision());
     }
 
     public void list(long correlationId, ReplyEncoder reply) {

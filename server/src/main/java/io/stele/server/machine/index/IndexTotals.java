@@ -1,6 +1,6 @@
 package io.stele.server.machine.index;
 
-import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.StateDigest;
 import io.stele.storage.page.Slice;
 import org.agrona.DirectBuffer;
@@ -34,9 +34,9 @@ public final class IndexTotals {
     }
 
     /** Why the entries do not fit the stamp, apart from the digest; null if they do. */
-    public String problem(Stamp stamp) {
-        return byteCount == stamp.indexBytes()
+    public String problem(MachineMetadata metadata) {
+        return byteCount == metadata.indexBytes()
                 ? null
-                : "the indexes have " + byteCount + " bytes, expected " + stamp.indexBytes();
+                : "the indexes have " + byteCount + " bytes, expected " + metadata.indexBytes();
     }
 }

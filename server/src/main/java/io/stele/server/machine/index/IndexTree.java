@@ -2,7 +2,7 @@ package io.stele.server.machine.index;
 
 import io.stele.server.machine.kv.KeySpace;
 import io.stele.server.machine.label.Quoted;
-import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.StateDigest;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
@@ -21,7 +21,7 @@ final class IndexTree {
     private static final DirectBuffer EMPTY = new UnsafeBuffer(new byte[0]);
 
     private final BTree tree;
-    private final Stamp stamp;
+    private final MachineMetadata metadata;
     private final StateDigest digest;
     private final Cursor cursor;
     private final UnsafeBuffer key = KeySpace.scratch(PageStoreContext.KEY_LENGTH_MAX);
@@ -32,9 +32,9 @@ final class IndexTree {
     private boolean isInDigest;
     private boolean isFound;
 
-    IndexTree(PageStore store, Stamp stamp, StateDigest digest) {
+    IndexTree(PageStore store, MachineMetadata metadata, StateDigest digest) {
         tree = store.tree(TreeIds.INDEXES);
-        this.stamp = stamp;
+        this.metadata = metadata;
         this.digest = digest;
         cursor = tree.cursor();
     }
@@ -76,7 +76,7 @@ final class IndexTree {
             onRemoved(value);
         }
         tree.putSought(newValue, 0, length, isCounted);
-        stamp.indexBytes(stamp.indexBytes() + keyLength + length);
+        metadata.indexBytes(metadata.indexBytes() + keyLength + length);
         if (isInDigest) {
             digest.addEntry(IndexTotals.DIGEST_KIND, key, keyLength, newValue, 0, length);
         }
@@ -114,7 +114,7 @@ final class IndexTree {
     }
 
     private void onRemoved(Slice old) {
-        stamp.indexBytes(stamp.indexBytes() - keyLength - old.length());
+        metadata.indexBytes(metadata.indexBytes() - keyLength - old.length());
         if (isInDigest) {
             digest.removeEntry(IndexTotals.DIGEST_KIND, key, keyLength, old.buffer(), old.offset(), old.length());
         }

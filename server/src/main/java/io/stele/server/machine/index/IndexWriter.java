@@ -6,8 +6,8 @@ import io.stele.server.machine.kv.KeyObserver;
 import io.stele.server.machine.kv.KeySpace;
 import io.stele.server.machine.label.LabelExtractor;
 import io.stele.server.machine.label.Labels;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.RevisionView;
-import io.stele.server.machine.record.Stamp;
 import io.stele.storage.page.Slice;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -16,17 +16,17 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class IndexWriter implements KeyObserver {
     private final IndexCatalog catalog;
     private final IndexTree tree;
-    private final Stamp stamp;
+    private final MachineMetadata metadata;
     private final LabelExtractor extractor = new LabelExtractor();
     private final Labels labels = new Labels();
     private final LabelRecord before = new LabelRecord();
     private final LabelRecord after = new LabelRecord();
     private final UnsafeBuffer marker = KeySpace.scratch(Long.BYTES);
 
-    IndexWriter(IndexCatalog catalog, IndexTree tree, Stamp stamp) {
+    IndexWriter(IndexCatalog catalog, IndexTree tree, MachineMetadata metadata) {
         this.catalog = catalog;
         this.tree = tree;
-        this.stamp = stamp;
+        this.metadata = metadata;
     }
 
     @Override
@@ -100,7 +100,7 @@ final class IndexWriter implements KeyObserver {
     @Override
     public void onSwept(long revision, DirectBuffer key, int offset, int length) {
         boolean mayHaveMarker = catalog.hasMarkers()
-                && (revision <= stamp.indexDropRevision() || catalog.containing(key, offset, length) != null);
+                && (revision <= metadata.indexDropRevision() || catalog.containing(key, offset, length) != null);
         if (mayHaveMarker) {
             Slice stored = tree.atMarker(key, offset, length).get();
             if (stored != null && IndexDescriptor.markerRevision(stored) <= revision) {

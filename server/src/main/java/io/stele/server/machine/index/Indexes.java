@@ -4,7 +4,7 @@ import io.stele.server.machine.kv.KeyRange;
 import io.stele.server.machine.kv.KeySpace;
 import io.stele.server.machine.kv.LeaseTable;
 import io.stele.server.machine.record.MachineLimits;
-import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.StateDigest;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.Slice;
@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
 /** The label indexes of one state machine. See {@code docs/decisions/indexes.md}. */
 public final class Indexes {
     private final KeySpace space;
-    private final Stamp stamp;
+    private final MachineMetadata metadata;
     private final MachineLimits limits;
     private final IndexTree tree;
     private final IndexCatalog catalog;
@@ -24,17 +24,18 @@ public final class Indexes {
     private final IndexRemovalCost removalCost;
 
     /** Loads the definitions, and from now on updates the indexes with every change of the key space. */
-    public Indexes(PageStore store, KeySpace space, Stamp stamp, StateDigest digest, MachineLimits limits) {
+    public Indexes(
+            PageStore store, KeySpace space, MachineMetadata metadata, StateDigest digest, MachineLimits limits) {
         this.space = space;
-        this.stamp = stamp;
+        this.metadata = metadata;
         this.limits = limits;
-        tree = new IndexTree(store, stamp, digest);
-        catalog = new IndexCatalog(tree, space, stamp);
-        IndexWriter writer = new IndexWriter(catalog, tree, stamp);
+        tree = new IndexTree(store, metadata, digest);
+        catalog = new IndexCatalog(tree, space, metadata);
+        IndexWriter writer = new IndexWriter(catalog, tree, metadata);
         space.observer(writer);
-        operations = new IndexOperations(catalog, tree, writer, space, stamp);
+        operations = new IndexOperations(catalog, tree, writer, space, metadata);
         queries = new IndexQueries(catalog, tree, space, limits);
-        removalCost = new IndexRemovalCost(catalog, tree, new LeaseTable(store, stamp, digest));
+        removalCost = new IndexRemovalCost(catalog, tree, new LeaseTable(store, metadata, digest));
     }
 
     public IndexCatalog catalog() {
@@ -74,6 +75,6 @@ public final class Indexes {
 
     /** Reports each inconsistency, with its key or null, and adds the index entries to a digest. */
     public void check(StateDigest digest, BiConsumer<String, Slice> problems) {
-        new IndexCheck(catalog, tree, space, stamp, problems).run(digest);
+        new IndexCheck(catalog, tree, space, metadata, problems).run(digest);
     }
 }

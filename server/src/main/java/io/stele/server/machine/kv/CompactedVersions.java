@@ -4,8 +4,8 @@ import static io.stele.server.machine.record.RevisionDescriptor.KEY_LENGTH;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.server.machine.record.Bytes;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.RevisionDescriptor;
-import io.stele.server.machine.record.Stamp;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.Cursor;
@@ -30,7 +30,7 @@ public final class CompactedVersions {
     private final BTree revisions;
     private final BTree listed;
     private final Cursor cursor;
-    private final Stamp stamp;
+    private final MachineMetadata metadata;
     private final FoundLeaf leaf = new FoundLeaf();
     private final UnsafeBuffer key = KeySpace.scratch(KEY_LENGTH);
     private final UnsafeBuffer from = KeySpace.scratch(KEY_LENGTH);
@@ -39,9 +39,9 @@ public final class CompactedVersions {
 
     private final UnsafeBuffer value = KeySpace.scratch(Integer.BYTES);
 
-    CompactedVersions(PageStore store, Stamp stamp) {
+    CompactedVersions(PageStore store, MachineMetadata metadata) {
         this.store = store;
-        this.stamp = stamp;
+        this.metadata = metadata;
         revisions = store.tree(TreeIds.REVISIONS);
         listed = store.tree(TreeIds.COMPACTED);
         cursor = listed.cursor();
@@ -82,7 +82,7 @@ public final class CompactedVersions {
         int bytes = leaf.entryBytes() + leaf.outsideBytes();
         value.putInt(0, bytes, LITTLE_ENDIAN);
         listed.put(key, 0, KEY_LENGTH, value, 0, Integer.BYTES, true);
-        stamp.compactedBytes(stamp.compactedBytes() + bytes);
+        metadata.compactedBytes(metadata.compactedBytes() + bytes);
         return 0;
     }
 
@@ -105,7 +105,7 @@ public final class CompactedVersions {
                 int bytes = bytesOf(cursor.value());
                 revisions.remove(key, 0, KEY_LENGTH);
                 listed.remove(key, 0, KEY_LENGTH);
-                stamp.compactedBytes(stamp.compactedBytes() - bytes);
+                metadata.compactedBytes(metadata.compactedBytes() - bytes);
             }
         } finally {
             store.endBatch();

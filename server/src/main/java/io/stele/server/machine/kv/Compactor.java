@@ -2,11 +2,11 @@ package io.stele.server.machine.kv;
 
 import io.stele.index.KeyRecord;
 import io.stele.server.machine.FeatureLevel;
-import io.stele.server.machine.record.GraveDescriptor;
 import io.stele.server.machine.record.KeyBatch;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.RevisionDescriptor;
 import io.stele.server.machine.record.RevisionView;
-import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.TombstoneDescriptor;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.Slice;
 import io.stele.transport.ApiError;
@@ -31,7 +31,7 @@ public final class Compactor {
     private static final long SWEEP_BYTES_MAX = 4 * 1024 * 1024;
 
     private final KeySpace space;
-    private final Stamp stamp;
+    private final MachineMetadata metadata;
     private final Cursor revisionCursor;
     private final RevisionView content = new RevisionView();
     private final RecentCompactions recent = new RecentCompactions();
@@ -42,8 +42,8 @@ public final class Compactor {
     private final long[] batchPreviousMain = new long[BATCH_MAX];
     private final int[] batchPreviousSub = new int[BATCH_MAX];
     private final boolean[] batchPreviousTombstone = new boolean[BATCH_MAX];
-    private final Slice graveValue = new Slice();
-    private final KeyRecord grave = new KeyRecord();
+    private final Slice tombstoneValue = new Slice();
+    private final KeyRecord tombstone = new KeyRecord();
     private final UnsafeBuffer revisionKey = KeySpace.scratch(RevisionDescriptor.KEY_LENGTH);
 
     private long bytesLeft;
@@ -51,29 +51,29 @@ public final class Compactor {
     /** Listed versions that the current sweep has removed. */
     private int purgedCount;
 
-    public Compactor(KeySpace space, Stamp stamp) {
+    public Compactor(KeySpace space, MachineMetadata metadata) {
         this.space = space;
-        this.stamp = stamp;
+        this.metadata = metadata;
         revisionCursor = space.revisions.cursor();
     }
 
     /** Makes a revision the oldest one that is readable. Returns why it cannot, or null. */
     public ApiError compact(long revision) {
-        if (revision <= stamp.compactRevision()) {
+        if (revision <= metadata.compactRevision()) {
             return ApiError.COMPACTED;
         }
         if (revision > space.revision()) {
             return ApiError.FUTURE_REVISION;
         }
-        recent.onCompacted(revision, stamp.compactRevision());
-        stamp.compactRevision(revision);
+        recent.onCompacted(revision, metadata.compactRevision());
+        metadata.compactRevision(revision);
         return null;
     }
 
     /** Has the sweep remove all compacted versions, those of the last compaction included. */
     public void purge() {
-        if (stamp.featureLevel() >= FeatureLevel.VALUE_EXTENTS && stamp.compactRevision() > 0) {
-            stamp.purgeRevision(stamp.compactRevision());
+        if (metadata.featureLevel() >= FeatureLevel.VALUE_EXTENTS && metadata.compactRevision() > 0) {
+            metadata.purgeRevision(metadata.compactRevision());
         }
     }
 
@@ -83,21 +83,21 @@ public final class Compactor {
 
     /** Whether the sweep has passed a compaction at this revision, and no purge is left to do. */
     public boolean isSwept(long revision) {
-        return hasPassed(revision) && (stamp.purgeRevision() == 0 || space.compacted.count() == 0);
+        return hasPassed(revision) && (metadata.purgeRevision() == 0 || space.compacted.count() == 0);
     }
 
     private boolean hasPassed(long revision) {
-        return stamp.sweptTarget() >= revision && stamp.sweptMain() > stamp.sweptTarget();
+        return metadata.sweptTarget() >= revision && metadata.sweptMain() > metadata.sweptTarget();
     }
 
     /** Whether {@link #sweep} would look at anything. */
     public boolean hasWork(long holdRevision) {
-        long target = Math.min(stamp.compactRevision(), holdRevision);
-        return target > stamp.sweptTarget() || stamp.sweptMain() <= stamp.sweptTarget() || isPurgeDue();
+        long target = Math.min(metadata.compactRevision(), holdRevision);
+        return target > metadata.sweptTarget() || metadata.sweptMain() <= metadata.sweptTarget() || isPurgeDue();
     }
 
     private boolean isPurgeDue() {
-        return stamp.purgeRevision() != 0 && hasPassed(stamp.purgeRevision());
+        return metadata.purgeRevision() != 0 && hasPassed(metadata.purgeRevision());
     }
 
     /**
@@ -110,24 +110,24 @@ public final class Compactor {
         if (isSpaceShort && space.compacted.count() > 0) {
             return space.compacted.purge(budget);
         }
-        mayList = !isSpaceShort && stamp.featureLevel() >= FeatureLevel.VALUE_EXTENTS;
+        mayList = !isSpaceShort && metadata.featureLevel() >= FeatureLevel.VALUE_EXTENTS;
         int done = walk(budget, holdRevision);
         if (done < budget && isPurgeDue()) {
             done += space.compacted.purge(budget - done);
             if (space.compacted.count() == 0) {
-                stamp.purgeRevision(0);
+                metadata.purgeRevision(0);
             }
         }
         return done;
     }
 
     private int walk(int budget, long holdRevision) {
-        retarget(Math.min(stamp.compactRevision(), holdRevision));
-        long target = stamp.sweptTarget();
+        retarget(Math.min(metadata.compactRevision(), holdRevision));
+        long target = metadata.sweptTarget();
         int done = 0;
         bytesLeft = SWEEP_BYTES_MAX;
         purgedCount = 0;
-        while (done + purgedCount < budget && bytesLeft > 0 && stamp.sweptMain() <= target) {
+        while (done + purgedCount < budget && bytesLeft > 0 && metadata.sweptMain() <= target) {
             int collected = collect(target, Math.min(BATCH_MAX, budget - done));
             int count = 0;
             for (; count < collected && (count == 0 || bytesLeft > 0); count++) {
@@ -138,9 +138,9 @@ public final class Compactor {
                 }
             }
             if (count == 0) {
-                stamp.swept(target + 1, 0);
+                metadata.swept(target + 1, 0);
             } else {
-                stamp.swept(batchMain[count - 1], batchSub[count - 1] + 1);
+                metadata.swept(batchMain[count - 1], batchSub[count - 1] + 1);
             }
             done += count;
         }
@@ -148,19 +148,19 @@ public final class Compactor {
     }
 
     private void retarget(long target) {
-        long previous = stamp.sweptTarget();
+        long previous = metadata.sweptTarget();
         if (target > previous) {
-            if (stamp.sweptMain() >= previous) {
-                stamp.swept(Math.max(previous, 0), 0);
+            if (metadata.sweptMain() >= previous) {
+                metadata.swept(Math.max(previous, 0), 0);
             }
-            stamp.sweptTarget(target);
+            metadata.sweptTarget(target);
         }
     }
 
     private int collect(long target, int max) {
         batch.clear();
         int count = 0;
-        RevisionDescriptor.encodeKey(revisionKey, 0, stamp.sweptMain(), stamp.sweptSub());
+        RevisionDescriptor.encodeKey(revisionKey, 0, metadata.sweptMain(), metadata.sweptSub());
         boolean on = revisionCursor.seek(revisionKey, 0, RevisionDescriptor.KEY_LENGTH);
         long bytes = 0;
         while (on && count < max && bytes < SWEEP_BYTES_MAX / 2 && !batch.isFull()) {
@@ -194,11 +194,11 @@ public final class Compactor {
 
     private void removeTombstone(int i) {
         removeRevision(batchMain[i], batchSub[i], true, batchMain[i]);
-        if (space.graves.get(batch.buffer(), batch.offset(i), batch.length(i), graveValue)) {
-            GraveDescriptor.decode(graveValue, grave);
+        if (space.tombstones.get(batch.buffer(), batch.offset(i), batch.length(i), tombstoneValue)) {
+            TombstoneDescriptor.decode(tombstoneValue, tombstone);
             // If the key was recreated and deleted again, the tombstone index points at the later deletion.
-            if (grave.modRevision == batchMain[i] && grave.modSubRevision == batchSub[i]) {
-                space.graves.remove(batch.buffer(), batch.offset(i), batch.length(i));
+            if (tombstone.modRevision == batchMain[i] && tombstone.modSubRevision == batchSub[i]) {
+                space.tombstones.remove(batch.buffer(), batch.offset(i), batch.length(i));
             }
         }
     }

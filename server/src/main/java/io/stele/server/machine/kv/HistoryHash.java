@@ -1,8 +1,8 @@
 package io.stele.server.machine.kv;
 
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.RevisionDescriptor;
 import io.stele.server.machine.record.RevisionView;
-import io.stele.server.machine.record.Stamp;
 import io.stele.server.machine.record.StateDigest;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.Cursor;
@@ -45,13 +45,13 @@ public final class HistoryHash implements AutoCloseable {
 
     private HistoryHash(PageStore store, long revision, RecentCompactions.Compaction before) {
         view = store.pin();
-        UnsafeBuffer copy = new UnsafeBuffer(new byte[PageStoreContext.STAMP_BYTES]);
-        copy.putBytes(0, view.stamp(), 0, PageStoreContext.STAMP_BYTES);
-        Stamp stamp = new Stamp(copy);
-        compactRevision = before == null ? stamp.compactRevision() : before.previousRevision();
+        UnsafeBuffer copy = new UnsafeBuffer(new byte[PageStoreContext.USER_METADATA_BYTES]);
+        copy.putBytes(0, view.userMetadata(), 0, PageStoreContext.USER_METADATA_BYTES);
+        MachineMetadata metadata = new MachineMetadata(copy);
+        compactRevision = before == null ? metadata.compactRevision() : before.previousRevision();
         sum = before == null ? 0 : before.removedSum();
-        sweptBefore = Math.min(stamp.sweptMain(), stamp.sweptTarget()); // versions at the target are retained
-        sweptTarget = stamp.sweptTarget();
+        sweptBefore = Math.min(metadata.sweptMain(), metadata.sweptTarget()); // versions at the target are retained
+        sweptTarget = metadata.sweptTarget();
         hashRevision = revision;
         cursor = view.cursor(TreeIds.REVISIONS);
         older = view.cursor(TreeIds.REVISIONS);

@@ -1,12 +1,12 @@
 package io.stele.server.machine.kv;
 
 import io.stele.index.KeyRecord;
-import io.stele.server.machine.record.GraveDescriptor;
 import io.stele.server.machine.record.KeyDescriptor;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.RevisionDescriptor;
 import io.stele.server.machine.record.RevisionView;
-import io.stele.server.machine.record.Stamp;
 import io.stele.server.machine.record.StateDigest;
+import io.stele.server.machine.record.TombstoneDescriptor;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.PageStore;
@@ -22,12 +22,12 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class HistoryImport {
     private final BTree keys;
-    private final BTree graves;
+    private final BTree tombstones;
     private final BTree revisions;
     private final VersionChain chain;
     private final Slice slice = new Slice();
     private final UnsafeBuffer revisionKey = KeySpace.scratch(RevisionDescriptor.KEY_LENGTH);
-    private final UnsafeBuffer entry = KeySpace.scratch(Math.max(KeyDescriptor.LENGTH_MAX, GraveDescriptor.LENGTH));
+    private final UnsafeBuffer entry = KeySpace.scratch(Math.max(KeyDescriptor.LENGTH_MAX, TombstoneDescriptor.LENGTH));
     private final ExpandableArrayBuffer content = new ExpandableArrayBuffer();
 
     /** One version of a key. Version 0 is a tombstone. */
@@ -36,9 +36,9 @@ public final class HistoryImport {
 
     public HistoryImport(PageStore store) {
         keys = store.tree(TreeIds.KEYS);
-        graves = store.tree(TreeIds.GRAVES);
+        tombstones = store.tree(TreeIds.TOMBSTONES);
         revisions = store.tree(TreeIds.REVISIONS);
-        chain = new VersionChain(revisions, new Stamp(store.stamp()));
+        chain = new VersionChain(revisions, new MachineMetadata(store.userMetadata()));
     }
 
     /** Versions must come in revision order. */
@@ -63,12 +63,12 @@ public final class HistoryImport {
         revisions.put(revisionKey, 0, RevisionDescriptor.KEY_LENGTH, content, 0, valueOffset + value.capacity(), false);
 
         if (next.version == 0) {
-            GraveDescriptor.encode(entry, 0, next);
-            graves.put(key, 0, key.capacity(), entry, 0, GraveDescriptor.LENGTH, false);
+            TombstoneDescriptor.encode(entry, 0, next);
+            tombstones.put(key, 0, key.capacity(), entry, 0, TombstoneDescriptor.LENGTH, false);
             keys.remove(key, 0, key.capacity());
         } else {
             keys.put(key, 0, key.capacity(), entry, 0, KeyDescriptor.encode(entry, 0, next), true);
-            graves.remove(key, 0, key.capacity());
+            tombstones.remove(key, 0, key.capacity());
         }
     }
 
@@ -113,8 +113,8 @@ public final class HistoryImport {
         KeyRecord record = new KeyRecord();
         if (keys.get(key, 0, key.capacity(), slice)) {
             KeyDescriptor.decode(slice, record);
-        } else if (graves.get(key, 0, key.capacity(), slice)) {
-            GraveDescriptor.decode(slice, record);
+        } else if (tombstones.get(key, 0, key.capacity(), slice)) {
+            TombstoneDescriptor.decode(slice, record);
         } else {
             return null;
         }

@@ -2,13 +2,13 @@ package io.stele.server.machine.kv;
 
 import io.stele.index.KeyIndex;
 import io.stele.index.KeyRecord;
-import io.stele.server.machine.record.GraveDescriptor;
 import io.stele.server.machine.record.KeyBatch;
 import io.stele.server.machine.record.KeyDescriptor;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.RevisionDescriptor;
 import io.stele.server.machine.record.RevisionView;
-import io.stele.server.machine.record.Stamp;
 import io.stele.server.machine.record.StateDigest;
+import io.stele.server.machine.record.TombstoneDescriptor;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.PageStore;
@@ -22,7 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * The keys and their versions: three trees and an index that always change together.
  *
  * <p>The tree of keys, cached by the index, points at each live key's newest version. The tombstone index
- * ({@code graves}) points at each deleted key's tombstone until it is compacted.
+ * ({@code tombstones}) points at each deleted key's tombstone until it is compacted.
  *
  * <p>Every version, tombstones too, has its whole content in the tree of revisions, and is linked to the ones before it
  * ({@link VersionChain}). So a range at the newest revision reads nothing but live keys, however long the history is.
@@ -36,14 +36,14 @@ public final class KeySpace {
     private static final int NEIGHBOURS_MAX = 64;
 
     public final BTree keys;
-    public final BTree graves;
+    public final BTree tombstones;
     public final BTree revisions;
     public final CompactedVersions compacted;
     public final Prefetcher prefetcher;
 
     private final PageStore store;
     private final KeyIndex index;
-    private final Stamp stamp;
+    private final MachineMetadata metadata;
     private final long compactedAtBegin;
     private final StateDigest digest;
     private final LeaseTable leases;
@@ -53,11 +53,11 @@ public final class KeySpace {
     private final Slice slice = new Slice();
     private final KeyRecord[] deleted =
             Stream.generate(KeyRecord::new).limit(NEIGHBOURS_MAX).toArray(KeyRecord[]::new);
-    private final KeyRecord grave = new KeyRecord();
+    private final KeyRecord tombstone = new KeyRecord();
     private final KeyRecord next = new KeyRecord();
     private final UnsafeBuffer keyRecordScratch = scratch(KeyDescriptor.LENGTH_MAX);
     private final UnsafeBuffer revisionKeyScratch = scratch(RevisionDescriptor.KEY_LENGTH);
-    private final UnsafeBuffer graveScratch = scratch(GraveDescriptor.LENGTH);
+    private final UnsafeBuffer tombstoneScratch = scratch(TombstoneDescriptor.LENGTH);
     private UnsafeBuffer revisionScratch = scratch(SCRATCH_FIRST);
 
     private long revision;
@@ -67,20 +67,20 @@ public final class KeySpace {
     private final RevisionView change = new RevisionView();
     private KeyObserver observer;
 
-    public KeySpace(PageStore store, KeyIndex index, Stamp stamp, StateDigest digest, LeaseTable leases) {
+    public KeySpace(PageStore store, KeyIndex index, MachineMetadata metadata, StateDigest digest, LeaseTable leases) {
         this.store = store;
         keys = store.tree(TreeIds.KEYS);
-        graves = store.tree(TreeIds.GRAVES);
+        tombstones = store.tree(TreeIds.TOMBSTONES);
         revisions = store.tree(TreeIds.REVISIONS);
-        compacted = new CompactedVersions(store, stamp);
+        compacted = new CompactedVersions(store, metadata);
         prefetcher = new Prefetcher(store, this);
-        chain = new VersionChain(revisions, stamp);
+        chain = new VersionChain(revisions, metadata);
         this.index = index;
-        this.stamp = stamp;
-        compactedAtBegin = stamp.compactRevision();
+        this.metadata = metadata;
+        compactedAtBegin = metadata.compactRevision();
         this.digest = digest;
         this.leases = leases;
-        revision = stamp.revision();
+        revision = metadata.revision();
     }
 
     /** The newest revision; within an entry that has changed something already, that entry's. */
@@ -94,7 +94,7 @@ public final class KeySpace {
     }
 
     public long compactRevision() {
-        return stamp.compactRevision();
+        return metadata.compactRevision();
     }
 
     /** Bytes of the versions that were added since this state was opened. */
@@ -134,10 +134,10 @@ public final class KeySpace {
         if (changes > 0) {
             revision++;
             changes = 0;
-            stamp.revision(revision);
+            metadata.revision(revision);
             listener.onRevision(revision);
         }
-        stamp.digest(digest.low(), digest.high());
+        metadata.digest(digest.low(), digest.high());
     }
 
     /** The newest version of a live key. */
@@ -181,7 +181,7 @@ public final class KeySpace {
         if (live && into.modRevision <= atRevision) {
             return true;
         }
-        if (!live && !findGrave(key, offset, length, into)) {
+        if (!live && !findTombstone(key, offset, length, into)) {
             return false;
         }
         return findOlder(into, atRevision, content);
@@ -199,11 +199,11 @@ public final class KeySpace {
     }
 
     /** The tombstone of a deleted key. */
-    private boolean findGrave(DirectBuffer key, int offset, int length, KeyRecord into) {
-        if (graves.entryCount() == 0 || !graves.get(key, offset, length, slice)) {
+    private boolean findTombstone(DirectBuffer key, int offset, int length, KeyRecord into) {
+        if (tombstones.entryCount() == 0 || !tombstones.get(key, offset, length, slice)) {
             return false;
         }
-        GraveDescriptor.decode(slice, into);
+        TombstoneDescriptor.decode(slice, into);
         into.version = 0;
         return true;
     }
@@ -278,14 +278,14 @@ public final class KeySpace {
     }
 
     /** Deletes keys that exist, given in ascending order; {@code detaches} is false if the caller has detached them. */
-    void delete(KeyBatch batch, boolean detaches, Pulse pulse) {
+    void delete(KeyBatch batch, boolean detaches, YieldHook yieldHook) {
         store.beginBatch();
         try {
             for (int first = 0; first < batch.count(); ) {
                 int count = removeNeighbours(batch, first);
                 for (int i = 0; i < count; i++, first++) {
                     recordDeletion(batch.buffer(), batch.offset(first), batch.length(first), deleted[i], detaches);
-                    pulse.beat();
+                    yieldHook.run();
                 }
             }
         } finally {
@@ -319,8 +319,8 @@ public final class KeySpace {
         int contentLength = encodeContent(key, offset, length, previous, 0);
         digest.removeKey(key, offset, length, previous);
         append(contentLength);
-        GraveDescriptor.encode(graveScratch, 0, next);
-        graves.put(key, offset, length, graveScratch, 0, GraveDescriptor.LENGTH, false);
+        TombstoneDescriptor.encode(tombstoneScratch, 0, next);
+        tombstones.put(key, offset, length, tombstoneScratch, 0, TombstoneDescriptor.LENGTH, false);
         index.remove(key, offset, length);
         if (detaches && previous.lease != 0) {
             leases.move(key, offset, length, previous.lease, 0);
@@ -333,11 +333,11 @@ public final class KeySpace {
         if (existing != null) {
             return existing;
         }
-        if (!findGrave(key, offset, length, grave)) {
+        if (!findTombstone(key, offset, length, tombstone)) {
             return null;
         }
-        graves.remove(key, offset, length);
-        return grave;
+        tombstones.remove(key, offset, length);
+        return tombstone;
     }
 
     /** Encodes everything but the value and reserves space for that; returns the encoded length. */
@@ -365,7 +365,7 @@ public final class KeySpace {
 
     /** The revision from which no version has been removed. It precedes the compact revision until that is swept. */
     public long historyBegin() {
-        return Math.max(compactedAtBegin, stamp.sweptTarget());
+        return Math.max(compactedAtBegin, metadata.sweptTarget());
     }
 
     /** Counts the keys in a range without reading them. A single key counts as 1, even if it is absent. */

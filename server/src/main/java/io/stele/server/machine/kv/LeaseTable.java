@@ -4,7 +4,7 @@ import io.stele.server.machine.record.Bytes;
 import io.stele.server.machine.record.KeyBatch;
 import io.stele.server.machine.record.LeaseDescriptor;
 import io.stele.server.machine.record.LeaseRecord;
-import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.StateDigest;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
@@ -22,7 +22,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class LeaseTable {
     private final BTree tree;
     private final Cursor cursor;
-    private final Stamp stamp;
+    private final MachineMetadata metadata;
     private final StateDigest digest;
     private final Slice slice = new Slice();
     private final UnsafeBuffer keyScratch = KeySpace.scratch(PageStoreContext.KEY_LENGTH_MAX + 64);
@@ -31,10 +31,10 @@ public final class LeaseTable {
     private final LeaseRecord record = new LeaseRecord();
     private final LeaseRecord visited = new LeaseRecord();
 
-    public LeaseTable(PageStore store, Stamp stamp, StateDigest digest) {
+    public LeaseTable(PageStore store, MachineMetadata metadata, StateDigest digest) {
         tree = store.tree(TreeIds.LEASES);
         cursor = tree.cursor();
-        this.stamp = stamp;
+        this.metadata = metadata;
         this.digest = digest;
     }
 
@@ -57,13 +57,13 @@ public final class LeaseTable {
     }
 
     public long count() {
-        return stamp.leaseCount();
+        return metadata.leaseCount();
     }
 
     public void grant(LeaseRecord lease) {
         assert !exists(lease.leaseId);
         put(lease);
-        stamp.leaseCount(stamp.leaseCount() + 1);
+        metadata.leaseCount(metadata.leaseCount() + 1);
     }
 
     /** Updates an existing lease. */
@@ -88,7 +88,7 @@ public final class LeaseTable {
         digest.removeLease(leaseId, record.digest());
         LeaseDescriptor.encodePrefix(keyScratch, LeaseDescriptor.LEASE, leaseId);
         tree.remove(keyScratch, 0, LeaseDescriptor.PREFIX_LENGTH);
-        stamp.leaseCount(stamp.leaseCount() - 1);
+        metadata.leaseCount(metadata.leaseCount() - 1);
     }
 
     /** Moves a key from one lease to another; 0 is none. */

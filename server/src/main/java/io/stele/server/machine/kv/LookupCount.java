@@ -45,7 +45,7 @@ public final class LookupCount {
         boolean isOld = query.revision > 0 && query.revision < space.revision();
         if (isOld && !query.range().isSingleKey()) {
             // At worst it counts all keys, whatever its limit, and all that were deleted since.
-            return space.count(query.range()) + space.graves.entryCount();
+            return space.count(query.range()) + space.tombstones.entryCount();
         }
         if (query.countOnly && !query.hasFilters()) {
             return 1; // the branches hold the count

@@ -24,7 +24,7 @@ public final class Operations {
     private final KeyRecord record = new KeyRecord();
     private final RevisionView content = new RevisionView();
     private final KeyBatch batch = new KeyBatch();
-    private Pulse pulse = Pulse.NONE;
+    private YieldHook yieldHook = YieldHook.NONE;
 
     public Operations(KeySpace space, LeaseTable leases, OperationCounts counts) {
         this.counts = counts;
@@ -33,8 +33,8 @@ public final class Operations {
         keyCursor = space.keys.cursor();
     }
 
-    public void pulse(Pulse value) {
-        pulse = value;
+    public void yieldHook(YieldHook value) {
+        yieldHook = value;
     }
 
     /** Checks a standalone put against the state; returns the error, or null. */
@@ -133,9 +133,9 @@ public final class Operations {
         counts.deletes += keys.count();
         for (int i = 0; previousTo != null && i < keys.count(); i++) {
             encodePrevious(keys.buffer(), keys.offset(i), keys.length(i), previousTo);
-            pulse.beat();
+            yieldHook.run();
         }
-        space.delete(keys, detaches, pulse);
+        space.delete(keys, detaches, yieldHook);
     }
 
     private void encodePrevious(DirectBuffer key, int offset, int length, ReplyEncoder previousTo) {

@@ -22,9 +22,9 @@ public final class RangeScan implements SlicedRead {
     private static final byte[] TOO_MANY_TO_SORT = "stele: too many keys to sort".getBytes(StandardCharsets.US_ASCII);
 
     /** A transaction's range calls the yield hook after this many rows or bytes: milliseconds, even on a cold disk. */
-    private static final int ROWS_PER_BEAT = 256;
+    private static final int ROWS_PER_YIELD = 256;
 
-    private static final int BYTES_PER_BEAT = 64 * 1024;
+    private static final int BYTES_PER_YIELD = 64 * 1024;
 
     /** The phase of a scan. */
     private enum State {
@@ -40,7 +40,7 @@ public final class RangeScan implements SlicedRead {
 
     private final KeySpace space;
     private final MachineLimits limits;
-    private final SortRoom sortRoom;
+    private final SortBudget sortBudget;
     private final RangeQuery query = new RangeQuery();
     private final RowCursor cursor;
     private final RangeCounter counter;
@@ -61,10 +61,10 @@ public final class RangeScan implements SlicedRead {
     private int sortedPosition;
     private int frameRows;
 
-    public RangeScan(KeySpace space, MachineLimits limits, SortRoom sortRoom) {
+    public RangeScan(KeySpace space, MachineLimits limits, SortBudget sortBudget) {
         this.space = space;
         this.limits = limits;
-        this.sortRoom = sortRoom;
+        this.sortBudget = sortBudget;
         cursor = new RowCursor(space);
         counter = new RangeCounter(space, limits);
     }
@@ -145,7 +145,7 @@ public final class RangeScan implements SlicedRead {
     public void close() {
         state = State.DONE;
         if (sortedRows != null) {
-            sortRoom.giveBack(sortedRows.count());
+            sortBudget.giveBack(sortedRows.count());
             sortedRows = null;
         }
         if (onClose != null) {
@@ -156,15 +156,15 @@ public final class RangeScan implements SlicedRead {
     }
 
     /** Writes all of the range as one part of a transaction's reply. */
-    void runNested(ReplyEncoder reply, Pulse pulse) {
+    void runNested(ReplyEncoder reply, YieldHook yieldHook) {
         int at = reply.beginRange(0, headerRevision, true);
         frameRows = 0;
         while (state != State.DONE) {
-            if (!step(reply, BYTES_PER_BEAT, ROWS_PER_BEAT)) {
+            if (!step(reply, BYTES_PER_YIELD, ROWS_PER_YIELD)) {
                 reply.overflow();
                 return;
             }
-            pulse.beat();
+            yieldHook.run();
         }
         endRange(reply, at);
     }
@@ -256,7 +256,7 @@ public final class RangeScan implements SlicedRead {
             KeyRecord row = cursor.row();
             rowsSeen++;
             if (!isFull && query.accepts(row.modRevision, row.createRevision)) {
-                if (!sortRoom.take()) {
+                if (!sortBudget.take()) {
                     return false;
                 }
                 sortedRows.add(row.modRevision, row.modSubRevision, sortKey(row));

@@ -370,7 +370,7 @@ public final class ReplyEncoder {
     }
 
     public void authName(byte[] name) {
-        if (hasRoom(name.length)) {
+        if (hasCapacity(name.length)) {
             authName.wrapAndApplyHeader(buffer, position, header);
             authName.putName(name, 0, name.length);
             position = authName.limit();
@@ -378,7 +378,7 @@ public final class ReplyEncoder {
     }
 
     public void authPermission(byte type, byte[] key, byte[] rangeEnd) {
-        if (hasRoom(key.length + rangeEnd.length)) {
+        if (hasCapacity(key.length + rangeEnd.length)) {
             authPermission.wrapAndApplyHeader(buffer, position, header);
             authPermission.permission(PermissionType.get(type));
             authPermission.putKey(key, 0, key.length).putRangeEnd(rangeEnd, 0, rangeEnd.length);
@@ -430,7 +430,7 @@ public final class ReplyEncoder {
 
     /** A pair whose content lies in the page store. */
     public void keyValue(RevisionView content, long modRevision) {
-        if (hasRoom(content.keyLength() + content.valueLength())) {
+        if (hasCapacity(content.keyLength() + content.valueLength())) {
             longestValueLength = Math.max(longestValueLength, content.valueLength());
             keyValue.wrapAndApplyHeader(buffer, position, header);
             keyValue.createRevision(content.createRevision()).modRevision(modRevision);
@@ -444,7 +444,7 @@ public final class ReplyEncoder {
     /** A pair without its value. */
     public void keyOnly(
             DirectBuffer key, int offset, int length, long createRevision, long modRevision, long version, long lease) {
-        if (hasRoom(length)) {
+        if (hasCapacity(length)) {
             keyValue.wrapAndApplyHeader(buffer, position, header);
             keyValue.createRevision(createRevision).modRevision(modRevision);
             keyValue.version(version).lease(lease);
@@ -458,7 +458,7 @@ public final class ReplyEncoder {
         keyOnly(key, offset, length, 0, 0, 0, 0);
     }
 
-    private boolean hasRoom(int length) {
+    private boolean hasCapacity(int length) {
         overflowed |= position + (long) length + MessageHeaderEncoder.ENCODED_LENGTH * 8 > lengthMax;
         return !overflowed;
     }

@@ -2,9 +2,9 @@ package io.stele.server.machine.kv;
 
 import io.stele.index.KeyRecord;
 import io.stele.server.machine.record.Bytes;
-import io.stele.server.machine.record.GraveDescriptor;
 import io.stele.server.machine.record.KeyDescriptor;
 import io.stele.server.machine.record.RevisionView;
+import io.stele.server.machine.record.TombstoneDescriptor;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.Slice;
 import org.agrona.DirectBuffer;
@@ -27,11 +27,11 @@ public final class RowCursor {
     public static final int PAUSED = 2;
 
     private static final int LIVE = -1;
-    private static final int GRAVE = 1;
+    private static final int TOMBSTONE = 1;
 
     private final KeySpace space;
     private final Cursor liveCursor;
-    private final Cursor graveCursor;
+    private final Cursor tombstoneCursor;
     private final MutableDirectBuffer resumeKey = new ExpandableDirectByteBuffer(256);
     private final RevisionView content = new RevisionView();
     private final KeyRecord row = new KeyRecord();
@@ -39,8 +39,8 @@ public final class RowCursor {
     private KeyRange range;
     private long revision;
     private boolean liveOn;
-    private boolean graveOn;
-    /** Which cursor is at the smallest key: {@link #LIVE} or {@link #GRAVE}. No key is in both trees. */
+    private boolean hasTombstone;
+    /** Which cursor is at the smallest key: {@link #LIVE} or {@link #TOMBSTONE}. No key is in both trees. */
     private int head;
 
     private boolean onRow;
@@ -52,7 +52,7 @@ public final class RowCursor {
     public RowCursor(KeySpace space) {
         this.space = space;
         liveCursor = space.keys.cursor();
-        graveCursor = space.graves.cursor();
+        tombstoneCursor = space.tombstones.cursor();
     }
 
     /** Starts before the range's first row. The range must stay as it is. */
@@ -71,7 +71,7 @@ public final class RowCursor {
             // The first key greater than this one is this one with a zero byte appended.
             resumeKey.putByte(keyLength, (byte) 0);
             length = keyLength + 1;
-        } else if (liveOn || graveOn) {
+        } else if (liveOn || hasTombstone) {
             takeHeadKey();
             resumeKey.putBytes(0, keyBuffer, keyOffset, keyLength);
             length = keyLength;
@@ -105,7 +105,7 @@ public final class RowCursor {
             onRow = false;
             step();
         }
-        while (liveOn || graveOn) {
+        while (liveOn || hasTombstone) {
             if (isVisible()) {
                 onRow = true;
                 return ROW;
@@ -113,7 +113,7 @@ public final class RowCursor {
             step();
             if (++skippedCount > skipsMax) {
                 head = order();
-                return liveOn || graveOn ? PAUSED : END;
+                return liveOn || hasTombstone ? PAUSED : END;
             }
         }
         return END;
@@ -139,8 +139,8 @@ public final class RowCursor {
     private boolean isVisible() {
         head = order();
         takeHeadKey();
-        if (head == GRAVE) {
-            GraveDescriptor.decode(graveCursor.value(), row);
+        if (head == TOMBSTONE) {
+            TombstoneDescriptor.decode(tombstoneCursor.value(), row);
             return space.findOlder(row, revision, content);
         }
         KeyDescriptor.decode(liveCursor.value(), row);
@@ -148,41 +148,46 @@ public final class RowCursor {
     }
 
     private void takeHeadKey() {
-        Slice key = head == GRAVE ? graveCursor.key() : liveCursor.key();
+        Slice key = head == TOMBSTONE ? tombstoneCursor.key() : liveCursor.key();
         keyBuffer = key.buffer();
         keyOffset = key.offset();
         keyLength = key.length();
     }
 
     private int order() {
-        if (!graveOn) {
+        if (!hasTombstone) {
             return LIVE;
         }
         if (!liveOn) {
-            return GRAVE;
+            return TOMBSTONE;
         }
         Slice live = liveCursor.key();
-        Slice grave = graveCursor.key();
+        Slice tombstone = tombstoneCursor.key();
         int order = Bytes.compare(
-                live.buffer(), live.offset(), live.length(), grave.buffer(), grave.offset(), grave.length());
-        return order < 0 ? LIVE : GRAVE;
+                live.buffer(),
+                live.offset(),
+                live.length(),
+                tombstone.buffer(),
+                tombstone.offset(),
+                tombstone.length());
+        return order < 0 ? LIVE : TOMBSTONE;
     }
 
     private void step() {
         if (head == LIVE) {
             liveOn = liveCursor.next() && isInRange(liveCursor.key());
         } else {
-            graveOn = graveCursor.next() && isInRange(graveCursor.key());
+            hasTombstone = tombstoneCursor.next() && isInRange(tombstoneCursor.key());
         }
     }
 
     private void seek(DirectBuffer key, int offset, int length) {
         boolean empty = range.isEmptyRange();
         liveOn = !empty && liveCursor.seek(key, offset, length) && isInRange(liveCursor.key());
-        graveOn = !empty
+        hasTombstone = !empty
                 && revision < space.revision()
-                && graveCursor.seek(key, offset, length)
-                && isInRange(graveCursor.key());
+                && tombstoneCursor.seek(key, offset, length)
+                && isInRange(tombstoneCursor.key());
     }
 
     private boolean isInRange(Slice key) {

@@ -46,7 +46,7 @@ public final class Txn {
     private int pathPosition;
     private DirectBuffer buffer;
     private long correlationId;
-    private Pulse pulse = Pulse.NONE;
+    private YieldHook yieldHook = YieldHook.NONE;
 
     public Txn(KeySpace space, LeaseTable leases, Operations operations, RangeScan scan) {
         this.space = space;
@@ -64,8 +64,8 @@ public final class Txn {
      * Decodes the request, finds the path and checks it. Returns the error, or null. The yield hook is called
      * throughout, because comparisons and ranges may read millions of keys.
      */
-    public ApiError prepare(DirectBuffer request, int offset, int length, Pulse newPulse) {
-        pulse = newPulse;
+    public ApiError prepare(DirectBuffer request, int offset, int length, YieldHook newYieldHook) {
+        yieldHook = newYieldHook;
         buffer = request;
         sequence.wrap(request, offset, length);
         sequence.next();
@@ -179,7 +179,7 @@ public final class Txn {
                 case TxnRequestDecoder.TEMPLATE_ID -> execute(reply, true);
                 default -> throw new IllegalStateException("operation " + sequence.templateId());
             }
-            pulse.beat();
+            yieldHook.run();
         }
         skip(succeeded ? failures : 0);
         return at;
@@ -195,7 +195,7 @@ public final class Txn {
         if (error != null) {
             throw new IllegalStateException("range was checked before: " + error);
         }
-        scan.runNested(reply, pulse);
+        scan.runNested(reply, yieldHook);
         scan.close();
     }
 
@@ -226,7 +226,7 @@ public final class Txn {
             if (!holdsForRecord()) {
                 return false;
             }
-            pulse.beat();
+            yieldHook.run();
             on = compareCursor.next();
         }
         return any || holdsForNothing();

@@ -1,9 +1,9 @@
 package io.stele.server.machine.kv;
 
 import io.stele.index.KeyRecord;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.RevisionDescriptor;
 import io.stele.server.machine.record.RevisionView;
-import io.stele.server.machine.record.Stamp;
 import io.stele.storage.page.BTree;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -28,15 +28,15 @@ public final class VersionChain {
     private static final int FAN = 16;
 
     private final BTree revisions;
-    private final Stamp stamp;
+    private final MachineMetadata metadata;
     private final RevisionView content = new RevisionView();
     private final UnsafeBuffer revisionKey = KeySpace.scratch(RevisionDescriptor.KEY_LENGTH);
     private long main;
     private int sub;
 
-    VersionChain(BTree revisions, Stamp stamp) {
+    VersionChain(BTree revisions, MachineMetadata metadata) {
         this.revisions = revisions;
-        this.stamp = stamp;
+        this.metadata = metadata;
     }
 
     /** Depth of the anchor of a version at a depth above 0. */
@@ -76,7 +76,7 @@ public final class VersionChain {
         if (anchor == 0) {
             return;
         }
-        boolean wanted = anchor > stamp.compactRevision() && load(anchor, next.anchorSubRevision);
+        boolean wanted = anchor > metadata.compactRevision() && load(anchor, next.anchorSubRevision);
         next.anchorRevision = wanted ? content.anchorMain() : 0;
         next.anchorSubRevision = wanted ? content.anchorSub() : 0;
     }

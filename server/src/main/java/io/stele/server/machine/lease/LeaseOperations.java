@@ -8,7 +8,7 @@ import io.stele.server.machine.kv.OperationCounts;
 import io.stele.server.machine.kv.Operations;
 import io.stele.server.machine.kv.ReplyEncoder;
 import io.stele.server.machine.kv.SlicedRead;
-import io.stele.server.machine.kv.SortRoom;
+import io.stele.server.machine.kv.SortBudget;
 import io.stele.server.machine.record.KeyBatch;
 import io.stele.server.machine.record.LeaseRecord;
 import io.stele.server.machine.record.MachineLimits;
@@ -175,7 +175,7 @@ public final class LeaseOperations {
 
     /** Opens a scan of all leases, without reading any yet. */
     public SlicedRead readAll(
-            MessageSequence request, LongPredicate isPermitted, SortRoom sortRoom, int stepsPerSlice) {
+            MessageSequence request, LongPredicate isPermitted, SortBudget sortBudget, int stepsPerSlice) {
         list.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
         // The observer may change during the scan, when leadership changes.
         return new LeaseScan(
@@ -183,7 +183,7 @@ public final class LeaseOperations {
                 lease -> observer.msLeft(lease),
                 isPermitted,
                 space,
-                sortRoom,
+                sortBudget,
                 list.correlationId(),
                 stepsPerSlice);
     }

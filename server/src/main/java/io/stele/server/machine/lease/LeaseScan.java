@@ -4,7 +4,7 @@ import io.stele.server.machine.kv.KeySpace;
 import io.stele.server.machine.kv.LeaseTable;
 import io.stele.server.machine.kv.ReplyEncoder;
 import io.stele.server.machine.kv.SlicedRead;
-import io.stele.server.machine.kv.SortRoom;
+import io.stele.server.machine.kv.SortBudget;
 import io.stele.server.machine.kv.SortedRows;
 import io.stele.server.machine.record.LeaseRecord;
 import io.stele.transport.ApiError;
@@ -26,7 +26,7 @@ final class LeaseScan implements SlicedRead {
     private final LeaseTable leases;
     private final ToLongFunction<LeaseRecord> msLeft;
     private final LongPredicate isPermitted;
-    private final SortRoom sortRoom;
+    private final SortBudget sortBudget;
     private final SortedRows rows;
     private final long correlationId;
     private final long revision;
@@ -41,13 +41,13 @@ final class LeaseScan implements SlicedRead {
             ToLongFunction<LeaseRecord> msLeft,
             LongPredicate isPermitted,
             KeySpace space,
-            SortRoom sortRoom,
+            SortBudget sortBudget,
             long correlationId,
             int stepsPerSlice) {
         this.leases = leases;
         this.msLeft = msLeft;
         this.isPermitted = isPermitted;
-        this.sortRoom = sortRoom;
+        this.sortBudget = sortBudget;
         this.correlationId = correlationId;
         this.stepsPerSlice = stepsPerSlice;
         rows = new SortedRows(space);
@@ -87,7 +87,7 @@ final class LeaseScan implements SlicedRead {
         }
         if (!isPermitted.test(lease.leaseId)) {
             refusal = ApiError.PERMISSION_DENIED;
-        } else if (!sortRoom.take()) {
+        } else if (!sortBudget.take()) {
             refusal = ApiError.TOO_MANY_REQUESTS;
         } else {
             rows.add(lease.leaseId, 0, Math.max(0, msLeft.applyAsLong(lease)));
@@ -118,6 +118,6 @@ final class LeaseScan implements SlicedRead {
     @Override
     public void close() {
         state = State.DONE;
-        sortRoom.giveBack(rows.count());
+        sortBudget.giveBack(rows.count());
     }
 }

@@ -24,7 +24,7 @@ public final class MachineLimits {
     private int selectStepsPerSlice = 4096;
     private int indexSliceEntries = 512;
     private long keySeed;
-    private int featureLevelMax = Stamp.FEATURE_LEVEL_MAX;
+    private int featureLevelMax = MachineMetadata.FEATURE_LEVEL_MAX;
     private String clusterVersion = "3.7.0";
 
     /** Bytes of a request that is proposed: etcd's {@code --max-request-bytes}. */

@@ -13,8 +13,8 @@ public final class TreeIds {
     public static final int LEASES = 2;
     /** Members, alarms, the downgrade target. {@link MemberTable}, {@link AlarmTable}. */
     public static final int SYSTEM = 3;
-    /** Deleted keys whose deletion is not compacted yet. {@link GraveDescriptor}. */
-    public static final int GRAVES = 4;
+    /** Deleted keys whose deletion is not compacted yet. {@link TombstoneDescriptor}. */
+    public static final int TOMBSTONES = 4;
     /** Client sessions; one entry of each is counted. {@link SessionDescriptor}. */
     public static final int SESSIONS = 5;
     /** Users and roles. {@link AuthDescriptor}. */

@@ -54,7 +54,7 @@ public final class SpaceGuard {
     /** Measures the free space and recreates the ballast if possible; returns whether the disk-full state changed. */
     boolean measure() {
         if (hasBallast) {
-            files.takeUp();
+            files.acquire();
         }
         freeBytes = files.freeBytes();
         // Hysteresis: free space varies by a WAL segment with each checkpoint.

@@ -25,7 +25,7 @@ import org.agrona.concurrent.NanoClock;
  * <p>For an inline fsync the node's thread does the same work in the agent's place.
  */
 public final class SyncAgent implements Agent {
-    /** Returned by {@link #forceHere} when the agent is already syncing. */
+    /** Returned by {@link #syncInline} when the agent is already syncing. */
     public static final long AT_IT_ALREADY = -1;
 
     private static final int EPOCH_SHIFT = 48;
@@ -116,7 +116,7 @@ public final class SyncAgent implements Agent {
             if (requestedPosition == syncedPosition) {
                 return 0;
             }
-            force();
+            fsync();
             return 1;
         } finally {
             turn.unlock();
@@ -124,18 +124,18 @@ public final class SyncAgent implements Agent {
     }
 
     /** Node thread: syncs inline. Returns the nanoseconds taken, or {@link #AT_IT_ALREADY}. */
-    public long forceHere() {
+    public long syncInline() {
         if (!turn.tryLock()) {
             return AT_IT_ALREADY;
         }
         try {
-            return requestedPosition == syncedPosition ? 0 : force();
+            return requestedPosition == syncedPosition ? 0 : fsync();
         } finally {
             turn.unlock();
         }
     }
 
-    private long force() {
+    private long fsync() {
         long position = requestedPosition;
         long epochAtBegin = logEpoch;
         long beginNs = clock.nanoTime();

@@ -6,7 +6,7 @@ import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
-import io.stele.transport.peer.PeerLane;
+import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.ForwardedReplyEncoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import org.agrona.DirectBuffer;
@@ -48,7 +48,7 @@ public final class PeerConnections implements ClientLink {
     private final LongArrayList members = new LongArrayList();
 
     /** Parallel to {@link #members}: the member's boot ID, because request IDs restart with each boot. */
-    private final LongArrayList lives = new LongArrayList();
+    private final LongArrayList bootIds = new LongArrayList();
 
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(4096);
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -80,13 +80,13 @@ public final class PeerConnections implements ClientLink {
     /** The connection ID for a request that a member has forwarded under this boot ID. */
     public long open(long memberId, long bootId, long requestId) {
         int number = members.size() - 1;
-        while (number >= 0 && (members.getLong(number) != memberId || lives.getLong(number) != bootId)) {
+        while (number >= 0 && (members.getLong(number) != memberId || bootIds.getLong(number) != bootId)) {
             number--;
         }
         if (number < 0) {
             number = members.size();
             members.addLong(memberId);
-            lives.addLong(bootId);
+            bootIds.addLong(bootId);
         }
         return Long.MIN_VALUE | ((long) (number & PEER_MASK) << PEER_SHIFT) | (requestId & REQUEST_MASK);
     }
@@ -133,9 +133,9 @@ public final class PeerConnections implements ClientLink {
                 .partial((byte) (isPartial ? 1 : 0))
                 .outcome(outcome)
                 .piece((int) piece)
-                .bootId(lives.getLong(number));
+                .bootId(bootIds.getLong(number));
         reply.putFrame(source, offset, length);
-        int result = peers.send(memberId, PeerLane.BULK, frame, 0, reply.limit());
+        int result = peers.send(memberId, StreamKind.BULK, frame, 0, reply.limit());
         if (result == SendResult.QUEUED && isPartial) {
             sentPieces.put(connectionId, piece + 1);
         } else if (result != SendResult.BACK_PRESSURED && piece > 0) {

@@ -15,7 +15,7 @@ import org.agrona.collections.Long2ObjectHashMap;
  * waits here, in order, with everything after it on that connection. A connection that lets more than
  * {@link #WAITING_BYTES_MAX} pile up is closed; when more than {@link #ALL_WAITING_BYTES_MAX} wait for all of them, the
  * one with the most is closed, which bounds memory and keeps serving the clients that read. Long lists never wait here:
- * they check {@link #hasRoom} before reading their next slice.
+ * they check {@link #hasCapacity} before reading their next slice.
  *
  * <p>Many callers may share a connection, such as all those of one gateway thread. A long reply must therefore not
  * cause it to be closed, and is sent only if {@link #hasPlaceFor} allows.
@@ -116,7 +116,7 @@ public final class Replies {
      * Whether at most {@code unsentBytesMax} are unsent on the connection. If not, the node is woken when some have
      * been sent.
      */
-    public boolean hasRoom(long connectionId, long unsentBytesMax) {
+    public boolean hasCapacity(long connectionId, long unsentBytesMax) {
         if (isBackPressured(connectionId)) {
             return false;
         }

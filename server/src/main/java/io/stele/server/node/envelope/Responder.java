@@ -177,9 +177,9 @@ public final class Responder {
         replies.send(connectionId, refusal.buffer(), 0, refusal.length());
     }
 
-    /** See {@link Replies#hasRoom}. */
-    public boolean hasRoom(long connectionId, long unsentBytesMax) {
-        return replies.hasRoom(connectionId, unsentBytesMax);
+    /** See {@link Replies#hasCapacity}. */
+    public boolean hasCapacity(long connectionId, long unsentBytesMax) {
+        return replies.hasCapacity(connectionId, unsentBytesMax);
     }
 
     public boolean isConnected(long connectionId) {

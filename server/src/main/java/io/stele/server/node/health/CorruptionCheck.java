@@ -9,7 +9,7 @@ import io.stele.server.node.state.StateView;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.SendResult;
-import io.stele.transport.peer.PeerLane;
+import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.DigestProbeDecoder;
 import io.stele.transport.peer.codec.DigestProbeEncoder;
 import io.stele.transport.peer.codec.DigestReplyDecoder;
@@ -44,7 +44,7 @@ public final class CorruptionCheck {
     private static final short DIGEST_VERSION = 2;
 
     private static final long REPEAT_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** A member that did not respond is asked again after this time, even if nothing was applied. */
     private static final long REST_NS = TimeUnit.SECONDS.toNanos(10);
@@ -128,7 +128,7 @@ public final class CorruptionCheck {
             round.close();
         }
         if (round.isOpen()) {
-            return goOn(nowNs);
+            return resume(nowNs);
         }
         if (nowNs - beganNs < intervalNs || !isDue(nowNs)) {
             return 0;
@@ -142,7 +142,7 @@ public final class CorruptionCheck {
         round.open(membership, raft.term(), logIndex);
         round.answer(
                 raft.memberId(), state.machine().digestLow(), state.machine().digestHigh());
-        sendQuestions(nowNs);
+        sendProbes(nowNs);
         return 1;
     }
 
@@ -150,19 +150,19 @@ public final class CorruptionCheck {
         return state.machine().appliedIndex() != agreedIndex || (!agreedByAll && nowNs - beganNs >= REST_NS);
     }
 
-    private int goOn(long nowNs) {
+    private int resume(long nowNs) {
         boolean complete = round.isComplete();
-        if (complete || nowNs - beganNs >= PATIENCE_NS) {
+        if (complete || nowNs - beganNs >= TIMEOUT_NS) {
             conclude(complete);
             return 1;
         }
         if (nowNs - askedNs >= REPEAT_NS) {
-            sendQuestions(nowNs);
+            sendProbes(nowNs);
         }
         return 0;
     }
 
-    private void sendQuestions(long nowNs) {
+    private void sendProbes(long nowNs) {
         askedNs = nowNs;
         int self = place(raft.memberId());
         probeEncoder
@@ -335,6 +335,6 @@ public final class CorruptionCheck {
     }
 
     private int send(long memberId, int blockLength) {
-        return peers.send(memberId, PeerLane.URGENT, buffer, 0, MessageHeaderEncoder.ENCODED_LENGTH + blockLength);
+        return peers.send(memberId, StreamKind.URGENT, buffer, 0, MessageHeaderEncoder.ENCODED_LENGTH + blockLength);
     }
 }

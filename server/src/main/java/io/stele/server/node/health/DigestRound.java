@@ -5,7 +5,7 @@ import java.util.function.IntPredicate;
 
 /** One round of the corruption check: the members' state digests at one log index. */
 final class DigestRound {
-    private static final int NOBODY = -1;
+    private static final int NO_MEMBER = -1;
 
     private long[] members = {};
     private boolean[] votes = {};
@@ -103,10 +103,10 @@ final class DigestRound {
     }
 
     private boolean differ(IntPredicate counts) {
-        int first = NOBODY;
+        int first = NO_MEMBER;
         for (int i = 0; i < members.length; i++) {
             if (answered[i] && counts.test(i)) {
-                if (first == NOBODY) {
+                if (first == NO_MEMBER) {
                     first = i;
                 } else if (!agree(first, i)) {
                     return true;
@@ -127,7 +127,7 @@ final class DigestRound {
                 return i;
             }
         }
-        return NOBODY;
+        return NO_MEMBER;
     }
 
     boolean agree(int one, int other) {

@@ -1,6 +1,6 @@
 package io.stele.server.node.health;
 
-import io.stele.consensus.Fitness;
+import io.stele.consensus.ElectionPriority;
 import io.stele.consensus.Leadership;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.IncarnationHandshake;
@@ -14,14 +14,14 @@ import org.agrona.concurrent.NanoClock;
  *
  * <pre>
  *   fsync    the wait for the durable index to advance while the log is ahead of it
- *   slow     an fsync has exceeded {@link #FORCE_SLOW_NS}, and no faster one has followed, for {@link #SLOW_FOR_NS}
+ *   slow     an fsync has exceeded {@link #FSYNC_SLOW_NS}, and no faster one has followed, for {@link #SLOW_FOR_NS}
  *   paused   the node's thread did not run for half an election timeout, {@link #STALLS_MAX} times in a while
  * </pre>
  *
  * <p>A pause of the whole process does not count against the disk, and a long duty cycle is not a pause.
  */
 public final class LeaderHealth {
-    static final long FORCE_SLOW_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    static final long FSYNC_SLOW_NS = TimeUnit.MILLISECONDS.toNanos(500);
     static final long SLOW_FOR_NS = TimeUnit.SECONDS.toNanos(3);
     static final int STALLS_MAX = 3;
     static final long STALLS_WITHIN_NS = TimeUnit.SECONDS.toNanos(30);
@@ -81,8 +81,8 @@ public final class LeaderHealth {
             onCycle(nowNs, nowNs - lastNs);
         }
         lastNs = nowNs;
-        watchForces(nowNs);
-        raft.fitness(fitness(nowNs));
+        watchFsyncs(nowNs);
+        raft.electionPriority(electionPriority(nowNs));
         return 0;
     }
 
@@ -101,18 +101,18 @@ public final class LeaderHealth {
         isWarmingUp = value;
     }
 
-    private Fitness fitness(long nowNs) {
+    private ElectionPriority electionPriority(long nowNs) {
         if (raft.leaderId() != 0) {
             ledNs = nowNs;
         }
         if (!handshake.isComplete()) {
-            return Fitness.UNFIT;
+            return ElectionPriority.INELIGIBLE;
         }
         if (state.isFenced()) {
             // It may be the only reachable member with a complete log; it then leads until another catches up.
-            return nowNs - ledNs < leaderlessMaxNs ? Fitness.UNFIT : Fitness.RELUCTANT;
+            return nowNs - ledNs < leaderlessMaxNs ? ElectionPriority.INELIGIBLE : ElectionPriority.LOW;
         }
-        return reason() == null && !isStopping && !isWarmingUp ? Fitness.FIT : Fitness.RELUCTANT;
+        return reason() == null && !isStopping && !isWarmingUp ? ElectionPriority.NORMAL : ElectionPriority.LOW;
     }
 
     private void onCycle(long nowNs, long gapNs) {
@@ -129,12 +129,12 @@ public final class LeaderHealth {
         return timeNs == NEVER ? NEVER : timeNs + byNs;
     }
 
-    private void watchForces(long nowNs) {
+    private void watchFsyncs(long nowNs) {
         long durable = log.fsyncMark();
         boolean isBehind = log.isFsyncPending();
         if (durable != lastDurable) {
             lastDurable = durable;
-            if (waitingSinceNs != NEVER && nowNs - waitingSinceNs < FORCE_SLOW_NS) {
+            if (waitingSinceNs != NEVER && nowNs - waitingSinceNs < FSYNC_SLOW_NS) {
                 slowSinceNs = NEVER;
             }
             waitingSinceNs = NEVER;
@@ -149,7 +149,7 @@ public final class LeaderHealth {
         if (waitingSinceNs == NEVER) {
             waitingSinceNs = nowNs;
         }
-        if (nowNs - waitingSinceNs >= FORCE_SLOW_NS) {
+        if (nowNs - waitingSinceNs >= FSYNC_SLOW_NS) {
             slowSinceNs = slowSinceNs == NEVER ? waitingSinceNs : slowSinceNs;
             lastSlowNs = nowNs;
         }

@@ -36,7 +36,7 @@ public final class LeadershipTransfer {
     private long nextNs;
     private long lingerUntilNs;
     private long lostSinceNs;
-    private long handOverCount;
+    private long transferCount;
     private boolean hasHandedOver;
 
     public LeadershipTransfer(
@@ -68,7 +68,7 @@ public final class LeadershipTransfer {
      * Whether this member should not stop yet: it leads and has a possible successor, it sees no new leader after its
      * transfer, or followers may still be forwarding requests to it.
      */
-    public boolean leadsOthers(long nowNs) {
+    public boolean isNeededAsLeader(long nowNs) {
         if (raft.isLeader()) {
             return successor() != 0;
         }
@@ -76,8 +76,8 @@ public final class LeadershipTransfer {
     }
 
     /** The number of leadership transfers for slowness. */
-    public long handOverCount() {
-        return handOverCount;
+    public long transferCount() {
+        return transferCount;
     }
 
     public int doWork(long nowNs) {
@@ -101,7 +101,7 @@ public final class LeadershipTransfer {
             changes.onTransfer("the leader is shutting down", nowNs);
             return transferTo(successor());
         }
-        return handOverIfUnfit(nowNs);
+        return transferIfUnhealthy(nowNs);
     }
 
     private int transferTo(long successor) {
@@ -124,21 +124,21 @@ public final class LeadershipTransfer {
         return raft.transferTarget() == 0 ? transferTo(successor()) : 0;
     }
 
-    private int handOverIfUnfit(long nowNs) {
+    private int transferIfUnhealthy(long nowNs) {
         String reason = health.reason();
         if (reason == null || nowNs - nextNs < 0) {
             return 0;
         }
         long successor = successor();
-        if (successor == 0 || !raft.isFit(successor)) {
+        if (successor == 0 || !raft.hasNormalPriority(successor)) {
             nextNs = nowNs + RETRY_NS;
             return 0;
         }
-        boolean isAgain = handOverCount > 0 && nowNs - handedOverNs < 2 * backOffNs;
+        boolean isAgain = transferCount > 0 && nowNs - handedOverNs < 2 * backOffNs;
         backOffNs = isAgain ? Math.min(2 * backOffNs, BACK_OFF_MAX_NS) : BACK_OFF_MIN_NS;
         handedOverNs = nowNs;
         nextNs = nowNs + backOffNs;
-        handOverCount++;
+        transferCount++;
         LOG.warn("transferring leadership to member {}, because {}", peers.describe(successor), reason);
         changes.onTransfer(reason, nowNs);
         return transferTo(successor);

@@ -6,7 +6,7 @@ import io.stele.server.node.member.Peers;
 import io.stele.server.node.snapshot.SnapshotSenders;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.MalformedMessageException;
-import io.stele.transport.peer.PeerLane;
+import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import io.stele.transport.peer.codec.StateRequestDecoder;
@@ -75,7 +75,7 @@ public final class StateRecovery {
         requestEncoder.wrapAndApplyHeader(buffer, 0, headerEncoder).logIndex(raft.appliedIndex());
         peers.send(
                 raft.leaderId(),
-                PeerLane.URGENT,
+                StreamKind.URGENT,
                 buffer,
                 0,
                 MessageHeaderEncoder.ENCODED_LENGTH + StateRequestEncoder.BLOCK_LENGTH);

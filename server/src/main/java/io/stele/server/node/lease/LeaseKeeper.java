@@ -104,7 +104,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
     }
 
     /** Requests another confirmation of the leadership, after one has failed. */
-    public void askAgain() {
+    public void retryConfirmation() {
         hasPaused = true;
     }
 
@@ -157,13 +157,13 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         }
         int count = state.machine().visitLeases(nextToLoad, STEPS_PER_CYCLE, lease -> {
             nextToLoad = lease.leaseId() + 1;
-            takeUp(lease);
+            startTimer(lease);
         });
         isLoaded = count < STEPS_PER_CYCLE || nextToLoad == 0;
         return count;
     }
 
-    private int takeUp(LeaseRecord lease) {
+    private int startTimer(LeaseRecord lease) {
         int slot = timers.find(lease.leaseId());
         if (slot == LeaseTimers.NONE) {
             long nowMs = clock.nowMs(cycleTime.nanoTime());
@@ -178,7 +178,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
     public int find(long leaseId) {
         int slot = timers.find(leaseId);
         return slot == LeaseTimers.NONE && !isLoaded && state.machine().findLease(leaseId, record)
-                ? takeUp(record)
+                ? startTimer(record)
                 : slot;
     }
 

@@ -48,7 +48,7 @@ public final class InlineFsync {
     /** Syncs what {@link #takes} has taken, on this thread. */
     public void fsync() {
         isDue = false;
-        long takenNs = sync.forceHere();
+        long takenNs = sync.syncInline();
         if (takenNs == SyncAgent.AT_IT_ALREADY) {
             sync.wake(); // it may have started before the entry was written
             return;

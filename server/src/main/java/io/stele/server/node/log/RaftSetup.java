@@ -1,6 +1,6 @@
 package io.stele.server.node.log;
 
-import io.stele.consensus.Fitness;
+import io.stele.consensus.ElectionPriority;
 import io.stele.consensus.HardState;
 import io.stele.consensus.Raft;
 import io.stele.consensus.RaftConfig;
@@ -54,9 +54,9 @@ public final class RaftSetup {
                 .uncommittedBytesMax(UNCOMMITTED_BYTES_MAX + cycleBytes);
         HardState hardState = new HardState(superblock.term(), superblock.vote(), appliedIndex);
         Raft raft = new Raft(raftConfig, new WalLogReader(wal), hardState, membership, trace);
-        raft.pledge(superblock.pledgeIndex(), superblock.pledgeTerm());
+        raft.raiseVoteFloor(superblock.voteFloorIndex(), superblock.voteFloorTerm());
         if (superblock.isStateLost()) {
-            raft.fitness(Fitness.UNFIT);
+            raft.electionPriority(ElectionPriority.INELIGIBLE);
         }
         return raft;
     }

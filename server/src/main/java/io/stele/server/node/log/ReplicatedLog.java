@@ -71,8 +71,8 @@ public final class ReplicatedLog {
         inlineFsync = new InlineFsync(raft, sync, config.inlineFsync());
         fsyncMark = sync.durable();
         authFloor = new AuthFloor(wal, raft.appliedIndex());
-        if (superblock.pledgeTerm() != 0) {
-            authFloor.moveTo(Math.max(superblock.pledgeIndex(), wal.lastIndex()), superblock.pledgeTerm());
+        if (superblock.voteFloorTerm() != 0) {
+            authFloor.moveTo(Math.max(superblock.voteFloorIndex(), wal.lastIndex()), superblock.voteFloorTerm());
         }
     }
 
@@ -129,11 +129,11 @@ public final class ReplicatedLog {
     }
 
     public void onPeerStopped(long memberId) {
-        raft.onGone(memberId);
+        raft.onPeerStopped(memberId);
     }
 
     public void onPeerRestarted(long memberId) {
-        raft.onNewLife(memberId);
+        raft.onPeerRestarted(memberId);
     }
 
     public void onSnapshotDone(long memberId, boolean installed) {
@@ -164,18 +164,18 @@ public final class ReplicatedLog {
     /** After a disk rollback: durably gives up voting through {@code term}, and sets an unbounded vote floor. */
     public void abstainThrough(long term) {
         superblock.save(term, raft.memberId());
-        superblock.savePledge(WalSalvage.UNKNOWN, term);
-        raft.forgoVotes(term);
-        raft.pledge(WalSalvage.UNKNOWN, term);
+        superblock.saveVoteFloor(WalSalvage.UNKNOWN, term);
+        raft.abstainThrough(term);
+        raft.raiseVoteFloor(WalSalvage.UNKNOWN, term);
         authFloor.moveTo(WalSalvage.UNKNOWN, term);
     }
 
     /** Removes the persisted vote floor once the log has reached it; returns whether it did. */
     public boolean clearReachedVoteFloor() {
-        if (superblock.pledgeTerm() == 0 || raft.isPledged()) {
+        if (superblock.voteFloorTerm() == 0 || raft.hasVoteFloor()) {
             return false;
         }
-        superblock.savePledge(0, 0);
+        superblock.saveVoteFloor(0, 0);
         authFloor.moveTo(wal.lastIndex(), raft.term());
         return true;
     }

@@ -10,7 +10,7 @@ import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.storage.wal.Superblock;
 import io.stele.transport.MalformedMessageException;
-import io.stele.transport.peer.PeerLane;
+import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.IntroductionDecoder;
 import io.stele.transport.peer.codec.IntroductionEncoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
@@ -43,7 +43,7 @@ public final class IncarnationHandshake {
     private static final long REPEAT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** The incarnation number rises at this interval, so a restored VM image that is older than this is detected. */
-    private static final long LIFE_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
+    private static final long INCARNATION_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
     private static final long TAKEN_FOR_ANOTHER_NS = TimeUnit.SECONDS.toNanos(8);
     private static final long NEVER = Long.MIN_VALUE;
@@ -71,7 +71,7 @@ public final class IncarnationHandshake {
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
     private long nextAskNs;
     private long nextRepeatNs;
-    private long nextLifeNs;
+    private long nextIncarnationNs;
     private long takenForAnotherSinceNs = NEVER;
     private long lastDoubtedBootId;
     private int announcedLevel;
@@ -95,7 +95,7 @@ public final class IncarnationHandshake {
         this.provisionalPeers = provisionalPeers;
         nextAskNs = nowNs;
         nextRepeatNs = nowNs;
-        nextLifeNs = nowNs + LIFE_INTERVAL_NS;
+        nextIncarnationNs = nowNs + INCARNATION_INTERVAL_NS;
     }
 
     /** Whether this member may take part in elections. */
@@ -127,7 +127,7 @@ public final class IncarnationHandshake {
         for (long memberId : knownIds()) {
             if (memberId != raft.memberId()
                     && (repeats || peers.version(memberId) == null || !acknowledgedBy.contains(memberId))) {
-                introduceTo(memberId, true);
+                sendHandshake(memberId, true);
             }
         }
         return 0;
@@ -135,9 +135,9 @@ public final class IncarnationHandshake {
 
     /** The number also rises while the process runs, so that a restored VM image is detected too. */
     private void advanceIncarnation(long nowNs) {
-        if (isComplete && nowNs - nextLifeNs >= 0 && knownIds().length > 1) {
-            nextLifeNs = nowNs + LIFE_INTERVAL_NS;
-            superblock.noteLife(superblock.life() + 1);
+        if (isComplete && nowNs - nextIncarnationNs >= 0 && knownIds().length > 1) {
+            nextIncarnationNs = nowNs + INCARNATION_INTERVAL_NS;
+            superblock.noteIncarnation(superblock.incarnation() + 1);
         }
     }
 
@@ -150,22 +150,22 @@ public final class IncarnationHandshake {
     /** If a silent leader's process has ended, its host rejects this datagram and the election starts early. */
     public void probeSilentLeader() {
         if (raft.leaderSilentTicks() > NodeConfig.TICKS_PER_HEARTBEAT) {
-            introduceTo(raft.leaderId(), false);
+            sendHandshake(raft.leaderId(), false);
         }
     }
 
     /** For a peer that has not accepted this boot ID yet. */
-    public void introduceAgain(long memberId) {
-        introduceTo(memberId, true);
+    public void resendHandshakes(long memberId) {
+        sendHandshake(memberId, true);
     }
 
     private void checkComplete(long nowNs) {
         if (isComplete || !isAcknowledgedByQuorum(raft.membership())) {
             return;
         }
-        long life = superblock.life();
-        if (life < Superblock.FIRST_VOTING_LIFE) {
-            superblock.saveLife(life + Superblock.FIRST_VOTING_LIFE);
+        long incarnation = superblock.incarnation();
+        if (incarnation < Superblock.FIRST_VOTING_INCARNATION) {
+            superblock.saveIncarnation(incarnation + Superblock.FIRST_VOTING_INCARNATION);
             acknowledgedBy.clear();
             nextAskNs = nowNs;
         }
@@ -175,11 +175,11 @@ public final class IncarnationHandshake {
     private boolean isAcknowledgedByQuorum(Membership membership) {
         // A member without a state may have lost it, and must not vote before its peers have checked.
         long[] voters = membership.isEmpty() ? knownIds() : membership.voters();
-        int met = 0;
+        int acknowledged = 0;
         for (long memberId : voters) {
-            met += acknowledgedBy.contains(memberId) ? 1 : 0;
+            acknowledged += acknowledgedBy.contains(memberId) ? 1 : 0;
         }
-        return met >= voters.length / 2
+        return acknowledged >= voters.length / 2
                 || configurations.isAcknowledgedByQuorum(
                         acknowledgedBy, state.machine().appliedIndex());
     }
@@ -190,12 +190,12 @@ public final class IncarnationHandshake {
         return membership.isVoter(raft.memberId()) ? membership.voterCount() : 0;
     }
 
-    private void introduceTo(long memberId, boolean asks) {
+    private void sendHandshake(long memberId, boolean asks) {
         encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
-                .life(superblock.life())
+                .life(superblock.incarnation())
                 .bootId(config.bootId())
-                .knownLife(superblock.peerLife(memberId))
-                .knownBootId(superblock.peerBoot(memberId))
+                .knownLife(superblock.peerIncarnation(memberId))
+                .knownBootId(superblock.peerBootId(memberId))
                 .term(raft.term())
                 .asks((byte) (asks ? 1 : 0))
                 .appliedIndex(state.machine().appliedIndex())
@@ -206,10 +206,10 @@ public final class IncarnationHandshake {
                 .clusterLevel(state.machine().featureLevel())
                 .release(Version.NUMBER);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + IntroductionEncoder.BLOCK_LENGTH;
-        peers.send(memberId, PeerLane.URGENT, buffer, 0, length);
+        peers.send(memberId, StreamKind.URGENT, buffer, 0, length);
     }
 
-    public void onIntroduction(long memberId, DirectBuffer source, int offset, int length, long nowNs) {
+    public void onHandshake(long memberId, DirectBuffer source, int offset, int length, long nowNs) {
         header.wrap(source, offset);
         if (header.blockLength() < BLOCK_LENGTH_MIN
                 || header.blockLength() > length - MessageHeaderDecoder.ENCODED_LENGTH) {
@@ -222,9 +222,9 @@ public final class IncarnationHandshake {
             configurations.put(
                     memberId, introduction.appliedIndex(), introduction.memberDigest(), introduction.voterCount());
         }
-        hearOfSelf(memberId, introduction.knownLife(), introduction.knownBootId(), introduction.term(), nowNs);
+        checkOwnIncarnation(memberId, introduction.knownLife(), introduction.knownBootId(), introduction.term(), nowNs);
         if (introduction.asks() == 1) {
-            introduceTo(memberId, false);
+            sendHandshake(memberId, false);
         }
         if (header.blockLength() >= BLOCK_LENGTH_WITH_STATE) {
             provisionalPeers.onState(memberId, introduction.appliedIndex(), introduction.memberDigest());
@@ -240,40 +240,41 @@ public final class IncarnationHandshake {
         return new PeerVersion(introduction.release(), introduction.offeredLevel(), introduction.diskLevel(), nowNs);
     }
 
-    private void recordPeer(long memberId, long life, long bootId) {
-        long known = superblock.peerLife(memberId);
-        if (life > known && bootId == superblock.peerBoot(memberId)) {
-            superblock.notePeer(memberId, life, bootId); // the same process, so the save can wait
-        } else if (life > known) {
-            superblock.savePeer(memberId, life, bootId);
-        } else if (bootId != superblock.peerBoot(memberId) && bootId != lastDoubtedBootId) {
+    private void recordPeer(long memberId, long incarnation, long bootId) {
+        long known = superblock.peerIncarnation(memberId);
+        if (incarnation > known && bootId == superblock.peerBootId(memberId)) {
+            superblock.notePeer(memberId, incarnation, bootId); // the same process, so the save can wait
+        } else if (incarnation > known) {
+            superblock.savePeer(memberId, incarnation, bootId);
+        } else if (bootId != superblock.peerBootId(memberId) && bootId != lastDoubtedBootId) {
             lastDoubtedBootId = bootId;
             LOG.warn(
                     "member {} reported stale incarnation {} (highest seen: {}); check for a restored or"
                             + " emptied data directory, or a second process with the same member ID",
                     peers.describe(memberId),
-                    life,
+                    incarnation,
                     known);
         }
     }
 
-    private void hearOfSelf(long memberId, long knownLife, long knownBootId, long term, long nowNs) {
+    private void checkOwnIncarnation(long memberId, long knownIncarnation, long knownBootId, long term, long nowNs) {
         if (knownBootId == config.bootId()) {
-            if (knownLife > superblock.life()) {
-                throw new WentBackException("rollback of the running process detected (a restored VM?): member "
-                        + peers.describe(memberId) + " has seen incarnation " + knownLife + ", and this process has "
-                        + superblock.life());
+            if (knownIncarnation > superblock.incarnation()) {
+                throw new RollbackDetectedException("rollback of the running process detected (a restored VM?): member "
+                        + peers.describe(memberId) + " has seen incarnation " + knownIncarnation
+                        + ", and this process has "
+                        + superblock.incarnation());
             }
             takenForAnotherSinceNs = NEVER;
-            if (knownLife == superblock.life()) {
+            if (knownIncarnation == superblock.incarnation()) {
                 acknowledgedBy.add(memberId);
                 checkComplete(nowNs);
             }
             return;
         }
         acknowledgedBy.remove(memberId);
-        if (knownLife >= superblock.life()) {
-            onRollback(memberId, knownLife, term);
+        if (knownIncarnation >= superblock.incarnation()) {
+            onRollback(memberId, knownIncarnation, term);
         }
         if (takenForAnotherSinceNs == NEVER) {
             takenForAnotherSinceNs = nowNs;
@@ -289,18 +290,18 @@ public final class IncarnationHandshake {
         }
     }
 
-    private void onRollback(long memberId, long knownLife, long peerTerm) {
+    private void onRollback(long memberId, long knownIncarnation, long peerTerm) {
         LOG.error(
                 "rollback detected: member {} has seen incarnation {} of this member, and the data"
                         + " directory has {}. It was restored or emptied, or a second process has this member"
                         + " ID. This member stays out of elections until it has caught up",
                 peers.describe(memberId),
-                knownLife,
-                superblock.life());
+                knownIncarnation,
+                superblock.incarnation());
         isComplete = false;
         acknowledgedBy.clear();
         long term = Math.max(peerTerm, raft.term()) + TERMS_LEFT_OUT;
         log.abstainThrough(term);
-        superblock.saveLife(knownLife + 1);
+        superblock.saveIncarnation(knownIncarnation + 1);
     }
 }

@@ -9,8 +9,8 @@ import io.stele.server.node.state.StateView;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerCounters;
 import io.stele.transport.peer.PeerHandler;
-import io.stele.transport.peer.PeerLane;
 import io.stele.transport.peer.PeerLink;
+import io.stele.transport.peer.StreamKind;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
@@ -175,8 +175,8 @@ public final class PeerRegistry implements Peers, AutoCloseable {
     }
 
     @Override
-    public int send(long memberId, PeerLane lane, DirectBuffer buffer, int offset, int length) {
-        return link.send(memberId, lane, buffer, offset, length);
+    public int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length) {
+        return link.send(memberId, streamKind, buffer, offset, length);
     }
 
     @Override

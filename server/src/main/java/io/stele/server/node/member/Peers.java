@@ -2,13 +2,13 @@ package io.stele.server.node.member;
 
 import io.stele.server.machine.FeatureLevel;
 import io.stele.transport.peer.PeerCounters;
-import io.stele.transport.peer.PeerLane;
+import io.stele.transport.peer.StreamKind;
 import org.agrona.DirectBuffer;
 
 /** Sending to other members, and their status. */
 public interface Peers {
     /** Sends a frame without blocking; returns a {@link io.stele.transport.SendResult}. */
-    int send(long memberId, PeerLane lane, DirectBuffer buffer, int offset, int length);
+    int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length);
 
     /** Whether a BULK frame would be refused for now, so that a long one need not be built; a hint. */
     boolean isBackPressured(long memberId);

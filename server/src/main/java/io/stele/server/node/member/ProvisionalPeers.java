@@ -5,7 +5,7 @@ import io.stele.server.config.ConfigException;
 import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.MalformedMessageException;
-import io.stele.transport.peer.PeerLane;
+import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import io.stele.transport.peer.codec.NewcomerDecoder;
@@ -36,17 +36,17 @@ public final class ProvisionalPeers {
     private static final Logger LOG = LoggerFactory.getLogger(ProvisionalPeers.class);
 
     /** The maximum number of provisional peers. */
-    private static final int NEWCOMERS_MAX = 16;
+    private static final int PROVISIONAL_PEERS_MAX = 16;
 
     private static final int URL_LENGTH_MAX = 1024;
 
-    private record Newcomer(long memberId, String peerUrl, long asOfIndex) {}
+    private record ProvisionalPeer(long memberId, String peerUrl, long asOfIndex) {}
 
     private final RaftStatus raft;
     private final StateView state;
     private final PeerRegistry peers;
 
-    private final List<Newcomer> newcomers = new ArrayList<>();
+    private final List<ProvisionalPeer> provisionalPeers = new ArrayList<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
     private final NewcomerDecoder decoder = new NewcomerDecoder();
@@ -70,12 +70,12 @@ public final class ProvisionalPeers {
             if (member.memberId() != memberId
                     && member.memberId() != raft.memberId()
                     && !member.peerUrls().isEmpty()) {
-                speakFor(member, memberId);
+                announce(member, memberId);
             }
         }
     }
 
-    private void speakFor(MemberRecord member, long to) {
+    private void announce(MemberRecord member, long to) {
         byte[] peerUrl = member.peerUrls().stream()
                 .filter(url -> url.startsWith("https:"))
                 .findFirst()
@@ -85,38 +85,38 @@ public final class ProvisionalPeers {
                 .asOfIndex(state.machine().appliedIndex())
                 .memberId(member.memberId())
                 .putPeerUrl(peerUrl, 0, peerUrl.length);
-        peers.send(to, PeerLane.URGENT, buffer, 0, encoder.limit());
+        peers.send(to, StreamKind.URGENT, buffer, 0, encoder.limit());
     }
 
     /** Handles a known member's report of another member. */
-    public void onNewcomer(long from, DirectBuffer source, int offset, int length) {
-        Newcomer newcomer = decode(source, offset, length);
-        long memberId = newcomer.memberId;
+    public void onAnnouncement(long from, DirectBuffer source, int offset, int length) {
+        ProvisionalPeer peer = decode(source, offset, length);
+        long memberId = peer.memberId;
         if (!peers.knows(from)
                 || memberId == raft.memberId()
-                || newcomer.asOfIndex <= state.machine().appliedIndex()
+                || peer.asOfIndex <= state.machine().appliedIndex()
                 || peers.isInRemovalGrace(memberId)
                 || (!state.isFenced() && state.machine().members().wasRemoved(memberId))) {
             return;
         }
         if (peers.knows(memberId)) {
-            peers.onMoved(memberId, newcomer.peerUrl, newcomer.asOfIndex);
+            peers.onMoved(memberId, peer.peerUrl, peer.asOfIndex);
             return;
         }
         int place = place(memberId);
-        if (place < 0 && newcomers.size() < NEWCOMERS_MAX) {
-            if (listenTo(newcomer, from)) {
-                newcomers.add(newcomer);
+        if (place < 0 && provisionalPeers.size() < PROVISIONAL_PEERS_MAX) {
+            if (addProvisional(peer, from)) {
+                provisionalPeers.add(peer);
             }
-        } else if (place >= 0 && newcomer.asOfIndex > newcomers.get(place).asOfIndex) {
-            boolean moved = !newcomer.peerUrl.equals(newcomers.get(place).peerUrl);
-            if (!moved || listenTo(newcomer, from)) {
-                newcomers.set(place, newcomer);
+        } else if (place >= 0 && peer.asOfIndex > provisionalPeers.get(place).asOfIndex) {
+            boolean moved = !peer.peerUrl.equals(provisionalPeers.get(place).peerUrl);
+            if (!moved || addProvisional(peer, from)) {
+                provisionalPeers.set(place, peer);
             }
         }
     }
 
-    private Newcomer decode(DirectBuffer source, int offset, int length) {
+    private ProvisionalPeer decode(DirectBuffer source, int offset, int length) {
         header.wrap(source, offset);
         int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         int left = length - MessageHeaderDecoder.ENCODED_LENGTH - header.blockLength();
@@ -130,43 +130,44 @@ public final class ProvisionalPeers {
         decoder.wrap(source, blockAt, header.blockLength(), header.version());
         byte[] peerUrl = new byte[urlLength];
         decoder.getPeerUrl(peerUrl, 0, urlLength);
-        return new Newcomer(decoder.memberId(), new String(peerUrl, StandardCharsets.UTF_8), decoder.asOfIndex());
+        return new ProvisionalPeer(
+                decoder.memberId(), new String(peerUrl, StandardCharsets.UTF_8), decoder.asOfIndex());
     }
 
     private int place(long memberId) {
-        for (int i = 0; i < newcomers.size(); i++) {
-            if (newcomers.get(i).memberId == memberId) {
+        for (int i = 0; i < provisionalPeers.size(); i++) {
+            if (provisionalPeers.get(i).memberId == memberId) {
                 return i;
             }
         }
         return -1;
     }
 
-    private boolean listenTo(Newcomer newcomer, long from) {
+    private boolean addProvisional(ProvisionalPeer peer, long from) {
         try {
-            peers.addPeer(newcomer.memberId, List.of(newcomer.peerUrl));
+            peers.addPeer(peer.memberId, List.of(peer.peerUrl));
         } catch (ConfigException | IllegalStateException e) {
-            LOG.warn("cannot connect to member {}: {}", peers.describe(newcomer.memberId), e.getMessage());
+            LOG.warn("cannot connect to member {}: {}", peers.describe(peer.memberId), e.getMessage());
             return false;
         }
         LOG.info(
                 "connecting to new member {}, reported by member {} at index {}",
-                peers.describe(newcomer.memberId),
+                peers.describe(peer.memberId),
                 peers.describe(from),
-                newcomer.asOfIndex);
+                peer.asOfIndex);
         return true;
     }
 
     /** Drops the peers whose addition, or removal, has been applied by now. */
     public int doWork() {
         int workCount = 0;
-        for (int i = newcomers.size() - 1; i >= 0; i--) {
-            Newcomer newcomer = newcomers.get(i);
-            if (newcomer.asOfIndex <= state.machine().appliedIndex()) {
-                newcomers.remove(i);
+        for (int i = provisionalPeers.size() - 1; i >= 0; i--) {
+            ProvisionalPeer peer = provisionalPeers.get(i);
+            if (peer.asOfIndex <= state.machine().appliedIndex()) {
+                provisionalPeers.remove(i);
                 workCount++;
-                if (!peers.knows(newcomer.memberId) && !peers.isInRemovalGrace(newcomer.memberId)) {
-                    peers.disconnect(newcomer.memberId);
+                if (!peers.knows(peer.memberId) && !peers.isInRemovalGrace(peer.memberId)) {
+                    peers.disconnect(peer.memberId);
                 }
             }
         }

@@ -241,7 +241,7 @@ final class AccessControl implements AutoCloseable {
 
     /** A request that needs no leader does not wait for an election: the local state decides. */
     private boolean canAwaitReadIndex(Envelope request) {
-        return parked.hasRoomForDenied() && (raft.leaderId() != 0 || route(request) != Route.LOCAL);
+        return parked.hasCapacityForDenied() && (raft.leaderId() != 0 || route(request) != Route.LOCAL);
     }
 
     private Route route(Envelope request) {

@@ -108,7 +108,7 @@ final class FairShare implements ReplyMeter {
             return true;
         }
         Backlog backlog = backlogOf(account);
-        if ((backlog == null || backlog.requests.isEmpty()) && hasRoom(account.share())) {
+        if ((backlog == null || backlog.requests.isEmpty()) && hasCapacity(account.share())) {
             reserve(request);
             return true;
         }
@@ -132,7 +132,7 @@ final class FairShare implements ReplyMeter {
         return null;
     }
 
-    private boolean hasRoom(Share share) {
+    private boolean hasCapacity(Share share) {
         return !contention.isHeavy(share)
                 || share.outstanding(cycle) < latencyNs / WINDOW_SHARE / contention.heavyCount();
     }
@@ -171,15 +171,17 @@ final class FairShare implements ReplyMeter {
         release.accept(request);
     }
 
-    /** Starts the waiting requests that have room, while {@code nodeHasRoom}, and fails those that have timed out. */
-    int doWork(BooleanSupplier nodeHasRoom, long nowNs) {
+    /**
+     * Starts the waiting requests that have room, while {@code nodeHasCapacity}, and fails those that have timed out.
+     */
+    int doWork(BooleanSupplier nodeHasCapacity, long nowNs) {
         int workCount = 0;
         for (int i = backlogs.size() - 1; i >= 0; i--) {
             Backlog backlog = backlogs.get(i);
             for (int count = 0; count < RELEASED_PER_CYCLE_MAX && !backlog.requests.isEmpty(); count++, workCount++) {
                 if (backlog.requests.peek().isExpired(nowNs)) {
                     responder.fail(poll(backlog), ApiError.TIMEOUT);
-                } else if (hasRoom(backlog.account.share()) && nodeHasRoom.getAsBoolean()) {
+                } else if (hasCapacity(backlog.account.share()) && nodeHasCapacity.getAsBoolean()) {
                     start(poll(backlog));
                 } else {
                     break;

@@ -18,16 +18,16 @@ import java.util.ArrayDeque;
  */
 final class ForwardDeduplication {
     static final int WINDOW = 4 * ForwardedRequests.UNDER_WAY_MAX;
-    static final int LIVES_MAX = 8;
+    static final int BOOTS_MAX = 8;
 
     private static final int MASK = WINDOW - 1;
 
-    private static final class Life {
+    private static final class Boot {
         private final long bootId;
         private final long[] seen = new long[WINDOW / Long.SIZE];
         private long newest;
 
-        Life(long bootId) {
+        Boot(long bootId) {
             this.bootId = bootId;
         }
 
@@ -55,28 +55,28 @@ final class ForwardDeduplication {
         }
     }
 
-    private final ArrayDeque<Life> earlier = new ArrayDeque<>();
-    private Life latest = new Life(0);
+    private final ArrayDeque<Boot> earlier = new ArrayDeque<>();
+    private Boot latest = new Boot(0);
 
     /** Whether this request has not been seen before; from now on it has. */
     boolean isFirst(long senderBootId, long requestId) {
         if (senderBootId != latest.bootId) {
             earlier.addFirst(latest);
-            latest = life(senderBootId);
+            latest = boot(senderBootId);
         }
         return latest.isFirst(requestId);
     }
 
-    private Life life(long bootId) {
-        for (Life life : earlier) {
-            if (life.bootId == bootId) {
-                earlier.remove(life);
-                return life;
+    private Boot boot(long bootId) {
+        for (Boot boot : earlier) {
+            if (boot.bootId == bootId) {
+                earlier.remove(boot);
+                return boot;
             }
         }
-        if (earlier.size() == LIVES_MAX) {
+        if (earlier.size() == BOOTS_MAX) {
             earlier.removeLast();
         }
-        return new Life(bootId);
+        return new Boot(bootId);
     }
 }

@@ -21,7 +21,7 @@ import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.PingReplyDecoder;
-import io.stele.transport.peer.PeerLane;
+import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.ForwardedReplyDecoder;
 import io.stele.transport.peer.codec.ForwardedRequestDecoder;
 import io.stele.transport.peer.codec.ForwardedRequestEncoder;
@@ -167,7 +167,7 @@ final class ForwardedRequests {
             requestEncoder.limit(principals.append(envelope.principal(), frame, requestEncoder.limit()));
             frame.putInt(frameAt - LENGTH_LENGTH, requestEncoder.limit() - frameAt, ByteOrder.LITTLE_ENDIAN);
         }
-        int result = peers.send(leaderId, PeerLane.BULK, frame, 0, requestEncoder.limit());
+        int result = peers.send(leaderId, StreamKind.BULK, frame, 0, requestEncoder.limit());
         if (result != SendResult.QUEUED) {
             return result == SendResult.BACK_PRESSURED ? ApiError.TOO_MANY_REQUESTS : ApiError.NO_LEADER;
         }

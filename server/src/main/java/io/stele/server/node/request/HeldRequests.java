@@ -110,7 +110,7 @@ final class HeldRequests {
         boolean hasLeader = isLeaderReachable();
         int workCount = 0;
         while (!held.isEmpty()
-                && pending.hasRoomFor(1)
+                && pending.hasCapacityFor(1)
                 && (hasLeader || held.peek().isExpired(nowNs))) {
             Envelope oldest = held.poll();
             bytes -= oldest.footprint();

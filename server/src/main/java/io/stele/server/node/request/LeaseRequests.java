@@ -134,7 +134,7 @@ final class LeaseRequests {
     void onConfirmationFailed(Envelope request) {
         responder.release(request, ErrorCode.UNAVAILABLE);
         if (keeper.isActive()) {
-            keeper.askAgain();
+            keeper.retryConfirmation();
         }
     }
 

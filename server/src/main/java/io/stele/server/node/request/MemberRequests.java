@@ -130,7 +130,7 @@ public final class MemberRequests {
         if (error == ApiError.LEARNER_NOT_READY && awaitsLearner(envelope, memberId, nowNs)) {
             return false;
         }
-        if (error == null && operation == REMOVE && handsOverFirst(memberId)) {
+        if (error == null && operation == REMOVE && transfersLeadershipFirst(memberId)) {
             return false;
         }
         if (error == null) {
@@ -167,7 +167,7 @@ public final class MemberRequests {
      * A leader that is one of two voters transfers leadership instead of removing itself. The remaining member must
      * durably know that it is alone before the client gets a reply, and it can ensure that only as the leader.
      */
-    private boolean handsOverFirst(long memberId) {
+    private boolean transfersLeadershipFirst(long memberId) {
         Membership membership = raft.membership();
         if (memberId != raft.memberId() || membership.voterCount() != 2) {
             return false;
@@ -184,7 +184,7 @@ public final class MemberRequests {
      * On a follower: whether it must become the leader first, because the change leaves it alone. If the leader
      * transferred leadership only on receiving the request, this member's client would get no reply.
      */
-    boolean takesOverFirst(Envelope envelope, long nowNs) {
+    boolean mustBecomeLeaderFirst(Envelope envelope, long nowNs) {
         MemberChangeRequestDecoder request = new MemberChangeRequestDecoder();
         request.wrapAndApplyHeader(envelope.buffer(), envelope.offset(), header);
         Membership membership = raft.membership();

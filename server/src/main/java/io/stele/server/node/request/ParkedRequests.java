@@ -68,7 +68,7 @@ final class ParkedRequests {
     }
 
     /** Denied requests may use half of the capacity, so that a flood of them leaves room for new tokens. */
-    boolean hasRoomForDenied() {
+    boolean hasCapacityForDenied() {
         return bytes < BYTES_MAX / 2;
     }
 

@@ -37,7 +37,7 @@ final class PendingProposals {
         return count() > mask;
     }
 
-    boolean hasRoomFor(int proposals) {
+    boolean hasCapacityFor(int proposals) {
         return mask + 1 - count() >= proposals;
     }
 

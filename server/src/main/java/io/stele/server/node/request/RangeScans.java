@@ -78,7 +78,7 @@ final class RangeScans {
     /** Answers a read or sends its first slice, unless its connection or this cycle has no capacity left. */
     void start(Envelope request, long nowNs) {
         ConnectionReads reads = byConnection.get(request.connectionId());
-        if (!hasRoom(request.connectionId())) {
+        if (!hasCapacity(request.connectionId())) {
             defer(request, Stage.SEND, nowNs);
         } else if ((reads != null && reads.hasWaiting()) || isOver(beganInCycle(nowNs))) {
             defer(request, Stage.QUEUE, nowNs);
@@ -100,9 +100,9 @@ final class RangeScans {
         return responder.lastReplyNs() - beganNs >= CYCLE_NS_MAX;
     }
 
-    private boolean hasRoom(long connectionId) {
+    private boolean hasCapacity(long connectionId) {
         long share = ALL_QUEUED_BYTES / Math.max(1, byConnection.size());
-        return responder.hasRoom(connectionId, Math.max(SLICE_BYTES, Math.min(share, QUEUED_BYTES_MAX)));
+        return responder.hasCapacity(connectionId, Math.max(SLICE_BYTES, Math.min(share, QUEUED_BYTES_MAX)));
     }
 
     private void begin(Envelope request, long nowNs) {
@@ -177,11 +177,11 @@ final class RangeScans {
                 continue;
             }
             all.add(reads);
-            if (hasRoom(reads.connectionId)) {
+            if (hasCapacity(reads.connectionId)) {
                 workCount++;
                 sliceCount += reads.hasWaiting() ? 0 : 1; // deferred reads are mostly short
                 reads.servedNs = nowNs;
-                goOn(reads, beganNs, nowNs);
+                resume(reads, beganNs, nowNs);
             } else if (reads.hasScans() && nowNs - reads.servedNs >= GIVE_UP_NS) {
                 workCount++;
                 giveUp(reads);
@@ -191,11 +191,11 @@ final class RangeScans {
     }
 
     /** Starts the deferred reads, as there may be many short ones, or else sends one slice. */
-    private void goOn(ConnectionReads reads, long beganNs, long nowNs) {
+    private void resume(ConnectionReads reads, long beganNs, long nowNs) {
         if (reads.hasWaiting()) {
             do {
                 beginDeferred(reads.pollWaiting(), nowNs);
-            } while (reads.hasWaiting() && hasRoom(reads.connectionId) && !isOver(beganNs));
+            } while (reads.hasWaiting() && hasCapacity(reads.connectionId) && !isOver(beganNs));
         } else {
             ConnectionReads.Scan scan = reads.nextScan();
             if (scan.read().next(responder.beginReply(), SLICE_BYTES)) {

@@ -104,7 +104,7 @@ final class ReconfigurationCheck {
     /** Whether another voter can lead. If all remaining members were fenced, none could lead or get a snapshot. */
     private boolean hasSuccessor() {
         for (long voter : membership.voters()) {
-            if (voter != raft.memberId() && raft.isFit(voter)) {
+            if (voter != raft.memberId() && raft.hasNormalPriority(voter)) {
                 return true;
             }
         }

@@ -61,7 +61,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     private final FeatureGate gate;
     private final FairShare fairShare;
-    private final BooleanSupplier hasRoom = this::hasRoom;
+    private final BooleanSupplier hasCapacity = this::hasCapacity;
     private final Proposals proposals;
     private final ForwardedRequests forwarded;
     private final Consumer<Envelope> sendBack;
@@ -222,7 +222,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
 
     private void reconfigure(Envelope request, long nowNs) {
         boolean isLeader = raft.isLeader();
-        if (!isLeader && !members.takesOverFirst(request, nowNs)) {
+        if (!isLeader && !members.mustBecomeLeaderFirst(request, nowNs)) {
             forward(request, nowNs);
         } else if (!isLeader || !members.change(request, nowNs)) {
             heldChanges.hold(request, ApiError.NO_LEADER, nowNs);
@@ -257,7 +257,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     /** Polls clients. Under back pressure it does not: the ingress ring fills and clients wait. */
     public int poll(long nowNs) {
         fairShare.onCycle(nowNs);
-        if (!hasRoom()) {
+        if (!hasCapacity()) {
             return 0;
         }
         polledNs = nowNs;
@@ -265,8 +265,8 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         return clients.poll(ingress, REQUESTS_PER_CYCLE);
     }
 
-    private boolean hasRoom() {
-        return pending.hasRoomFor(REQUESTS_PER_CYCLE)
+    private boolean hasCapacity() {
+        return pending.hasCapacityFor(REQUESTS_PER_CYCLE)
                 && raft.uncommittedBytes() <= RaftSetup.UNCOMMITTED_BYTES_MAX
                 && !held.isFull()
                 && !heldChanges.isFull();
@@ -279,7 +279,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
             workCount += held.removeForwarded(sendBack) + heldChanges.removeForwarded(sendBack);
         }
         workCount += held.doWork(nowNs) + heldChanges.doWork(nowNs) + access.doWork(nowNs) + leases.doWork(nowNs);
-        workCount += fairShare.doWork(hasRoom, nowNs);
+        workCount += fairShare.doWork(hasCapacity, nowNs);
         if (reads.wantsClosing()) {
             raft.requestRead(reads.closeBatch(nowNs));
             workCount++;
@@ -370,7 +370,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
     }
 
     /** Time until batched watch events or the next slice of a resting read are due; 0 if there are none. */
-    public long watchDelayNs() {
+    public long nextOutputDelayNs() {
         long watchNs = watches.restingNs();
         long readNs = fairShare.delayNs(time.nanoTime());
         return watchNs == 0 || readNs == 0 ? watchNs + readNs : Math.min(watchNs, readNs);

@@ -107,7 +107,7 @@ final class WatchRequests implements WatchOutput {
     void progress(long connectionId, DirectBuffer buffer, int offset, long nowNs) {
         progress.wrapAndApplyHeader(buffer, offset, header);
         if (state.serves()) {
-            hub.handOut(nowNs); // flush batched events, so that the progress is current
+            hub.deliverNow(nowNs); // flush batched events, so that the progress is current
         }
         int count = progress.watchIdsLength() / Long.BYTES;
         if (count == 0) {
@@ -167,8 +167,8 @@ final class WatchRequests implements WatchOutput {
     }
 
     @Override
-    public boolean hasRoom(long connectionId) {
-        return responder.hasRoom(connectionId, limits.unsentBytesMax());
+    public boolean hasCapacity(long connectionId) {
+        return responder.hasCapacity(connectionId, limits.unsentBytesMax());
     }
 
     @Override

@@ -81,7 +81,7 @@ public final class Checkpoints {
             return 1;
         }
         if (state.isFenced()) {
-            return makeRoom(nowNs);
+            return releaseWalForSpace(nowNs);
         }
         if (!state.mayCheckpoint() || !isDue(nowNs)) {
             return 0;
@@ -94,7 +94,7 @@ public final class Checkpoints {
      * Releases WAL on the full disk of a fenced member, which writes no checkpoints. Only a leader retains covered
      * entries, for its followers; a fenced follower will get a snapshot.
      */
-    private int makeRoom(long nowNs) {
+    private int releaseWalForSpace(long nowNs) {
         boolean isDue = nowNs - lastBeginNs >= SCARCE_INTERVAL_NS && !state.isCheckpointing();
         if (!isDue || !state.isDiskFull()) {
             return 0;

@@ -47,7 +47,7 @@ final class SnapshotEntries {
     }
 
     /** The buffer itself, or a copy of its first {@code offset} bytes that a long entry then fills. */
-    static MutableDirectBuffer withRoom(MutableDirectBuffer buffer, int offset, int entryLength) {
+    static MutableDirectBuffer withCapacity(MutableDirectBuffer buffer, int offset, int entryLength) {
         MutableDirectBuffer target = LongBuffer.orReused(buffer, offset + entryLength);
         if (target != buffer) {
             target.putBytes(0, buffer, 0, offset);

@@ -9,15 +9,15 @@ import io.stele.server.node.agent.CheckpointAgent;
 import io.stele.server.node.agent.SpaceAgent;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.Peers;
+import io.stele.server.node.state.SnapshotInstall;
 import io.stele.server.node.state.SnapshotTransfers;
-import io.stele.server.node.state.StateExchange;
 import io.stele.server.node.state.StateStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.Checkpoint;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.transport.MalformedMessageException;
-import io.stele.transport.peer.PeerLane;
+import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import io.stele.transport.peer.codec.SnapshotAckEncoder;
@@ -36,14 +36,14 @@ import org.slf4j.LoggerFactory;
  *   <li>RECEIVING: chunks are written to a new file, which the checkpoint agent syncs part by part.
  *   <li>SYNCING: all chunks have arrived and are verified ({@link ReceivedState}); the agent syncs the rest.
  *   <li>INSTALLING: once the space agent has released the node's store and no checkpoint is running, the snapshot is
- *       offered to Raft. If Raft accepts it, {@link StateExchange} renames the new file over the old one.
+ *       offered to Raft. If Raft accepts it, {@link SnapshotInstall} renames the new file over the old one.
  * </ol>
  *
  * <p>A crash before the rename leaves the old state; the received file is deleted at the next start.
  *
  * <p>If the disk cannot hold both states, the member discards the snapshot and tells the leader, and
- * {@link SnapshotRoom} decides when to retry. The new file never uses the ballast or the reserve, which belongs to the
- * WAL.
+ * {@link SnapshotSpaceCheck} decides when to retry. The new file never uses the ballast or the reserve, which belongs
+ * to the WAL.
  *
  * <p>A snapshot that fails verification is discarded too, and the leader is told.
  */
@@ -65,9 +65,9 @@ public final class SnapshotReceiver {
     // The result codes of an acknowledgement, as on the wire.
     static final int GO_ON = 0;
     static final int DONE = 1;
-    static final int NO_ROOM = 2;
+    static final int NO_DISK_SPACE = 2;
     /** Verification failed. An older leader treats this like the code above, and also retries periodically. */
-    static final int NOT_BELIEVED = 3;
+    static final int VERIFICATION_FAILED = 3;
 
     private enum Phase {
         IDLE,
@@ -82,9 +82,9 @@ public final class SnapshotReceiver {
     private final CheckpointAgent checkpointAgent;
     private final SpaceAgent spaceAgent;
     private final RaftStatus raft;
-    private final StateExchange exchange;
+    private final SnapshotInstall exchange;
     private final SnapshotTransfers transfers;
-    private final SnapshotRoom room = new SnapshotRoom();
+    private final SnapshotSpaceCheck room = new SnapshotSpaceCheck();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SnapshotChunkDecoder chunk = new SnapshotChunkDecoder();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
@@ -114,7 +114,7 @@ public final class SnapshotReceiver {
             Peers peers,
             CheckpointAgent checkpointAgent,
             SpaceAgent spaceAgent,
-            StateExchange exchange,
+            SnapshotInstall exchange,
             SnapshotTransfers transfers) {
         this.log = log;
         this.state = state;
@@ -154,7 +154,7 @@ public final class SnapshotReceiver {
             }
             discard();
             if (state.isDiskFull() || !room.mayBegin(exchange.freeBytes(), nowNs)) {
-                acknowledge(from, chunk.transferId(), 0, NO_ROOM);
+                acknowledge(from, chunk.transferId(), 0, NO_DISK_SPACE);
                 return;
             }
             begin(from, nowNs);
@@ -214,10 +214,10 @@ public final class SnapshotReceiver {
             }
             return;
         }
-        if (length != PageStoreContext.STAMP_BYTES) {
+        if (length != PageStoreContext.USER_METADATA_BYTES) {
             throw new MalformedMessageException("a stamp of " + length + " bytes");
         }
-        incoming.stamp().putBytes(0, source, offset, length);
+        incoming.userMetadata().putBytes(0, source, offset, length);
         String problem = received.problem(logIndex, logTerm);
         if (problem != null) {
             LOG.error(
@@ -225,7 +225,7 @@ public final class SnapshotReceiver {
                     logIndex,
                     peers.describe(sender),
                     problem);
-            giveUp(NOT_BELIEVED);
+            giveUp(VERIFICATION_FAILED);
             return;
         }
         StateMachine.markInstalled(incoming);
@@ -265,7 +265,7 @@ public final class SnapshotReceiver {
                 return onAllReceived(nowNs);
             }
             case INSTALLING -> {
-                return onLetGo(nowNs);
+                return installWhenAgentsIdle(nowNs);
             }
         }
         return 0;
@@ -317,7 +317,7 @@ public final class SnapshotReceiver {
         }
     }
 
-    private int onLetGo(long nowNs) {
+    private int installWhenAgentsIdle(long nowNs) {
         if (!spaceAgent.isHeld() || checkpointAgent.isBusy() || isAheadOfLog()) {
             return 0;
         }
@@ -366,7 +366,7 @@ public final class SnapshotReceiver {
                 .sequence(sequence)
                 .outcome((byte) outcome);
         int length = MessageHeaderEncoder.ENCODED_LENGTH + SnapshotAckEncoder.BLOCK_LENGTH;
-        peers.send(to, PeerLane.URGENT, buffer, 0, length);
+        peers.send(to, StreamKind.URGENT, buffer, 0, length);
     }
 
     /** Rejects the snapshot if the disk is full; rethrows any other failure. */
@@ -389,7 +389,7 @@ public final class SnapshotReceiver {
         long givenBack = incoming == null ? 0 : incoming.spaceUsed() + incoming.spaceFree();
         long left = exchange.freeBytes();
         room.onRefused(left, left + givenBack, nowNs);
-        giveUp(NO_ROOM);
+        giveUp(NO_DISK_SPACE);
     }
 
     private void giveUp(int why) {

@@ -2,7 +2,7 @@ package io.stele.server.node.snapshot;
 
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.machine.MachineRestore;
-import io.stele.server.machine.record.Stamp;
+import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.TreeIds;
 import io.stele.server.node.state.MemberDirectory;
 import io.stele.server.node.state.NodeIdentity;
@@ -86,11 +86,12 @@ public final class SnapshotRestore {
                 NodeIdentity.of(cluster, name, new SecureRandom().nextLong()).restoredFrom(snapshot.fingerprint());
         try (PageStore store = PageStore.open(files, new PageStoreContext())) {
             snapshot.load(store);
-            MachineRestore.begin(store, identity.founders(cluster), revisionBump, marksCompacted);
+            MachineRestore.begin(store, identity.initialMembers(cluster), revisionBump, marksCompacted);
             store.checkpoint();
-            Stamp stamp = new Stamp(store.stamp());
-            MemberDirectory.complete(files, identity, stamp.appliedIndex(), stamp.appliedTerm(), stamp.featureLevel());
-            return new Result(identity, store.tree(TreeIds.KEYS).entryCount(), stamp.revision());
+            MachineMetadata metadata = new MachineMetadata(store.userMetadata());
+            MemberDirectory.complete(
+                    files, identity, metadata.appliedIndex(), metadata.appliedTerm(), metadata.featureLevel());
+            return new Result(identity, store.tree(TreeIds.KEYS).entryCount(), metadata.revision());
         }
     }
 

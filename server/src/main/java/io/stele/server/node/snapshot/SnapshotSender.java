@@ -8,7 +8,7 @@ import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.ReadView;
 import io.stele.transport.SendResult;
-import io.stele.transport.peer.PeerLane;
+import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import io.stele.transport.peer.codec.SnapshotChunkEncoder;
 import java.nio.ByteOrder;
@@ -47,9 +47,9 @@ final class SnapshotSender {
         /** The receiver has no disk space for it. */
         REFUSED,
         /** The snapshot failed the receiver's verification. */
-        NOT_BELIEVED,
+        VERIFICATION_FAILED,
         /** This member's disk is full, and the transfer's pinned view keeps freed space from being reused. */
-        IN_THE_WAY,
+        ABORTED_FOR_SPACE,
         FAILED
     }
 
@@ -152,7 +152,7 @@ final class SnapshotSender {
             return 1;
         }
         if (state.arePinnedPagesNeeded()) {
-            outcome = Outcome.IN_THE_WAY;
+            outcome = Outcome.ABORTED_FOR_SPACE;
             return 1;
         }
         if (peers.isBackPressured(memberId)) {
@@ -181,7 +181,7 @@ final class SnapshotSender {
 
     private boolean send(long nowNs) {
         Chunk chunk = chunk(nextToSend);
-        int result = peers.send(memberId, PeerLane.BULK, chunk.buffer, 0, chunk.length);
+        int result = peers.send(memberId, StreamKind.BULK, chunk.buffer, 0, chunk.length);
         if (result != SendResult.QUEUED) {
             return false;
         }
@@ -206,15 +206,15 @@ final class SnapshotSender {
         int count = 0;
         int bytes = Math.max(CHUNK_BYTES_MIN, Math.min(CHUNK_BYTES_MAX, window.bytes() / CHUNKS_PER_WINDOW));
         while (at - DATA_OFFSET < bytes && count < bytes / ENTRY_COST_BYTES && seekEntry()) {
-            chunk.buffer = SnapshotEntries.withRoom(chunk.buffer, at, SnapshotEntries.length(cursor));
+            chunk.buffer = SnapshotEntries.withCapacity(chunk.buffer, at, SnapshotEntries.length(cursor));
             at += SnapshotEntries.put(chunk.buffer, at, treeId, cursor);
             onEntry = cursor.next();
             count++;
         }
         madeLast = count == 0;
         if (madeLast) {
-            chunk.buffer.putBytes(at, view.stamp(), 0, PageStoreContext.STAMP_BYTES);
-            at += PageStoreContext.STAMP_BYTES;
+            chunk.buffer.putBytes(at, view.userMetadata(), 0, PageStoreContext.USER_METADATA_BYTES);
+            at += PageStoreContext.USER_METADATA_BYTES;
         }
         encoder.wrapAndApplyHeader(chunk.buffer, 0, header)
                 .transferId(transferId)
@@ -246,7 +246,7 @@ final class SnapshotSender {
         if (result != SnapshotReceiver.GO_ON) {
             outcome = switch (result) {
                 case SnapshotReceiver.DONE -> Outcome.INSTALLED;
-                case SnapshotReceiver.NOT_BELIEVED -> Outcome.NOT_BELIEVED;
+                case SnapshotReceiver.VERIFICATION_FAILED -> Outcome.VERIFICATION_FAILED;
                 default -> Outcome.REFUSED;
             };
             return;

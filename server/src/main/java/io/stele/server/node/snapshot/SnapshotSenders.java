@@ -156,14 +156,14 @@ public final class SnapshotSenders {
                 }
                 rest(memberId, nowNs);
             }
-            case NOT_BELIEVED -> {
+            case VERIFICATION_FAILED -> {
                 LOG.error(
                         "member {} rejected the snapshot at index {}: verification failed; retrying with" + " backoff",
                         peers.describe(memberId),
                         sender.logIndex());
                 rest(memberId, nowNs);
             }
-            case IN_THE_WAY -> {
+            case ABORTED_FOR_SPACE -> {
                 if (refusal(memberId) == null) {
                     LOG.warn(
                             "aborted the snapshot for member {}: it pins pages on a full disk; retrying with"

@@ -130,7 +130,7 @@ final class SnapshotStream {
             if (count > 0 && length + next > PIECE_BYTES) {
                 break;
             }
-            piece = SnapshotEntries.withRoom(piece, length, next);
+            piece = SnapshotEntries.withCapacity(piece, length, next);
             length += SnapshotEntries.put(piece, length, treeId, cursor);
             count++;
             onEntry = cursor.next();
@@ -144,8 +144,9 @@ final class SnapshotStream {
 
     private int state() {
         part = Part.END;
-        piece.putBytes(SnapshotDescriptor.CHUNK_HEADER_LENGTH, view.stamp(), 0, PageStoreContext.STAMP_BYTES);
-        return writer.chunk(piece, 0, SnapshotDescriptor.STATE, PageStoreContext.STAMP_BYTES, 0);
+        piece.putBytes(
+                SnapshotDescriptor.CHUNK_HEADER_LENGTH, view.userMetadata(), 0, PageStoreContext.USER_METADATA_BYTES);
+        return writer.chunk(piece, 0, SnapshotDescriptor.STATE, PageStoreContext.USER_METADATA_BYTES, 0);
     }
 
     /** Moves on to the next tree as long as there is no entry; false when there are no more. */

@@ -43,7 +43,7 @@ public final class SnapshotStreams {
         int workCount = 0;
         for (int i = streams.size() - 1; i >= 0; i--) {
             SnapshotStream stream = streams.get(i);
-            if (responder.hasRoom(stream.connectionId, QUEUED_BYTES_MAX)) {
+            if (responder.hasCapacity(stream.connectionId, QUEUED_BYTES_MAX)) {
                 workCount++;
                 if (!stream.sendNext(nowNs)) {
                     close(stream);

@@ -26,8 +26,8 @@ record SteleSnapshotSource(SnapshotReader snapshot) implements RestoreSource {
         while (snapshot.next()) {
             if (snapshot.type() == SnapshotDescriptor.ENTRIES) {
                 found += SnapshotEntries.load(snapshot.buffer(), snapshot.offset(), snapshot.length(), store, received);
-            } else if (snapshot.length() == PageStoreContext.STAMP_BYTES) {
-                store.stamp().putBytes(0, snapshot.buffer(), snapshot.offset(), snapshot.length());
+            } else if (snapshot.length() == PageStoreContext.USER_METADATA_BYTES) {
+                store.userMetadata().putBytes(0, snapshot.buffer(), snapshot.offset(), snapshot.length());
                 hasState = true;
             }
             while (store.wantsBackgroundWork()) {

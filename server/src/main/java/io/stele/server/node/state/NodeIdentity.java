@@ -46,15 +46,15 @@ public record NodeIdentity(long clusterId, long memberId) {
     }
 
     /** The initial members of a new cluster, as the flags name them. */
-    public List<MemberRecord> founders(ClusterConfig cluster) {
-        List<MemberRecord> founders = new ArrayList<>();
+    public List<MemberRecord> initialMembers(ClusterConfig cluster) {
+        List<MemberRecord> initialMembers = new ArrayList<>();
         for (InitialMember member : cluster.members()) {
             long id = cluster.hasPeers() ? memberId(cluster.token(), member) : memberId;
             List<String> urls =
                     member.peerUrls().stream().map(ListenUrl::toString).toList();
-            founders.add(new MemberRecord(id, member.name(), urls, List.of()));
+            initialMembers.add(new MemberRecord(id, member.name(), urls, List.of()));
         }
-        return founders;
+        return initialMembers;
     }
 
     /** The ID of an initial member, derived from its peer URLs so that two members never share one. */

@@ -2,8 +2,8 @@ package io.stele.server.node.state;
 
 import io.stele.server.machine.StateMachine;
 import io.stele.server.machine.kv.HistoryHash;
-import io.stele.server.machine.kv.Pulse;
 import io.stele.server.machine.kv.ReplyEncoder;
+import io.stele.server.machine.kv.YieldHook;
 import io.stele.server.node.agent.CheckpointAgent;
 import io.stele.server.node.agent.Durations;
 import io.stele.server.node.agent.SpaceAgent;
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class StateStore implements StateView, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateStore.class);
 
-    private final StateExchange exchange;
+    private final SnapshotInstall exchange;
     private final SpaceGuard space;
     private final CheckpointAgent checkpointAgent;
     private final SpaceAgent spaceAgent;
@@ -33,13 +33,13 @@ public final class StateStore implements StateView, AutoCloseable {
     private OpenState current;
     private PageStore store;
     private StateMachine machine;
-    private Pulse applyYield = Pulse.NONE;
+    private YieldHook applyYield = YieldHook.NONE;
     private Runnable onReplaced = () -> {};
     private long durableMemberChanges;
     private long checkpointingMemberChanges;
 
     public StateStore(
-            StateExchange exchange,
+            SnapshotInstall exchange,
             SpaceGuard space,
             CheckpointAgent checkpointAgent,
             SpaceAgent spaceAgent,
@@ -64,10 +64,10 @@ public final class StateStore implements StateView, AutoCloseable {
      * @param duringLongApply called repeatedly while a long entry is applied
      * @param afterInstall called when a snapshot has replaced the state
      */
-    public void callbacks(Pulse duringLongApply, Runnable afterInstall) {
+    public void callbacks(YieldHook duringLongApply, Runnable afterInstall) {
         applyYield = duringLongApply;
         onReplaced = afterInstall;
-        machine.pulse(applyYield);
+        machine.yieldHook(applyYield);
     }
 
     @Override
@@ -301,7 +301,7 @@ public final class StateStore implements StateView, AutoCloseable {
         store = state.store();
         background.restart(state);
         machine = state.machine();
-        machine.pulse(applyYield);
+        machine.yieldHook(applyYield);
         digests.clear();
         recordDigest();
     }

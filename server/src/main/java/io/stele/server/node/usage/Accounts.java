@@ -48,7 +48,7 @@ public final class Accounts {
     public Account ofUser(String name) {
         Account account = users.get(name);
         if (account == null) {
-            usersMax = makeRoom(users.values(), usersMax);
+            usersMax = evictIdle(users.values(), usersMax);
             account = new Account(Account.Kind.USER, name);
             users.put(name, account);
         }
@@ -69,7 +69,7 @@ public final class Accounts {
         }
         Account account = addresses.get(hash);
         if (account == null || account.name.length() != length || !address.startsWith(account.name)) {
-            addressesMax = makeRoom(addresses.values(), addressesMax);
+            addressesMax = evictIdle(addresses.values(), addressesMax);
             account = new Account(Account.Kind.ADDRESS, address.substring(0, length));
             addresses.put(hash, account);
         }
@@ -134,7 +134,7 @@ public final class Accounts {
     }
 
     /** Returns the size at which to do so again. */
-    private int makeRoom(Collection<Account> accounts, int sizeMax) {
+    private int evictIdle(Collection<Account> accounts, int sizeMax) {
         if (accounts.size() < sizeMax) {
             return sizeMax;
         }

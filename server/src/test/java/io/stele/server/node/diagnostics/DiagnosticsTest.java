@@ -16,8 +16,8 @@ import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.MetricsReplyDecoder;
 import io.stele.transport.codec.MetricsRequestEncoder;
-import io.stele.transport.peer.PeerLane;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.StreamKind;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -38,17 +38,17 @@ final class DiagnosticsTest {
     private long bulkDelayNs;
     private long isolatedId;
     private long bulkLostFromId;
-    private final SimCluster cluster = new SimCluster(3, new SimPeerWeather() {
+    private final SimCluster cluster = new SimCluster(3, new SimPeerFaults() {
         @Override
-        public long delayNs(long from, long to, PeerLane lane, int length) {
-            if (from == isolatedId || to == isolatedId || (from == bulkLostFromId && lane == PeerLane.BULK)) {
+        public long delayNs(long from, long to, StreamKind streamKind, int length) {
+            if (from == isolatedId || to == isolatedId || (from == bulkLostFromId && streamKind == StreamKind.BULK)) {
                 return -1;
             }
-            return lane == PeerLane.BULK ? bulkDelayNs : 0;
+            return streamKind == StreamKind.BULK ? bulkDelayNs : 0;
         }
 
         @Override
-        public boolean saysGone(long from, long to, boolean isThere) {
+        public boolean reportsPortUnreachable(long from, long to, boolean isThere) {
             return !isThere;
         }
     });
@@ -84,7 +84,7 @@ final class DiagnosticsTest {
 
     @Test
     void shouldNameTheFsyncAndEscapeTheKey() {
-        leader.restFromForcing(DELAY_NS);
+        leader.pauseFsync(DELAY_NS);
         assertEquals("ok", leader.putNow("a\n\"b", "secret"));
         String line = assertSlow("Put", "fsync");
         assertTrue(line.contains("range=\"a\\x0a\\x22b\" bytes=59 "), line);
@@ -173,7 +173,7 @@ final class DiagnosticsTest {
 
     @Test
     void shouldLogAHungDiskOnTheFollowerAndOnTheLeader() {
-        follower.restFromForcing(20 * DELAY_NS);
+        follower.pauseFsync(20 * DELAY_NS);
         leader.putNow("key", "value");
         cluster.rounds(6000);
         find(Level.WARN, "slow fdatasync: a WAL fsync has not returned.*");
@@ -222,7 +222,7 @@ final class DiagnosticsTest {
     @Test
     void shouldNotWarnDuringARollingRestart() {
         for (Member member : cluster.members) {
-            member.node.handOver();
+            member.node.transferLeadership();
             cluster.rounds(50);
             member.stop();
             assertEquals("ok", cluster.leader().putNow("key", "value"));

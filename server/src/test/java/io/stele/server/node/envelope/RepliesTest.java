@@ -92,14 +92,14 @@ final class RepliesTest {
     @Test
     void shouldBeWokenWhenThereIsRoomAgain() {
         link.queuedBytes = 100;
-        assertTrue(replies.hasRoom(1, 100));
+        assertTrue(replies.hasCapacity(1, 100));
         assertEquals(0, link.wakeCount);
         link.queuedBytesThen = 101;
         link.queuedBytes = 101;
-        assertFalse(replies.hasRoom(1, 100));
+        assertFalse(replies.hasCapacity(1, 100));
         assertEquals(1, link.wakeCount);
         link.queuedBytesThen = 0; // taken while the wish was noted: nobody would wake
-        assertTrue(replies.hasRoom(1, 100));
+        assertTrue(replies.hasCapacity(1, 100));
     }
 
     @Test

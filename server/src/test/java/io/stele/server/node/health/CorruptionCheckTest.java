@@ -15,7 +15,7 @@ import io.stele.storage.page.BTree;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,7 @@ final class CorruptionCheckTest {
 
     @Test
     void shouldCompareStatesAsLongAsEntriesAreApplied() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             cluster.rounds(1000);
             long before = leader.node.nodeAgent().auditCount();
@@ -48,7 +48,7 @@ final class CorruptionCheckTest {
 
     @Test
     void shouldFenceAFollowerThatDiffersUntilItHasTheStateOfTheOthers() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             SimCluster.Member leader = filled(cluster);
             SimCluster.Member odd = cluster.follower();
@@ -60,7 +60,7 @@ final class CorruptionCheckTest {
             assertEquals("etcdserver: unhealthy cluster", odd.getNow("k", true));
             assertEquals("ok", leader.putNow("k", "3"), "the others go on");
             cluster.until("healed", () -> !odd.node.isFenced());
-            assertSound(cluster, odd, leader);
+            assertConsistent(cluster, odd, leader);
             assertEquals("3", odd.getNow("k", false));
             assertEquals("ok", odd.putNow("k", "4"));
             assertEquals(1, odd.node.fencedCount());
@@ -69,7 +69,7 @@ final class CorruptionCheckTest {
 
     @Test
     void shouldFenceALeaderThatDiffers() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             SimCluster.Member odd = filled(cluster);
             damage(odd, 1);
@@ -86,13 +86,13 @@ final class CorruptionCheckTest {
             cluster.until("healed", () -> !odd.node.isFenced());
             SimCluster.Member next = cluster.leader();
             assertEquals("ok", next.putNow("k", "3"));
-            assertSound(cluster, odd, next);
+            assertConsistent(cluster, odd, next);
         }
     }
 
     @Test
     void shouldRememberThatItIsFenced() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             SimCluster.Member leader = filled(cluster);
             SimCluster.Member odd = cluster.follower();
@@ -104,7 +104,7 @@ final class CorruptionCheckTest {
             odd.start();
             assertTrue(odd.node.isFenced());
             cluster.until("healed", () -> !odd.node.isFenced());
-            assertSound(cluster, odd, leader);
+            assertConsistent(cluster, odd, leader);
             odd.kill();
             odd.start();
             assertFalse(odd.node.isFenced());
@@ -124,7 +124,7 @@ final class CorruptionCheckTest {
 
     @Test
     void shouldRefuseEverywhereWhenNoMajorityAgrees() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             SimCluster.Member leader = filled(cluster);
             List<SimCluster.Member> others = damageOthers(cluster, leader);
@@ -149,48 +149,48 @@ final class CorruptionCheckTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldNotLetASnapshotDecideWhoIsRight(boolean oddLeads) {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
-            SimCluster.Member sound = filled(cluster);
+            SimCluster.Member consistent = filled(cluster);
             List<SimCluster.Member> others =
-                    cluster.members.stream().filter(m -> m != sound).toList();
+                    cluster.members.stream().filter(m -> m != consistent).toList();
             SimCluster.Member odd = others.get(0);
             SimCluster.Member empty = others.get(1);
             empty.kill();
             List.copyOf(empty.disk.names()).forEach(empty.disk::lose);
-            for (int i = 0; sound.node.log().firstIndex() == 1; i++) {
+            for (int i = 0; consistent.node.log().firstIndex() == 1; i++) {
                 assertTrue(i < 200, "the log begins later");
-                assertEquals("ok", sound.putNow("b", "x".repeat(50_000)));
+                assertEquals("ok", consistent.putNow("b", "x".repeat(50_000)));
             }
             damage(odd, 1);
-            while (!sound.isLeader()) {
-                cluster.leader().moveLeader(sound.id());
+            while (!consistent.isLeader()) {
+                cluster.leader().moveLeader(consistent.id());
                 cluster.rounds(200);
             }
-            sound.put(1, "k", "2");
-            cluster.until("corrupt", () -> sound.node.isClusterCorrupt() && odd.node.isClusterCorrupt());
-            cluster.until("answered", () -> sound.receive() != null);
+            consistent.put(1, "k", "2");
+            cluster.until("corrupt", () -> consistent.node.isClusterCorrupt() && odd.node.isClusterCorrupt());
+            cluster.until("answered", () -> consistent.receive() != null);
             empty.start();
             cluster.rounds(5000);
             assertEquals(0, empty.node.machine().keyCount());
-            assertTrue(sound.node.isClusterCorrupt());
+            assertTrue(consistent.node.isClusterCorrupt());
             assertFalse(odd.node.isFenced());
 
             while (oddLeads && !odd.isLeader()) {
                 cluster.leader().moveLeader(odd.id());
                 cluster.rounds(200);
             }
-            assertEquals("ok", sound.change(MemberRequests.REMOVE, odd.id(), ""));
-            cluster.until("serves", () -> !sound.node.isClusterCorrupt());
+            assertEquals("ok", consistent.change(MemberRequests.REMOVE, odd.id(), ""));
+            cluster.until("serves", () -> !consistent.node.isClusterCorrupt());
             cluster.until("has the state", () -> empty.node.machine().keyCount() == 22);
-            assertEquals("2", sound.getNow("k", false));
+            assertEquals("2", consistent.getNow("k", false));
         }
     }
 
     /** What it says of its state is known to be wrong, and must not make the others doubt theirs. */
     @Test
     void shouldNotListenToWhatAFencedMemberSaysOfItsState() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             SimCluster.Member leader = filled(cluster);
             SimCluster.Member odd = cluster.follower();
@@ -210,7 +210,7 @@ final class CorruptionCheckTest {
     /** Who holds them cannot renew them, for everything is refused. */
     @Test
     void shouldNotLetLeasesGrowOldWhileNobodyServes() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             SimCluster.Member leader = filled(cluster);
             List<SimCluster.Member> others = damageOthers(cluster, leader);
@@ -260,7 +260,7 @@ final class CorruptionCheckTest {
         member.start();
     }
 
-    private static void assertSound(SimCluster cluster, SimCluster.Member healed, SimCluster.Member other) {
+    private static void assertConsistent(SimCluster cluster, SimCluster.Member healed, SimCluster.Member other) {
         cluster.until(
                 "caught up",
                 () -> healed.node.machine().appliedIndex()

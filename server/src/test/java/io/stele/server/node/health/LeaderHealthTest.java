@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.node.SimCluster;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -16,13 +16,13 @@ final class LeaderHealthTest {
 
     @Test
     void shouldHandOverWhenForcesTakeTooLong() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member slow = cluster.leader();
-            slow.forceNs = SLOW_NS;
+            slow.fsyncNs = SLOW_NS;
             long beganNs = cluster.nowNs;
             write(cluster, slow, 10_000);
             assertNotSame(slow, cluster.leader());
-            assertEquals(1, slow.node.nodeAgent().handOverCount());
+            assertEquals(1, slow.node.nodeAgent().transferCount());
             assertTrue(cluster.nowNs - beganNs >= LeaderHealth.SLOW_FOR_NS);
             assertEquals("ok", cluster.leader().putNow("b", "1"));
         }
@@ -30,26 +30,26 @@ final class LeaderHealthTest {
 
     @Test
     void shouldLeadOnAfterOneSlowForce() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
-            leader.forceNs = 2 * SLOW_NS;
+            leader.fsyncNs = 2 * SLOW_NS;
             write(cluster, leader, 1500);
-            leader.forceNs = 0;
+            leader.fsyncNs = 0;
             write(cluster, leader, 10_000);
             assertSame(leader, cluster.leader());
-            assertEquals(0, leader.node.nodeAgent().handOverCount());
+            assertEquals(0, leader.node.nodeAgent().transferCount());
         }
     }
 
     @Test
     void shouldNotPassLeadershipRoundWhenAllDisksAreSlow() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
-            cluster.members.forEach(member -> member.forceNs = SLOW_NS);
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
+            cluster.members.forEach(member -> member.fsyncNs = SLOW_NS);
             for (int i = 0; i < 6; i++) {
                 write(cluster, cluster.leader(), 10_000);
             }
             long handOvers = cluster.members.stream()
-                    .mapToLong(member -> member.node.nodeAgent().handOverCount())
+                    .mapToLong(member -> member.node.nodeAgent().transferCount())
                     .sum();
             assertTrue(handOvers <= 2, "hand-overs: " + handOvers);
         }
@@ -57,7 +57,7 @@ final class LeaderHealthTest {
 
     @Test
     void shouldHandOverWhenItStandsStillAgainAndAgain() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             while (cluster.nowNs < LeaderHealth.WARM_UP_NS) {
                 cluster.round();
@@ -67,14 +67,14 @@ final class LeaderHealthTest {
                 leader.standsStillUntilNs = cluster.nowNs + TimeUnit.MILLISECONDS.toNanos(30);
                 cluster.rounds(100);
             }
-            assertEquals(1, leader.node.nodeAgent().handOverCount());
+            assertEquals(1, leader.node.nodeAgent().transferCount());
             assertNotSame(leader, cluster.leader());
         }
     }
 
     @Test
     void shouldLeadOnWhenItsCyclesAreLongBecauseItWorks() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             while (cluster.nowNs < LeaderHealth.WARM_UP_NS) {
                 cluster.round();
@@ -84,19 +84,19 @@ final class LeaderHealthTest {
                 leader.cpuNs += TimeUnit.MILLISECONDS.toNanos(25);
                 cluster.rounds(100);
             }
-            assertEquals(0, leader.node.nodeAgent().handOverCount());
+            assertEquals(0, leader.node.nodeAgent().transferCount());
             assertSame(leader, cluster.leader());
         }
     }
 
     @Test
     void shouldLeaveTheElectionToOthersWhenItsDiskIsSlow() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member slow = cluster.follower();
-            slow.forceNs = SLOW_NS;
+            slow.fsyncNs = SLOW_NS;
             write(cluster, leader, 6_000);
-            slow.forceNs = 0; // its vote is needed, and it does not know yet that it is fast again
+            slow.fsyncNs = 0; // its vote is needed, and it does not know yet that it is fast again
             leader.kill();
             assertNotSame(slow, cluster.leader());
         }
@@ -104,7 +104,7 @@ final class LeaderHealthTest {
 
     @Test
     void shouldStepDownWithoutAQuorum() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             cluster.members.stream().filter(member -> member != leader).forEach(SimCluster.Member::kill);
             cluster.until("stepped down", () -> !leader.isLeader());

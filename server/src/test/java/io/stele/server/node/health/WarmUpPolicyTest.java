@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.stele.server.node.SimCluster;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,7 +15,7 @@ final class WarmUpPolicyTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldTransferLeadershipToAWarmMember(boolean isFirstFollowerWarm) {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member first = cluster.follower();
             SimCluster.Member warm = isFirstFollowerWarm ? first : cluster.beside(leader, first);
@@ -26,7 +26,7 @@ final class WarmUpPolicyTest {
             assertNull(cold.node.warmUp().need());
             assertEquals("1", cold.getNow("a", true), "it replicates meanwhile");
 
-            leader.node.handOver();
+            leader.node.transferLeadership();
             cluster.until("transferred", () -> !leader.isLeader());
 
             assertSame(warm, cluster.leader());
@@ -35,7 +35,7 @@ final class WarmUpPolicyTest {
 
     @Test
     void shouldGoOnWhileItLeadsANewClusterUntilTheFirstWrite() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.members.forEach(member -> member.node.warmUp().warmingUp(true));
             SimCluster.Member leader = cluster.leader();
             cluster.rounds(2000);
@@ -50,7 +50,7 @@ final class WarmUpPolicyTest {
 
     @Test
     void shouldEndWhenTheQuorumDependsOnIt() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member cold = cluster.follower();
             cold.node.warmUp().warmingUp(true);
@@ -68,7 +68,7 @@ final class WarmUpPolicyTest {
 
     @Test
     void shouldEndDuringALargeSnapshot() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member behind = cluster.follower();
             behind.stop();

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.stele.server.node.SimCluster;
 import io.stele.storage.file.sim.DiskFault;
 import io.stele.storage.file.sim.DiskOperation;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +16,7 @@ final class InlineFsyncTest {
 
     @Test
     void shouldForceTheLogItselfForOneWhoWritesAlone() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member member = restart(cluster);
             letAgentRest(member);
             for (int i = 0; i < 3; i++) {
@@ -33,7 +33,7 @@ final class InlineFsyncTest {
 
     @Test
     void shouldLeaveTheLogToTheAgentOnceOthersAskMeanwhile() {
-        try (SimCluster cluster = new SimCluster(1, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member member = restart(cluster);
             letAgentRest(member);
             member.disk.plan((call, operation, name) -> {
@@ -56,8 +56,8 @@ final class InlineFsyncTest {
 
     @Test
     void shouldNotForceItselfBesideOtherMembers() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
-            cluster.forcesForLoneWriter = true;
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
+            cluster.allowsInlineFsync = true;
             cluster.members.forEach(member -> {
                 member.kill();
                 member.start();
@@ -71,7 +71,7 @@ final class InlineFsyncTest {
     }
 
     private static SimCluster.Member restart(SimCluster cluster) {
-        cluster.forcesForLoneWriter = true;
+        cluster.allowsInlineFsync = true;
         SimCluster.Member member = cluster.leader();
         member.kill();
         member.start();
@@ -82,6 +82,6 @@ final class InlineFsyncTest {
 
     /** It has forced just now, and does not look again for long. */
     private static void letAgentRest(SimCluster.Member member) {
-        member.restFromForcing(AGENT_REST_NS);
+        member.pauseFsync(AGENT_REST_NS);
     }
 }

@@ -8,7 +8,7 @@ import io.stele.server.config.MemberRules;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.transport.peer.PeerAddress;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import org.junit.jupiter.api.Test;
 
 /** A member that was away while another came listens to it, for those whom it knows speak for the newcomer. */
@@ -32,7 +32,7 @@ final class ProvisionalPeersTest {
         cluster.until(
                 "it can campaign",
                 () -> fourth.node.raft().membership().isVoter(id)
-                        && leader.node.raft().isFit(id));
+                        && leader.node.raft().hasNormalPriority(id));
         assertEquals("ok", cluster.leader().moveLeader(id));
         cluster.until("it leads", fourth::isLeader);
         assertEquals("ok", fourth.putNow("b", "2"));
@@ -41,7 +41,7 @@ final class ProvisionalPeersTest {
 
     @Test
     void shouldFollowALeaderThatCameWhileItWasAway() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member away = fourthLeads(cluster);
             SimCluster.Member fourth = cluster.leader();
             long term = fourth.node.raft().term();
@@ -59,13 +59,13 @@ final class ProvisionalPeersTest {
     @Test
     void shouldLearnWhereAMemberLivesNowBeforeItHasAppliedThat() {
         long[] cutOff = new long[2];
-        SimPeerWeather weather = new SimPeerWeather() {
+        SimPeerFaults networkFaults = new SimPeerFaults() {
             @Override
             public boolean isConnected(long from, long to) {
                 return !(from == cutOff[0] && to == cutOff[1]) && !(from == cutOff[1] && to == cutOff[0]);
             }
         };
-        try (SimCluster cluster = new SimCluster(3, weather)) {
+        try (SimCluster cluster = new SimCluster(3, networkFaults)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member away = cluster.follower();
             long id = away.id();
@@ -86,7 +86,7 @@ final class ProvisionalPeersTest {
 
     @Test
     void shouldGoOnWithANewcomerForgottenOfWhomItKnowsByItself() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member away = fourthLeads(cluster);
             SimCluster.Member fourth = cluster.leader();
             away.start();

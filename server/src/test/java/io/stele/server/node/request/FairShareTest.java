@@ -12,7 +12,7 @@ import io.stele.transport.client.Caller;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PutReplyDecoder;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FairShareTest {
     private static final int FLOOD = 1000;
 
-    private final SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR);
+    private final SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR);
     private final Member leader = cluster.leader();
 
     @AfterEach

@@ -15,8 +15,8 @@ import io.stele.server.node.SimCluster;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.transport.codec.CompactRequestEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.peer.PeerLane;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.StreamKind;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Random;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
@@ -29,10 +29,10 @@ final class ForwardedRequestsTest {
 
     @Test
     void shouldCarryOutARepeatedRequestOnce() {
-        SimPeerWeather echo = new SimPeerWeather() {
+        SimPeerFaults echo = new SimPeerFaults() {
             @Override
-            public boolean repeats(long from, long to, PeerLane lane, int length) {
-                return lane == PeerLane.BULK;
+            public boolean repeats(long from, long to, StreamKind streamKind, int length) {
+                return streamKind == StreamKind.BULK;
             }
         };
         checkEachWriteIsOneRevision(echo);
@@ -41,22 +41,22 @@ final class ForwardedRequestsTest {
     @Test
     void shouldCarryOutARequestOnceWhoseRepetitionComesLate() {
         Random random = new Random(11);
-        SimPeerWeather late = new SimPeerWeather() {
+        SimPeerFaults late = new SimPeerFaults() {
             @Override
-            public boolean repeats(long from, long to, PeerLane lane, int length) {
-                return lane == PeerLane.BULK && random.nextInt(3) == 0;
+            public boolean repeats(long from, long to, StreamKind streamKind, int length) {
+                return streamKind == StreamKind.BULK && random.nextInt(3) == 0;
             }
 
             @Override
-            public long delayNs(long from, long to, PeerLane lane, int length) {
-                return lane == PeerLane.BULK ? random.nextInt(30_000_000) : 0;
+            public long delayNs(long from, long to, StreamKind streamKind, int length) {
+                return streamKind == StreamKind.BULK ? random.nextInt(30_000_000) : 0;
             }
         };
         checkEachWriteIsOneRevision(late);
     }
 
-    private static void checkEachWriteIsOneRevision(SimPeerWeather weather) {
-        try (SimCluster cluster = new SimCluster(3, weather)) {
+    private static void checkEachWriteIsOneRevision(SimPeerFaults networkFaults) {
+        try (SimCluster cluster = new SimCluster(3, networkFaults)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member follower = cluster.follower();
             long before = leader.node.machine().revision();
@@ -125,19 +125,19 @@ final class ForwardedRequestsTest {
     }
 
     /** At times nothing finds room but what elections and heartbeats say. */
-    private static final class Jam implements SimPeerWeather {
+    private static final class Jam implements SimPeerFaults {
         private boolean isJammed;
 
         @Override
-        public boolean isBackPressured(long from, long to, PeerLane lane) {
-            return isJammed && lane == PeerLane.BULK;
+        public boolean isBackPressured(long from, long to, StreamKind streamKind) {
+            return isJammed && streamKind == StreamKind.BULK;
         }
     }
 
     /** A compaction that waits for the space is the member's own affair: a reader may hold back the leader's. */
     @Test
     void shouldAnswerACompactionWhenTheMemberAskedHasMadeRoom() {
-        try (SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR)) {
+        try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member follower = cluster.follower();
             assertEquals("ok", leader.putNow("a", "1"));

@@ -14,7 +14,7 @@ import io.stele.transport.ApiError;
 import io.stele.transport.codec.HashKvReplyDecoder;
 import io.stele.transport.codec.HashKvRequestDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -27,7 +27,7 @@ class MaintenanceRulesTest {
     private static final int ADD_LEARNER = 2;
     private static final int PROMOTE = 3;
 
-    private final SimCluster cluster = new SimCluster(3, SimPeerWeather.FAIR);
+    private final SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR);
     private final Member leader = cluster.leader();
 
     @BeforeEach
@@ -54,7 +54,7 @@ class MaintenanceRulesTest {
         long askedNs = cluster.nowNs;
         assertEquals(ApiError.LEARNER_NOT_READY.text(), leader.change(PROMOTE, id, ""));
         assertTrue(cluster.nowNs - askedNs < TimeUnit.SECONDS.toNanos(1));
-        cluster.join("m4", id).restFromForcing(TimeUnit.MILLISECONDS.toNanos(500));
+        cluster.join("m4", id).pauseFsync(TimeUnit.MILLISECONDS.toNanos(500));
         assertEquals("ok", leader.change(PROMOTE, id, ""));
     }
 

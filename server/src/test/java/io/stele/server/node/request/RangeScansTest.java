@@ -13,7 +13,7 @@ import io.stele.transport.codec.RangeReplyDecoder;
 import io.stele.transport.codec.RangeRequestEncoder;
 import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
-import io.stele.transport.peer.sim.SimPeerWeather;
+import io.stele.transport.peer.sim.SimPeerFaults;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +44,7 @@ final class RangeScansTest {
     }
 
     private void fill(int members) {
-        cluster = new SimCluster(members, SimPeerWeather.FAIR);
+        cluster = new SimCluster(members, SimPeerFaults.FAIR);
         member = cluster.leader();
         for (int i = 0; i < PAIRS; i++) {
             assertEquals("ok", member.putNow("key " + i, "v".repeat(1024)));

@@ -44,7 +44,7 @@ public final class LeaseCheck {
     private static final long SLACK_NS = 2 * SECOND_NS;
 
     /** The leader: its process, its term, when it was first seen, and its total pause time. */
-    public record Leader(int member, int life, long term, long sinceNs, long sleptNs) {}
+    public record Leader(int member, int lifetime, long term, long sinceNs, long sleptNs) {}
 
     private static final class Lease {
         final long ttlNs;
@@ -182,7 +182,7 @@ public final class LeaseCheck {
             throw violation(
                     "time left", d.leaseId(), lease, d.ttl() + " s, at least " + leastNs / 1e9 + " s were left");
         }
-        coverage.note(Sometimes.LEASE_TIME_ASKED);
+        coverage.note(Sometimes.LEASE_TTL_REQUESTED);
     }
 
     // Events in the cluster
@@ -269,7 +269,7 @@ public final class LeaseCheck {
             leader = now;
             return;
         }
-        leader = new Leader(now.member, now.life, now.term, leader.sinceNs, now.sleptNs);
+        leader = new Leader(now.member, now.lifetime, now.term, leader.sinceNs, now.sleptNs);
         for (Lease lease : leases.values()) {
             if (lease.grantIndex > appliedIndex) {
                 // The TTL starts when the leader applies the grant. With a stalled disk that is after its followers.
@@ -296,7 +296,7 @@ public final class LeaseCheck {
     }
 
     private static boolean isSame(Leader a, Leader b) {
-        return a != null && b != null && a.member == b.member && a.life == b.life && a.term == b.term;
+        return a != null && b != null && a.member == b.member && a.lifetime == b.lifetime && a.term == b.term;
     }
 
     private void checkNotLate(long leaseId, Lease lease) {
@@ -305,8 +305,8 @@ public final class LeaseCheck {
             return;
         }
         long beganNs = Math.max(leader.sinceNs + electionNs, lease.touchedNs);
-        double livesNs = lease.ttlNs * (1 + 2 * drift);
-        if (nowNs > beganNs + livesNs + leader.sleptNs + SLACK_NS + 2 * electionNs) {
+        double lifetimeNs = lease.ttlNs * (1 + 2 * drift);
+        if (nowNs > beganNs + lifetimeNs + leader.sleptNs + SLACK_NS + 2 * electionNs) {
             throw violation("not too late", leaseId, lease, "still lives under " + leader);
         }
     }

@@ -80,9 +80,9 @@ public final class RaftChecks {
     }
 
     private void onLeader(SimMember member, long term) {
-        long life = member.number * 1_000_000L + member.life();
+        long bootNumber = member.number * 1_000_000L + member.bootNumber();
         long before = leaders.get(term);
-        if (before != NONE && before != life) {
+        if (before != NONE && before != bootNumber) {
             throw new Violation(
                     "election safety",
                     member + " leads in term " + term + ", in which m" + (before / 1_000_000 + 1) + " has led");
@@ -90,7 +90,7 @@ public final class RaftChecks {
         if (before == NONE) {
             coverage.note(Sometimes.LEADER_ELECTED);
         }
-        leaders.put(term, life);
+        leaders.put(term, bootNumber);
         elected = member;
         committedAtElection = committed;
         // A paused candidate may process its votes after later terms have committed entries.
@@ -180,7 +180,7 @@ public final class RaftChecks {
 
     /** A member has recovered from its disk. */
     public void onOpened(SimMember member) {
-        LogWatch log = member.log;
+        LogTracker log = member.log;
         long first = member.node().log().firstIndex();
         for (long logIndex = Math.max(first, log.first()); logIndex <= log.durableTo(); logIndex++) {
             long found = member.node().log().term(logIndex);
@@ -233,7 +233,7 @@ public final class RaftChecks {
         Raft raft = member.node().raft();
         member.log.onEnding(raft.logEpoch(), raft.durableIndex());
         if (member.log.durableTo() < member.log.last()) {
-            coverage.note(Sometimes.CRASH_WITH_ENTRIES_UNFORCED);
+            coverage.note(Sometimes.CRASH_WITH_ENTRIES_UNSYNCED);
         }
         if (raft.role() == Role.LEADER && raft.commitIndex() < member.log.last()) {
             coverage.note(Sometimes.LEADER_CRASHED_WITH_ENTRIES_UNCOMMITTED);
@@ -242,7 +242,7 @@ public final class RaftChecks {
     }
 
     private void observe(SimMember member) {
-        member.log.observe(member.node().log(), new LogWatch.Listener() {
+        member.log.observe(member.node().log(), new LogTracker.Listener() {
             @Override
             public void onEntry(long logIndex, EntryView entry, long previousTerm) {
                 onAppended(member, logIndex, entry, previousTerm);

@@ -1,7 +1,7 @@
 package io.stele.simulator.cluster.check;
 
 import io.stele.simulator.Violation;
-import io.stele.simulator.check.Answer;
+import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.cluster.check.Linearizability.Event;
 import io.stele.simulator.cluster.check.Linearizability.Kind;
 import io.stele.simulator.cluster.check.Linearizability.Result;
@@ -29,7 +29,7 @@ public final class RegisterHistories {
         SingleKey seen = SingleKey.of(call.request);
         boolean isAnswered = call.outcome == Call.Outcome.ANSWERED;
         // Whether the error means that the request changed nothing.
-        boolean isRefused = call.hasNoEffect || (isAnswered && Answer.errorText(call.frames.get(0)) != null);
+        boolean isRefused = call.hasNoEffect || (isAnswered && CanonicalReply.errorText(call.frames.get(0)) != null);
         if (isRefused) {
             return;
         }
@@ -37,7 +37,7 @@ public final class RegisterHistories {
         switch (seen.kind()) {
             case GET -> {
                 if (isAnswered) {
-                    byte[] value = SingleKey.shown(Answer.canonical(call.frames));
+                    byte[] value = SingleKey.shown(CanonicalReply.canonical(call.frames));
                     history(seen.key()).add(new Event(Kind.READ, value, call.invokedNs, returnedNs));
                 }
             }

@@ -21,7 +21,7 @@ import io.stele.transport.codec.EventFlagsDecoder;
  */
 public final class WatchCheck {
     /** The newest and the compact revision of the member that sent a frame. */
-    public record Stand(long revision, long compactRevision) {}
+    public record MemberRevisions(long revision, long compactRevision) {}
 
     private final String name;
     private final WatchSpec spec;
@@ -58,14 +58,14 @@ public final class WatchCheck {
         openRevision = 0;
     }
 
-    public void onCreated(long revision, Stand stand) {
-        if (revision > stand.revision) {
-            throw violation("created", "at revision " + revision + ", the member is at " + stand.revision);
+    public void onCreated(long revision, MemberRevisions memberRevisions) {
+        if (revision > memberRevisions.revision) {
+            throw violation("created", "at revision " + revision + ", the member is at " + memberRevisions.revision);
         }
         if (next > revision + 1) {
             coverage.note(Sometimes.WATCH_OF_THE_FUTURE);
         }
-        if (next > 0 && next == stand.compactRevision) {
+        if (next > 0 && next == memberRevisions.compactRevision) {
             coverage.note(Sometimes.WATCH_FROM_COMPACT_REVISION);
         }
         next = next == 0 ? revision + 1 : next;
@@ -89,7 +89,7 @@ public final class WatchCheck {
         return isOpen && expected() == null && openRevision == 0;
     }
 
-    public void onEvents(WatchFrame frame, Stand stand) {
+    public void onEvents(WatchFrame frame, MemberRevisions memberRevisions) {
         if (frame.events().isEmpty() && (frame.isFragment() || frame.revision() != openRevision)) {
             throw violation("protocol", "an empty frame of revision " + frame.revision() + ", open is " + openRevision);
         }
@@ -99,7 +99,7 @@ public final class WatchCheck {
             if (expected == null || !expected.isSamePair(event)) {
                 throw difference(event, expected);
             }
-            checkPrevious(event, expected, stand);
+            checkPrevious(event, expected, memberRevisions);
             checkTransition(frame.transitions().get(i), expected);
             place++;
         }
@@ -136,10 +136,10 @@ public final class WatchCheck {
         }
     }
 
-    private void checkPrevious(Change event, Change expected, Stand stand) {
+    private void checkPrevious(Change event, Change expected, MemberRevisions memberRevisions) {
         Change previous = event.previous();
         if (previous == null) {
-            boolean mayBeGone = event.revision() <= stand.compactRevision;
+            boolean mayBeGone = event.revision() <= memberRevisions.compactRevision;
             if (spec.previous() && expected.previous() != null && !mayBeGone) {
                 throw violation("previous pair", "none with " + text(event) + ", was " + text(expected.previous()));
             }
@@ -176,13 +176,14 @@ public final class WatchCheck {
     }
 
     /** The server reports that it has delivered every event up to a revision. */
-    public void onProgress(long revision, boolean isSynced, Stand stand) {
+    public void onProgress(long revision, boolean isSynced, MemberRevisions memberRevisions) {
         Change missing = expected();
         if (missing != null && missing.revision() <= revision) {
             throw violation("bookmark", "progress of revision " + revision + " before " + text(missing));
         }
-        if (revision > stand.revision) {
-            throw violation("bookmark", "progress of revision " + revision + ", the member is at " + stand.revision);
+        if (revision > memberRevisions.revision) {
+            throw violation(
+                    "bookmark", "progress of revision " + revision + ", the member is at " + memberRevisions.revision);
         }
         if (openRevision != 0 && revision >= openRevision) {
             throw violation("bookmark", "progress of revision " + revision + " within " + openRevision);
@@ -194,13 +195,14 @@ public final class WatchCheck {
     }
 
     /** The server cancelled the watch because of a compaction. */
-    public void onCompacted(long compactRevision, Stand stand) {
+    public void onCompacted(long compactRevision, MemberRevisions memberRevisions) {
         // A selector watch needs the state before its first event.
-        if (compactRevision > stand.compactRevision + (spec.selector() == null ? 0 : 1) || next >= compactRevision) {
+        if (compactRevision > memberRevisions.compactRevision + (spec.selector() == null ? 0 : 1)
+                || next >= compactRevision) {
             throw violation(
                     "compacted",
                     "compact revision " + compactRevision + " is given for revision " + next
-                            + ", the member has compacted " + stand.compactRevision);
+                            + ", the member has compacted " + memberRevisions.compactRevision);
         }
         coverage.note(Sometimes.WATCH_COMPACTED);
         next = compactRevision;

@@ -15,8 +15,8 @@ class BallastTest {
 
     @Test
     void shouldFreeItsSpaceWhenDropped() {
-        assertTrue(ballast.takeUp());
-        assertTrue(ballast.takeUp());
+        assertTrue(ballast.acquire());
+        assertTrue(ballast.acquire());
         assertEquals(1000, disk.usedBytes());
         store.create("data", 9000).close();
         assertEquals(0, store.freeBytes());
@@ -28,16 +28,16 @@ class BallastTest {
     @Test
     void shouldWaitUntilThereIsSpaceForOthersToo() {
         store.create("data", 8500).close();
-        assertFalse(ballast.takeUp());
+        assertFalse(ballast.acquire());
         assertFalse(ballast.isHeld());
         store.delete("data");
-        assertTrue(ballast.takeUp());
+        assertTrue(ballast.acquire());
     }
 
     @Test
     void shouldNotThrowOnAFullDisk() {
         disk.plan(FaultPlan.at(disk.callCount() + 3, DiskFault.NO_SPACE));
-        assertFalse(ballast.takeUp());
+        assertFalse(ballast.acquire());
         assertFalse(ballast.isHeld());
     }
 }

@@ -17,7 +17,7 @@ class BallastedFileStoreTest {
 
     @Test
     void shouldDropTheBallastForAFileThatDoesNotFit() {
-        store.takeUp();
+        store.acquire();
         store.create("a", 8_500).close();
         assertFalse(store.isDropped());
         store.create("b", 800).close();
@@ -27,7 +27,7 @@ class BallastedFileStoreTest {
 
     @Test
     void shouldDropTheBallastForAFileThatGrows() {
-        store.takeUp();
+        store.acquire();
         StoredFile file = store.create("a", 8_500);
         file.extend(9_400);
         assertTrue(store.isDropped());
@@ -37,7 +37,7 @@ class BallastedFileStoreTest {
 
     @Test
     void shouldFailWhenEvenTheBallastIsNotEnough() {
-        store.takeUp();
+        store.acquire();
         StorageException e = assertThrows(StorageException.class, () -> store.create("a", 10_001));
         assertEquals(Kind.NO_SPACE, e.kind());
         assertTrue(store.isDropped());
@@ -47,23 +47,23 @@ class BallastedFileStoreTest {
 
     @Test
     void shouldRecreateTheBallastOnlyWithSpaceToSpare() {
-        store.takeUp();
+        store.acquire();
         store.create("a", 8_500).close();
         store.create("b", 800).close();
-        store.takeUp();
+        store.acquire();
         assertTrue(store.isDropped());
         store.delete("b");
-        store.takeUp();
+        store.acquire();
         assertTrue(store.isDropped(), "1,500 bytes are free");
         store.delete("a");
-        store.takeUp();
+        store.acquire();
         assertFalse(store.isDropped());
         assertEquals(9_000, store.freeBytes());
     }
 
     @Test
     void shouldPassOtherFailuresOn() {
-        store.takeUp();
+        store.acquire();
         disk.plan(FaultPlan.at(disk.callCount() + 1, DiskFault.EIO));
         assertEquals(
                 Kind.IO,

@@ -3,8 +3,8 @@ package io.stele.transport.peer.sim;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerCounters;
 import io.stele.transport.peer.PeerHandler;
-import io.stele.transport.peer.PeerLane;
 import io.stele.transport.peer.PeerLink;
+import io.stele.transport.peer.StreamKind;
 import org.agrona.DirectBuffer;
 
 /** Does all that another link does. Who listens in, or changes what is said, overrides what that takes. */
@@ -41,8 +41,8 @@ public abstract class ForwardingPeerLink implements PeerLink {
     }
 
     @Override
-    public int send(long memberId, PeerLane lane, DirectBuffer buffer, int offset, int length) {
-        return link.send(memberId, lane, buffer, offset, length);
+    public int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length) {
+        return link.send(memberId, streamKind, buffer, offset, length);
     }
 
     @Override

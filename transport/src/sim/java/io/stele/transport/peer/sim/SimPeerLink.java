@@ -7,8 +7,8 @@ import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerCounters;
 import io.stele.transport.peer.PeerHandler;
 import io.stele.transport.peer.PeerIdentity;
-import io.stele.transport.peer.PeerLane;
 import io.stele.transport.peer.PeerLink;
+import io.stele.transport.peer.StreamKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -24,12 +24,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class SimPeerLink implements PeerLink {
     private static final int FRAME_LENGTH_MAX = 16 * 1024 * 1024;
 
-    private record Arrival(long atNs, int lane, long sequence, UnsafeBuffer piece, SimPeerLink from)
+    private record Arrival(long atNs, int streamKind, long sequence, UnsafeBuffer piece, SimPeerLink from)
             implements Comparable<Arrival> {
         @Override
         public int compareTo(Arrival other) {
             int byTime = Long.compare(atNs, other.atNs);
-            int byLane = byTime != 0 ? byTime : Integer.compare(lane, other.lane);
+            int byLane = byTime != 0 ? byTime : Integer.compare(streamKind, other.streamKind);
             return byLane != 0 ? byLane : Long.compare(sequence, other.sequence);
         }
     }
@@ -43,7 +43,7 @@ public final class SimPeerLink implements PeerLink {
     private final PriorityQueue<Arrival> arrivals = new PriorityQueue<>();
     private final ArrayList<Arrival> later = new ArrayList<>();
     private final LongArrayList gone = new LongArrayList();
-    private final LongArrayList takenForClone = new LongArrayList();
+    private final LongArrayList rejectedAsDuplicate = new LongArrayList();
     private SimPeerLink speaking;
     private boolean isClosed;
 
@@ -54,13 +54,13 @@ public final class SimPeerLink implements PeerLink {
         gate = new FrameGate(
                 identity, FRAME_LENGTH_MAX, counters, (reason, sender, cluster) -> {}, new FrameGate.Outlet() {
                     @Override
-                    public void send(long memberId, byte kind, long question) {
-                        sendQuestion(memberId, kind, question);
+                    public void send(long memberId, byte kind, long challenge) {
+                        sendChallenge(memberId, kind, challenge);
                     }
 
                     @Override
                     public void refuse(long memberId) {
-                        speaking.takenForClone.addLong(identity.memberId());
+                        speaking.rejectedAsDuplicate.addLong(identity.memberId());
                     }
                 });
     }
@@ -79,12 +79,12 @@ public final class SimPeerLink implements PeerLink {
 
     @Override
     public int poll(PeerHandler handler, int limit) {
-        return poll(handler, limit, PeerLane.BULK);
+        return poll(handler, limit, StreamKind.BULK);
     }
 
     @Override
     public int pollUrgent(PeerHandler handler, int limit) {
-        return poll(handler, limit, PeerLane.URGENT);
+        return poll(handler, limit, StreamKind.URGENT);
     }
 
     @Override
@@ -92,12 +92,12 @@ public final class SimPeerLink implements PeerLink {
         return false;
     }
 
-    private int poll(PeerHandler handler, int limit, PeerLane last) {
+    private int poll(PeerHandler handler, int limit, StreamKind last) {
         int count = 0;
         long nowNs = network.nowNs();
         while (count < limit && !arrivals.isEmpty() && arrivals.peek().atNs() <= nowNs) {
             Arrival arrival = arrivals.poll();
-            if (arrival.lane() > last.code()) {
+            if (arrival.streamKind() > last.code()) {
                 later.add(arrival);
                 continue;
             }
@@ -108,57 +108,57 @@ public final class SimPeerLink implements PeerLink {
         arrivals.addAll(later);
         later.clear();
         for (int i = 0; i < gone.size(); i++) {
-            handler.onGone(gone.getLong(i));
+            handler.onPeerStopped(gone.getLong(i));
         }
         gone.clear();
-        for (int i = 0; i < takenForClone.size(); i++) {
-            handler.onTakenForClone(takenForClone.getLong(i));
+        for (int i = 0; i < rejectedAsDuplicate.size(); i++) {
+            handler.onRejectedAsDuplicate(rejectedAsDuplicate.getLong(i));
         }
-        takenForClone.clear();
+        rejectedAsDuplicate.clear();
         return count;
     }
 
     @Override
-    public int send(long memberId, PeerLane lane, DirectBuffer buffer, int offset, int length) {
+    public int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length) {
         if (isClosed || !peers.contains(memberId) || length > FRAME_LENGTH_MAX) {
             return SendResult.CLOSED;
         }
-        SimPeerWeather weather = network.weather();
+        SimPeerFaults networkFaults = network.networkFaults();
         boolean isThere = network.linkOf(memberId) != null;
-        if (weather.saysGone(identity.memberId(), memberId, isThere)) {
+        if (networkFaults.reportsPortUnreachable(identity.memberId(), memberId, isThere)) {
             gone.addLong(memberId);
         }
         if (!isConnected(memberId)) {
             return SendResult.NOT_CONNECTED;
         }
-        if (weather.isBackPressured(identity.memberId(), memberId, lane)) {
+        if (networkFaults.isBackPressured(identity.memberId(), memberId, streamKind)) {
             counters.onBackPressured();
             return SendResult.BACK_PRESSURED;
         }
-        sealer.seal(memberId, lane, length, 0, buffer, offset, length);
+        sealer.seal(memberId, streamKind, length, 0, buffer, offset, length);
         counters.onSent(length);
-        launch(memberId, lane, buffer, offset, length);
-        if (weather.repeats(identity.memberId(), memberId, lane, length)) {
-            launch(memberId, lane, buffer, offset, length);
+        launch(memberId, streamKind, buffer, offset, length);
+        if (networkFaults.repeats(identity.memberId(), memberId, streamKind, length)) {
+            launch(memberId, streamKind, buffer, offset, length);
         }
         return SendResult.QUEUED;
     }
 
-    private void sendQuestion(long memberId, byte kind, long question) {
+    private void sendChallenge(long memberId, byte kind, long challenge) {
         if (isConnected(memberId)) {
-            sealer.sealQuestion(memberId, kind, question);
+            sealer.sealChallenge(memberId, kind, challenge);
             launch(
                     memberId,
-                    PeerLane.URGENT,
-                    sealer.question(),
+                    StreamKind.URGENT,
+                    sealer.challenge(),
                     0,
-                    sealer.question().capacity());
+                    sealer.challenge().capacity());
         }
     }
 
-    private void launch(long memberId, PeerLane lane, DirectBuffer buffer, int offset, int length) {
-        SimPeerWeather weather = network.weather();
-        long delayNs = weather.delayNs(identity.memberId(), memberId, lane, length);
+    private void launch(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length) {
+        SimPeerFaults networkFaults = network.networkFaults();
+        long delayNs = networkFaults.delayNs(identity.memberId(), memberId, streamKind, length);
         if (delayNs < 0) {
             return;
         }
@@ -166,13 +166,14 @@ public final class SimPeerLink implements PeerLink {
         UnsafeBuffer piece = new UnsafeBuffer(new byte[headerLength + length]);
         piece.putBytes(0, sealer.header(), 0, headerLength);
         piece.putBytes(headerLength, buffer, offset, length);
-        int bit = weather.flippedBit(identity.memberId(), memberId, piece.capacity() * Byte.SIZE);
+        int bit = networkFaults.flippedBit(identity.memberId(), memberId, piece.capacity() * Byte.SIZE);
         if (bit >= 0) {
             int place = bit / Byte.SIZE;
             piece.putByte(place, (byte) (piece.getByte(place) ^ 1 << bit % Byte.SIZE));
         }
         SimPeerLink receiver = network.linkOf(memberId);
-        receiver.arrivals.add(new Arrival(network.nowNs() + delayNs, lane.code(), network.nextSequence(), piece, this));
+        receiver.arrivals.add(
+                new Arrival(network.nowNs() + delayNs, streamKind.code(), network.nextSequence(), piece, this));
     }
 
     /** All that is on its way to this member arrives now. */
@@ -181,8 +182,8 @@ public final class SimPeerLink implements PeerLink {
         List<Arrival> all = List.copyOf(arrivals);
         arrivals.clear();
         for (Arrival each : all) {
-            arrivals.add(
-                    new Arrival(Math.min(each.atNs(), nowNs), each.lane(), each.sequence(), each.piece(), each.from()));
+            arrivals.add(new Arrival(
+                    Math.min(each.atNs(), nowNs), each.streamKind(), each.sequence(), each.piece(), each.from()));
         }
     }
 
@@ -193,7 +194,7 @@ public final class SimPeerLink implements PeerLink {
     public boolean isConnected(long memberId) {
         return peers.contains(memberId)
                 && network.linkOf(memberId) != null
-                && network.weather().isConnected(identity.memberId(), memberId);
+                && network.networkFaults().isConnected(identity.memberId(), memberId);
     }
 
     @Override

@@ -8,7 +8,7 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * The network between simulated members: one thread, no chance of its own. What becomes of a frame is asked of the
- * {@link SimPeerWeather}, once for each frame in the order of sending; time is the clock's.
+ * {@link SimPeerFaults}, once for each frame in the order of sending; time is the clock's.
  *
  * <pre>
  *   SimPeerNetwork network = new SimPeerNetwork(clock, weather);
@@ -18,16 +18,16 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class SimPeerNetwork {
     private final NanoClock clock;
-    private final SimPeerWeather weather;
+    private final SimPeerFaults networkFaults;
     private final Long2ObjectHashMap<SimPeerLink> links = new Long2ObjectHashMap<>();
     /** In the order of opening: never iterate the map. */
     private final List<SimPeerLink> open = new ArrayList<>();
 
     private long lastSequence;
 
-    public SimPeerNetwork(NanoClock clock, SimPeerWeather weather) {
+    public SimPeerNetwork(NanoClock clock, SimPeerFaults networkFaults) {
         this.clock = clock;
-        this.weather = weather;
+        this.networkFaults = networkFaults;
     }
 
     /** The link of one life of a member. There may be only one at a time; for clones see {@link #openBeside}. */
@@ -71,8 +71,8 @@ public final class SimPeerNetwork {
         return clock.nanoTime();
     }
 
-    SimPeerWeather weather() {
-        return weather;
+    SimPeerFaults networkFaults() {
+        return networkFaults;
     }
 
     SimPeerLink linkOf(long memberId) {

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.transport.SendResult;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerIdentity;
-import io.stele.transport.peer.PeerLane;
 import io.stele.transport.peer.PeerLink;
 import io.stele.transport.peer.PeerLinkContract;
 import io.stele.transport.peer.PeerRefusal;
 import io.stele.transport.peer.Received;
+import io.stele.transport.peer.StreamKind;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -25,7 +25,7 @@ class SimPeerLinkTest extends PeerLinkContract {
     private final SimPeerNetwork network = new SimPeerNetwork(() -> nowNs, storm);
 
     /** Bad weather, as each test wants it. */
-    private static final class Storm implements SimPeerWeather {
+    private static final class Storm implements SimPeerFaults {
         private long delayNs;
         private boolean repeats;
         private int flippedBit = -1;
@@ -33,12 +33,12 @@ class SimPeerLinkTest extends PeerLinkContract {
         private boolean full;
 
         @Override
-        public long delayNs(long from, long to, PeerLane lane, int length) {
+        public long delayNs(long from, long to, StreamKind streamKind, int length) {
             return delayNs;
         }
 
         @Override
-        public boolean repeats(long from, long to, PeerLane lane, int length) {
+        public boolean repeats(long from, long to, StreamKind streamKind, int length) {
             return repeats;
         }
 
@@ -53,7 +53,7 @@ class SimPeerLinkTest extends PeerLinkContract {
         }
 
         @Override
-        public boolean isBackPressured(long from, long to, PeerLane lane) {
+        public boolean isBackPressured(long from, long to, StreamKind streamKind) {
             return full;
         }
     }
@@ -81,7 +81,7 @@ class SimPeerLinkTest extends PeerLinkContract {
 
     private static int send(PeerLink link, long to, String text) {
         byte[] frame = text.getBytes(StandardCharsets.UTF_8);
-        return link.send(to, PeerLane.BULK, new UnsafeBuffer(frame), 0, frame.length);
+        return link.send(to, StreamKind.BULK, new UnsafeBuffer(frame), 0, frame.length);
     }
 
     @Test

@@ -1,0 +1,209 @@
+package io.stele.gateway.http;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.stele.gateway.call.Method;
+import io.stele.gateway.call.Requests;
+import io.stele.gateway.call.ResponseSink;
+import io.stele.gateway.port.PartialRequests;
+import io.stele.gateway.port.UnreadResponses;
+import io.stele.gateway.wire.WireMessage;
+import io.stele.transport.client.Caller;
+
+/**
+ * One call over a web socket, which it has for itself: a message each way for each of the call's. So a browser can ask
+ * for more on a stream that is open, which HTTP/1.1 has no way for.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // what became of a write comes as an event
+final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFrame>
+        implements ResponseSink<R>, HttpExchange {
+    private final Channel channel;
+    private final Method<Q, R> method;
+    private final JsonCall call;
+    private final UnreadResponses.Reservation room;
+    private final PartialRequests reading;
+    private final boolean isStream;
+    private Requests<Q> requests;
+    private boolean isOver;
+    private Runnable onReady;
+    private Runnable onCancel = () -> {};
+
+    WebSocketSink(
+            Channel channel,
+            Method<Q, R> method,
+            JsonCall call,
+            UnreadResponses.Reservation room,
+            PartialRequests reading) {
+        this.channel = channel;
+        this.method = method;
+        this.call = call;
+        this.room = room;
+        this.reading = reading;
+        isStream = !method.descriptor().getType().serverSendsOneMessage();
+    }
+
+    void open() {
+        requests = method.opener().apply(this);
+        readOn();
+    }
+
+    /** Who does not read what he is answered is not read either. */
+    private void readOn() {
+        if (requests.takesMore(channel.isWritable())) {
+            reading.idle();
+        } else {
+            reading.busy();
+        }
+    }
+
+    // ---- what the caller sends
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, WebSocketFrame frame) {
+        if (frame instanceof PingWebSocketFrame) {
+            channel.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
+            readOn();
+        } else if (frame instanceof CloseWebSocketFrame) {
+            cancel();
+            channel.writeAndFlush(new CloseWebSocketFrame()).addListener(ChannelFutureListener.CLOSE);
+        } else if (!(frame instanceof PongWebSocketFrame) && !isOver) {
+            request(frame.content().toString(java.nio.charset.StandardCharsets.UTF_8));
+        }
+    }
+
+    private void request(String text) {
+        try {
+            for (Q request : Json.requests(method, text).requests()) {
+                if (isOver) {
+                    return;
+                }
+                requests.onRequest(request);
+                if (method.descriptor().getType().clientSendsOneMessage()) {
+                    requests.onEnd();
+                }
+            }
+            readOn();
+        } catch (InvalidProtocolBufferException e) {
+            abort(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
+        }
+    }
+
+    /** A message that is too long, or no message at all. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        cancel();
+        context.close();
+    }
+
+    @Override
+    public void cancel() {
+        if (!isOver) {
+            isOver = true;
+            call.onEnd(Status.Code.CANCELLED);
+            onCancel.run();
+        }
+    }
+
+    @Override
+    public void ready() {
+        if (onReady != null && !isOver) {
+            onReady.run();
+        }
+        readOn();
+    }
+
+    // ---- what it is answered
+
+    @Override
+    public void send(R message) {
+        boolean isTooLong = !isStream && Json.isTooLong(message);
+        if (isOver || isTooLong) {
+            WireMessage.release(message);
+            fail(Json.TOO_LONG);
+            return;
+        }
+        channel.writeAndFlush(new TextWebSocketFrame(
+                Json.bytes(channel, isStream ? "{\"result\":" : "", method, message, isStream ? "}" : "")));
+        readOn();
+    }
+
+    @Override
+    public void end() {
+        close(Status.Code.OK);
+    }
+
+    private void close(Status.Code code) {
+        if (!isOver) {
+            isOver = true;
+            call.onEnd(code);
+            channel.writeAndFlush(new CloseWebSocketFrame()).addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    @Override
+    public void fail(Status status) {
+        if (!isOver) {
+            String text = call.failure(status);
+            channel.write(new TextWebSocketFrame(isStream ? "{\"error\":" + text + '}' : text));
+            close(status.getCode());
+        }
+    }
+
+    @Override
+    public void abort(Status status) {
+        if (!isOver) {
+            fail(status);
+            onCancel.run();
+        }
+    }
+
+    @Override
+    public UnreadResponses.Reservation reservation() {
+        return room;
+    }
+
+    @Override
+    public int lengthMax() {
+        return Json.LENGTH_MAX;
+    }
+
+    @Override
+    public boolean isOver() {
+        return isOver;
+    }
+
+    @Override
+    public boolean isReady() {
+        return channel.isWritable();
+    }
+
+    @Override
+    public void onReady(Runnable task) {
+        onReady = task;
+    }
+
+    @Override
+    public void onCancel(Runnable task) {
+        onCancel = task;
+    }
+
+    @Override
+    public Caller caller() {
+        return call.caller();
+    }
+
+    @Override
+    public String metadata(Metadata.Key<String> key) {
+        return call.metadata(key.name());
+    }
+}

@@ -1,0 +1,194 @@
+package io.stele.gateway;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.netty.util.internal.PlatformDependent;
+import io.stele.gateway.etcdserverpb.KVGrpc;
+import io.stele.gateway.etcdserverpb.PutRequest;
+import io.stele.gateway.etcdserverpb.RangeRequest;
+import io.stele.gateway.etcdserverpb.RangeResponse;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A client that asks for much and reads nothing: memory has a bound, and others are served. */
+@TestInstance(Lifecycle.PER_CLASS)
+@Tag("slow")
+class UnreadResponsesTest {
+    private static final int PAIRS = 20;
+    /** What bin/stele gives a server. Without a bound these lists take more than 1 GB. */
+    private static final long MEMORY_MAX = 512L << 20;
+
+    /** So much may be on its way to a client that does not read. */
+    private static final int WINDOW = 64 * 1024;
+
+    private static final int VALUES = 300;
+    /** Without a bound these values take 400 MB. */
+    private static final long VALUES_MEMORY_MAX = 64L << 20;
+    /** Without a bound six of them for each of as many connections take 1.2 GB. */
+    private static final long CONNECTIONS_MEMORY_MAX = 256L << 20;
+
+    private static final int PAGES = 1_000;
+    /** Without a bound these pages take 14 MB. */
+    private static final long PAGES_MEMORY_MAX = 4L << 20;
+    /** So many times no more memory is taken, with a call by somebody else in between: then none will be. */
+    private static final int QUIET_ROUNDS = 50;
+
+    private TestNode node;
+    private KVGrpc.KVBlockingStub kv;
+
+    @BeforeAll
+    void start(@TempDir Path directory) {
+        node = new TestNode(directory);
+        kv = KVGrpc.newBlockingStub(node.channel());
+        ByteString value = ByteString.copyFrom(new byte[1_000_000]);
+        for (int i = 0; i < PAIRS; i++) {
+            kv.put(PutRequest.newBuilder().setKey(key("a" + i)).setValue(value).build());
+        }
+    }
+
+    @AfterAll
+    void stop() {
+        node.close();
+    }
+
+    @Test
+    void shouldBoundWhatIsKeptOfShortLists() {
+        long kept = ask(
+                25,
+                RangeRequest.newBuilder()
+                        .setKey(key("a"))
+                        .setRangeEnd(key("b"))
+                        .setLimit(PAIRS)
+                        .build());
+        assertTrue(kept < MEMORY_MAX, () -> "bytes of direct memory taken: " + kept);
+        assertTrue(kept > MEMORY_MAX / 8, () -> "the answers have not come: " + kept);
+    }
+
+    @Test
+    void shouldBoundWhatIsKeptOfSingleValues() {
+        long kept = ask(VALUES, RangeRequest.newBuilder().setKey(key("a0")).build());
+        assertTrue(kept < VALUES_MEMORY_MAX, () -> "bytes of direct memory taken: " + kept);
+    }
+
+    @Test
+    void shouldBoundWhatIsKeptForManyConnections() throws IOException {
+        String get = "POST /v3/kv/range HTTP/1.1\r\nHost: x\r\nContent-Length: 14\r\n\r\n{\"key\":\"YTA=\"}";
+        // The system keeps a few megabytes for each socket.
+        byte[] requests = get.repeat(6).getBytes(StandardCharsets.US_ASCII);
+        othersAreServed();
+        long before = PlatformDependent.usedDirectMemory();
+        List<Socket> sockets = new ArrayList<>();
+        try {
+            for (int i = 0; i < VALUES; i++) {
+                Socket socket = new Socket();
+                sockets.add(socket);
+                socket.setReceiveBufferSize(WINDOW);
+                socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.port()));
+                socket.getOutputStream().write(requests);
+            }
+            long kept = mostTaken(before);
+            assertTrue(kept < CONNECTIONS_MEMORY_MAX, () -> "bytes of direct memory taken: " + kept);
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    /** Each is some 14 KB long. */
+    @Test
+    void shouldKeepPagesForWhoeverDoesNotReadThem() throws IOException {
+        String page = "GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n";
+        String last = "GET /version HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
+        othersAreServed();
+        long before = PlatformDependent.usedDirectMemory();
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+            socket.getOutputStream().write((page.repeat(PAGES) + last).getBytes(StandardCharsets.US_ASCII));
+            long kept = mostTaken(before);
+            String answers = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+            assertEquals(PAGES, answers.split("\netcd_server_has_leader 1\n", -1).length - 1);
+            assertTrue(answers.endsWith("}"), "the last one's answer comes last");
+            assertTrue(kept < PAGES_MEMORY_MAX, () -> "bytes of direct memory taken: " + kept);
+        }
+    }
+
+    /** Waits until no more memory is taken. */
+    private long mostTaken(long before) {
+        long most = 0;
+        for (int quiet = 0; quiet < QUIET_ROUNDS; quiet++) {
+            othersAreServed();
+            long taken = PlatformDependent.usedDirectMemory() - before;
+            if (taken > most) {
+                most = taken;
+                quiet = 0;
+            }
+        }
+        return most;
+    }
+
+    /** Asks on one connection and reads nothing; hands on the memory that this takes, then whether all is read. */
+    private long ask(int count, RangeRequest request) {
+        ManagedChannel channel = node.channel(WINDOW);
+        othersAreServed();
+        long before = PlatformDependent.usedDirectMemory();
+        CountDownLatch read = new CountDownLatch(count);
+        List<ClientCall<RangeRequest, RangeResponse>> calls = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            ClientCall<RangeRequest, RangeResponse> call =
+                    channel.newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+            call.start(
+                    new ClientCall.Listener<>() {
+                        @Override
+                        public void onMessage(RangeResponse answer) {
+                            read.countDown();
+                        }
+                    },
+                    new Metadata());
+            call.sendMessage(request);
+            call.halfClose();
+            calls.add(call);
+        }
+        long kept = mostTaken(before);
+        calls.forEach(call -> call.request(2));
+        try {
+            assertTrue(read.await(60, TimeUnit.SECONDS), () -> read.getCount() + " answers are missing");
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+        return kept;
+    }
+
+    private void othersAreServed() {
+        var unused = kv.put(PutRequest.newBuilder().setKey(key("k")).build());
+        RangeRequest get = RangeRequest.newBuilder().setKey(key("k")).build();
+        assertEquals(1, kv.range(get).getCount());
+        // Short, which nobody knows before: long ones of others are not waited for.
+        RangeRequest list = get.toBuilder().setRangeEnd(key("l")).build();
+        assertEquals(1, kv.withDeadlineAfter(30, TimeUnit.SECONDS).range(list).getCount());
+    }
+
+    private static ByteString key(String text) {
+        return ByteString.copyFromUtf8(text);
+    }
+}

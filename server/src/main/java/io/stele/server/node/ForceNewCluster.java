@@ -1,0 +1,100 @@
+package io.stele.server.node;
+
+import io.stele.consensus.membership.Membership;
+import io.stele.server.machine.StateMachine;
+import io.stele.server.node.state.OpenState;
+import io.stele.storage.file.StorageException;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.wal.EntryView;
+import io.stele.storage.wal.Superblock;
+import io.stele.storage.wal.Wal;
+import java.util.Arrays;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements {@code --force-new-cluster} before the node starts: after permanent quorum loss, this member continues
+ * alone with all its data.
+ *
+ * <p>Whether the last entries of its log were committed is unknown. They are applied, because clients may have had them
+ * acknowledged. Only then are the other members removed, whatever membership changes were in progress.
+ */
+final class ForceNewCluster {
+    private static final Logger LOG = LoggerFactory.getLogger(ForceNewCluster.class);
+    private static final int ENTRIES_AT_ONCE = 1024;
+
+    private final Superblock superblock;
+    private final Wal wal;
+    private final PageStore store;
+    private final StateMachine machine;
+    private final long memberId;
+
+    ForceNewCluster(Superblock superblock, Wal wal, OpenState state) {
+        this.superblock = superblock;
+        this.wal = wal;
+        store = state.store();
+        machine = state.machine();
+        memberId = superblock.memberId();
+    }
+
+    /** Does nothing for a member that has no cluster yet; one that has no others only applies its log. */
+    void begin() {
+        if (superblock.isStateLost()) {
+            throw new StorageException(
+                    StorageException.Kind.CORRUPT,
+                    "--force-new-cluster: the state of this member is damaged or has diverged; use"
+                            + " another member or restore a snapshot");
+        }
+        if (machine.members().membership().isEmpty()) {
+            return;
+        }
+        applyLog();
+        Membership membership = machine.members().membership();
+        if (!membership.contains(memberId)) {
+            throw new StorageException(
+                    StorageException.Kind.CORRUPT,
+                    "--force-new-cluster: this member was removed from its cluster and lacks later"
+                            + " writes; use another member or restore a snapshot");
+        }
+        if (membership.memberIds().length > 1) {
+            machine.members().keepOnly(memberId);
+            LOG.warn(
+                    "--force-new-cluster removed members {}; delete their data directories and never"
+                            + " start them again",
+                    others(membership));
+        }
+        store.checkpoint(); // makes the applied state durable before the WAL is released
+        clearVoteFloor();
+        LOG.warn("remove --force-new-cluster before the next start: it would remove every member" + " added since");
+    }
+
+    private void applyLog() {
+
+        EntryView entry = new EntryView();
+        for (long index = machine.appliedIndex() + 1; index <= wal.lastIndex(); index++) {
+            if (!wal.read(index, entry)) {
+                throw new StorageException(StorageException.Kind.CORRUPT, "entry " + index + " is not in the log");
+            }
+            machine.apply(index, entry.term(), entry.type(), entry.buffer(), entry.offset(), entry.length(), null);
+            while (index % ENTRIES_AT_ONCE == 0 && store.wantsBackgroundWork()) {
+                store.doBackgroundWork();
+            }
+        }
+    }
+
+    /** Clears the vote floor: the lost entries could only have come from the removed members. */
+    private void clearVoteFloor() {
+        if (superblock.voteFloorTerm() > 0) {
+            LOG.error("the WAL was damaged earlier: acknowledged entries after index {} are lost", wal.lastIndex());
+            superblock.saveVoteFloor(0, 0);
+        }
+    }
+
+    private String others(Membership membership) {
+        return Arrays.stream(membership.memberIds())
+                .filter(id -> id != memberId)
+                .mapToObj(Long::toHexString)
+                .collect(Collectors.joining(", "));
+    }
+}

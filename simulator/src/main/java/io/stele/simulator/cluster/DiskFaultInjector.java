@@ -1,0 +1,75 @@
+package io.stele.simulator.cluster;
+
+import io.stele.storage.file.sim.DiskFault;
+import io.stele.storage.file.sim.DiskOperation;
+import io.stele.storage.file.sim.FaultPlan;
+import io.stele.storage.wal.Superblock;
+
+/** Observes the disk calls of one member process, and injects a fault at one of them on request. */
+final class DiskFaultInjector implements FaultPlan {
+    /** From this seed on, WAL writes may fail. */
+    private static final long LOG_WRITE_SEEDS_FROM = 1_300_000;
+
+    private final ClusterWorld world;
+    private final SimMember member;
+    private long callsLeft;
+    private DiskFault fault = DiskFault.NONE;
+    private boolean errorHappened;
+    private boolean pageSyncFailed;
+    private boolean voteSynced = true;
+    private final boolean logWritesCount;
+
+    DiskFaultInjector(ClusterWorld world, SimMember member) {
+        this.world = world;
+        this.member = member;
+        logWritesCount = world.prng.seed() >= LOG_WRITE_SEEDS_FROM;
+    }
+
+    /** A WAL segment keeps the name under which it was created. */
+    private static boolean isSegment(String name) {
+        return name.startsWith("wal-") || name.equals("wal.spare");
+    }
+
+    /** Injects the fault after skipping this many calls. */
+    void arm(long calls, DiskFault newFault) {
+        callsLeft = calls;
+        fault = newFault;
+    }
+
+    /** Whether a call has failed with an error, so that the node may stop. */
+    boolean errorHappened() {
+        return errorHappened;
+    }
+
+    boolean pageSyncFailed() {
+        return pageSyncFailed;
+    }
+
+    /** Whether the superblock was synced since the previous call. */
+    boolean takeVoteSynced() {
+        boolean answer = voteSynced;
+        voteSynced = false;
+        return answer;
+    }
+
+    @Override
+    public DiskFault onCall(long call, DiskOperation operation, String name) {
+        if (operation == DiskOperation.WRITE && !logWritesCount && isSegment(name)) {
+            return DiskFault.NONE;
+        }
+        world.coverage.portCall();
+        if (operation == DiskOperation.SYNC && name.startsWith(Superblock.NAME)) {
+            voteSynced = true;
+        }
+        if (fault == DiskFault.NONE || callsLeft-- > 0) {
+            return DiskFault.NONE;
+        }
+        DiskFault now = fault;
+        fault = DiskFault.NONE;
+        errorHappened = now == DiskFault.EIO || now == DiskFault.NO_SPACE;
+        pageSyncFailed = errorHappened && operation == DiskOperation.SYNC && name.startsWith("pages");
+        world.coverage.fault();
+        world.log(member.name + ": " + now + " at " + operation + " " + name);
+        return now;
+    }
+}

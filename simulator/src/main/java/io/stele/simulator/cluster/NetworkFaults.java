@@ -1,0 +1,175 @@
+package io.stele.simulator.cluster;
+
+import io.stele.simulator.Decision;
+import io.stele.simulator.Prng;
+import io.stele.simulator.Sometimes;
+import io.stele.transport.peer.StreamKind;
+import io.stele.transport.peer.sim.SimPeerFaults;
+import java.util.SplittableRandom;
+
+/**
+ * The network fault model. Each direction of each link can be cut or clogged. A frame's fate depends only on the seed,
+ * the link and the frame's number on it.
+ */
+final class NetworkFaults implements SimPeerFaults {
+    private static final int MEMBERS_MAX = 64;
+    private static final int FALSE_REPORTS_PER_MILLION = 200;
+
+    private final ClusterWorld world;
+    private final NetworkFaultOptions options;
+    private final boolean[] cut = new boolean[MEMBERS_MAX * MEMBERS_MAX];
+    private final long[] clogUntilNs = new long[MEMBERS_MAX * MEMBERS_MAX];
+    private final long[] frameCounts = new long[MEMBERS_MAX * MEMBERS_MAX];
+    private int stormLost;
+    private boolean isFair;
+    private boolean isRepeat;
+
+    NetworkFaults(ClusterWorld world, NetworkFaultOptions options) {
+        this.world = world;
+        this.options = options;
+    }
+
+    /** Ends all network faults, including random loss and long delays. */
+    void clear() {
+        isFair = true;
+        calm();
+    }
+
+    /** All links work again. */
+    void calm() {
+        for (int link = 0; link < cut.length; link++) {
+            cut[link] = false;
+            clogUntilNs[link] = 0;
+        }
+        stormLost = 0;
+    }
+
+    void storm(int lostOfMillion) {
+        stormLost = lostOfMillion;
+    }
+
+    void cut(SimMember from, SimMember to) {
+        cut[link(from, to)] = true;
+    }
+
+    void cutBothWays(SimMember one, SimMember other) {
+        cut(one, other);
+        cut(other, one);
+    }
+
+    void clog(SimMember from, SimMember to, long untilNs) {
+        clogUntilNs[link(from, to)] = untilNs;
+    }
+
+    boolean isCut() {
+        for (boolean each : cut) {
+            if (each) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static int link(SimMember from, SimMember to) {
+        return from.number * MEMBERS_MAX + to.number;
+    }
+
+    private int link(long from, long to) {
+        SimMember sender = world.memberById(from);
+        SimMember receiver = world.memberById(to);
+        return sender == null || receiver == null ? -1 : link(sender, receiver);
+    }
+
+    @Override
+    public long delayNs(long from, long to, StreamKind streamKind, int length) {
+        boolean isLater = isRepeat;
+        isRepeat = false;
+        int link = link(from, to);
+        if (link < 0 || cut[link]) {
+            return -1;
+        }
+        SplittableRandom random =
+                new SplittableRandom(Prng.hash(world.prng.seed(), Decision.NETWORK, link, ++frameCounts[link]));
+        if (!isFair && random.nextInt(NetworkFaultOptions.MILLION) < Math.max(options.lost, stormLost)) {
+            return -1;
+        }
+        long delayNs = isFair ? Math.min(options.delayNs, SimTime.MS_NS) : delayNs(random, isLater);
+        long nowNs = world.time.nanoTime();
+        if (clogUntilNs[link] > nowNs) {
+            delayNs += clogUntilNs[link] - nowNs;
+        }
+        world.wake(world.memberById(to), nowNs + delayNs);
+        return delayNs;
+    }
+
+    private long delayNs(SplittableRandom random, boolean isLater) {
+        long delayNs = options.delayNs;
+        if (options.jitterNs > 0) {
+            delayNs += ClusterOptions.around(random, options.jitterNs) / 4;
+        }
+        return isLater ? delayNs + random.nextLong(options.repeatDelayNs) : delayNs;
+    }
+
+    @Override
+    public boolean repeats(long from, long to, StreamKind streamKind, int length) {
+        isRepeat = happens(from, to, 1, options.repeated, frameCount(from, to));
+        if (isRepeat) {
+            world.coverage.note(Sometimes.FRAME_REPEATED);
+        }
+        return isRepeat;
+    }
+
+    @Override
+    public int flippedBit(long from, long to, int bits) {
+        if (!happens(from, to, 2, options.flipped, frameCount(from, to))) {
+            return -1;
+        }
+        int link = link(from, to);
+        return (int) Long.remainderUnsigned(
+                Prng.hash(world.prng.seed(), Decision.NETWORK, link + 3L * cut.length, frameCounts[link]), bits);
+    }
+
+    /** "Port unreachable" is normally true. A host that is down sends none, and occasionally a false one arrives. */
+    @Override
+    public boolean reportsPortUnreachable(long from, long to, boolean isThere) {
+        int link = link(from, to);
+        if (!world.options.hostsTell || link < 0 || cut[link] || cut[link(to, from)]) {
+            return false;
+        }
+        if (isThere) {
+            return happens(from, to, 5, FALSE_REPORTS_PER_MILLION, frameCount(from, to));
+        }
+        SimMember ended = world.memberById(to);
+        boolean isTold = Prng.hash(world.prng.seed(), Decision.NETWORK, ended.number, -ended.bootNumber()) % 3 != 0;
+        if (isTold) {
+            world.coverage.note(Sometimes.PORT_UNREACHABLE_REPORTED);
+        }
+        return isTold;
+    }
+
+    private long frameCount(long from, long to) {
+        int link = link(from, to);
+        return link < 0 ? 0 : frameCounts[link];
+    }
+
+    private boolean happens(long from, long to, int what, int ofMillion, long number) {
+        int link = link(from, to);
+        if (ofMillion == 0 || isFair || link < 0) {
+            return false;
+        }
+        long hash = Prng.hash(world.prng.seed(), Decision.NETWORK, link + (long) what * cut.length, number);
+        return Long.remainderUnsigned(hash, NetworkFaultOptions.MILLION) < ofMillion;
+    }
+
+    @Override
+    public boolean isConnected(long from, long to) {
+        int link = link(from, to);
+        return link >= 0 && !(cut[link] && options.cutsAreSeen);
+    }
+
+    @Override
+    public boolean isBackPressured(long from, long to, StreamKind streamKind) {
+        return streamKind == StreamKind.BULK
+                && happens(from, to, 4, options.backPressured, world.time.nanoTime() >> 20);
+    }
+}

@@ -1,0 +1,152 @@
+package io.stele.simulator.cluster.check;
+
+import io.stele.simulator.Violation;
+import io.stele.simulator.check.CanonicalReply;
+import io.stele.simulator.workload.ExactlyOnceWrite;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.DeleteRangeReplyDecoder;
+import io.stele.transport.codec.KeyValueDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Tracks a key with a single writer from the replies alone. Each write returns the previous state, so the next write
+ * reveals one that was applied twice, or acknowledged and not applied.
+ *
+ * <p>An abandoned write has an unknown outcome. The client then writes another value with the slot's next sequence
+ * number, which prevents the abandoned write from being applied later. That makes the value known again, and a read
+ * gives the version.
+ */
+public final class SingleWriterKey {
+    private enum Knowledge {
+        NOTHING,
+        VALUE,
+        ALL
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // compared field by field
+    private record Pair(byte[] value, long version) {}
+
+    private final byte[] key;
+    private Knowledge knowledge = Knowledge.NOTHING;
+    private byte[] value;
+    private long version;
+
+    public SingleWriterKey(String name) {
+        key = name.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    public byte[] key() {
+        return key;
+    }
+
+    /** Whether only an unconditional write can come next. */
+    public boolean isUnknown() {
+        return knowledge == Knowledge.NOTHING;
+    }
+
+    /** Whether the value and the version are known. */
+    public boolean isKnown() {
+        return knowledge == Knowledge.ALL;
+    }
+
+    public boolean exists() {
+        return value != null;
+    }
+
+    public ExactlyOnceWrite write(ExactlyOnceWrite.Kind kind, byte[] newValue) {
+        return new ExactlyOnceWrite(kind, key, newValue, version);
+    }
+
+    /** A write was abandoned. It can be applied until the next one is. */
+    public void onGivenUp() {
+        knowledge = Knowledge.NOTHING;
+    }
+
+    /** A write succeeded with this reply. */
+    public void onDone(ExactlyOnceWrite write, byte[] answer) {
+        switch (write.kind()) {
+            case SET -> {}
+            case PUT -> expect(write, pair(answer), value, version);
+            case ADVANCE -> {
+                if (!CanonicalReply.isTxnThatSucceeded(answer)) {
+                    throw violation(write, "found " + text(pair(answer)));
+                }
+            }
+            case REMOVE -> {
+                expect(write, pair(answer), value, version);
+                if (deleted(answer) != (value == null ? 0 : 1)) {
+                    throw violation(write, "removed " + deleted(answer) + " keys");
+                }
+            }
+        }
+        onDoneUnseen(write);
+    }
+
+    /** A write was applied, but its reply is no longer stored. */
+    public void onDoneUnseen(ExactlyOnceWrite write) {
+        value = write.value();
+        version = value == null ? 0 : version + 1;
+        if (write.kind() == ExactlyOnceWrite.Kind.SET) {
+            knowledge = Knowledge.VALUE;
+        }
+    }
+
+    /** The key was read while no write was in progress. */
+    public void onRead(byte[] answer) {
+        Pair found = pair(answer);
+        if (knowledge == Knowledge.ALL) {
+            expect(null, found, value, version);
+        } else {
+            expect(null, found, value, found == null ? 0 : found.version);
+            version = found == null ? 0 : found.version;
+            knowledge = Knowledge.ALL;
+        }
+    }
+
+    private void expect(ExactlyOnceWrite write, Pair found, byte[] expectedValue, long expectedVersion) {
+        boolean isRight = found == null
+                ? expectedValue == null
+                : Arrays.equals(found.value, expectedValue) && found.version == expectedVersion;
+        if (!isRight) {
+            throw violation(write, "found " + text(found));
+        }
+    }
+
+    private Violation violation(ExactlyOnceWrite write, String what) {
+        Pair known = value == null ? null : new Pair(value, version);
+        return new Violation(
+                "exactly once", (write == null ? "a look" : write) + " " + what + " where " + text(known) + " must be");
+    }
+
+    private static String text(Pair pair) {
+        return pair == null
+                ? "nothing"
+                : "version " + pair.version + " with " + pair.value.length + " B (hash " + Arrays.hashCode(pair.value)
+                        + ")";
+    }
+
+    private static Pair pair(byte[] answer) {
+        MessageSequence m = new MessageSequence().wrap(new UnsafeBuffer(answer), 0, answer.length);
+        while (m.next()) {
+            if (m.templateId() == KeyValueDecoder.TEMPLATE_ID) {
+                KeyValueDecoder pair = new KeyValueDecoder();
+                pair.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
+                pair.skipKey();
+                byte[] value = new byte[pair.valueLength()];
+                pair.getValue(value, 0, value.length);
+                return new Pair(value, pair.version());
+            }
+        }
+        return null;
+    }
+
+    private static long deleted(byte[] answer) {
+        MessageSequence m = new MessageSequence().wrap(new UnsafeBuffer(answer), 0, answer.length);
+        m.next();
+        DeleteRangeReplyDecoder reply = new DeleteRangeReplyDecoder();
+        return reply.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version())
+                .deleted();
+    }
+}
