@@ -31,7 +31,8 @@
     <module>bom</module>
     <module>simulator</module>
     <module>perf</module>
-    <module>compat</module>
+    <module>system-tests</module>
+    <module>system-tests/jetcd</module>
     <module>deploy</module>
   </modules>
 
@@ -58,6 +59,7 @@
     <picocli.version>4.7.7</picocli.version>
     <jline.version>3.30.6</jline.version>
     <snakeyaml.version>2.5</snakeyaml.version>
+    <micrometer.version>1.15.5</micrometer.version>
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.21</logback.version>
     <jackson.version>2.20.1</jackson.version>

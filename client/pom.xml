@@ -82,7 +82,7 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
-      <version>1.15.5</version>
+      <version>${micrometer.version}</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>

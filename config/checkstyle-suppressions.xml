@@ -2,6 +2,6 @@
 <!DOCTYPE suppressions PUBLIC "-//Checkstyle//DTD SuppressionFilter Configuration 1.2//EN" "https://checkstyle.org/dtds/suppressions_1_2.dtd">
 <!-- Printing is what a command line, its samples and a test's progress are for. -->
 <suppressions>
-  <suppress checks="RegexpSingleline" files="[\\/](cli|samples|perf)[\\/]"/>
+  <suppress checks="RegexpSingleline" files="[\\/](cli|samples|perf|release)[\\/]"/>
   <suppress checks="RegexpSingleline" files="[\\/]target[\\/]"/>
 </suppressions>

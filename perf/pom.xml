@@ -9,7 +9,7 @@
   </parent>
 
   <artifactId>stele-perf</artifactId>
-  <description>Microbenchmarks and the load harness, with etcd as the peer</description>
+  <description>stele-bench, which measures Stele and etcd, and microbenchmarks</description>
 
   <properties>
     <test.forks>2</test.forks>
@@ -25,12 +25,7 @@
       <groupId>io.stele</groupId>
       <artifactId>stele-client</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.stele</groupId>
-      <artifactId>stele-ctl</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- For etcd's stubs: the peer is spoken to in its own protocol. -->
+    <!-- For etcd's gRPC stubs. -->
     <dependency>
       <groupId>io.stele</groupId>
       <artifactId>stele-gateway</artifactId>
@@ -74,25 +69,6 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
-      </plugin>
-      <!-- The client's samples are run on whole nodes here. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>add-samples</id>
-            <phase>generate-test-sources</phase>
-            <goals>
-              <goal>add-test-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>../client/src/samples/java</source>
-              </sources>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

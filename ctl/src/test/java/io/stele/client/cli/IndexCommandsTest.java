@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Arguments and output. {@code server/src/test/walks/labels} runs the same commands against a server. */
+/** Arguments and output. {@code system-tests/scripts/labels} runs the same commands against a server. */
 final class IndexCommandsTest implements Indexes {
     private static final Reply.Header HEADER = new Reply.Header(1, 2, 3, 4);
 

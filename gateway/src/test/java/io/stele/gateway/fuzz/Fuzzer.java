@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** Jazzer's entry points, for {@code gateway/src/test/fuzz/run}. */
+/** Jazzer's entry points, for {@code system-tests/scripts/fuzz}. */
 public final class Fuzzer {
     static final List<String> NAMES =
             List.of("native", "grpc", "http", "websocket", "json", "key-exchange", "datagram");

@@ -2,8 +2,8 @@ package io.stele.perf.cli;
 
 import io.stele.perf.crash.ClusterCrashLoop;
 import io.stele.perf.crash.CrashLoop;
-import io.stele.perf.crash.MemberHosts;
-import io.stele.perf.crash.ScratchDirectory;
+import io.stele.perf.process.MemberHosts;
+import io.stele.perf.process.ScratchDirectory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ final class CrashCommand implements Callable<Integer> {
 
     @Option(
             names = "--namespaces",
-            description = "Prefix of the network namespaces for CUT faults; see server/src/test/walks/partitions.")
+            description = "Prefix of the network namespaces for CUT faults; see system-tests/scripts/partitions.")
     private String namespaces;
 
     private final Console console;

@@ -71,7 +71,7 @@ final class DifferentialCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         if (requests < 1 || userPercent < 0 || userPercent > PERCENT) {
             throw new ParameterException(
                     spec.commandLine(), "--requests must be positive, --users between 0 and " + PERCENT);

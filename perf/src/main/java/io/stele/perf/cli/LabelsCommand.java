@@ -1,8 +1,8 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.crash.ScratchDirectory;
 import io.stele.perf.labels.LabelsPlan;
 import io.stele.perf.labels.LabelsRun;
+import io.stele.perf.process.ScratchDirectory;
 import io.stele.perf.versus.BenchCluster;
 import io.stele.perf.versus.ClusterAdmin;
 import io.stele.perf.versus.Side;

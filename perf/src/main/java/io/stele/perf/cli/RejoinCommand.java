@@ -3,7 +3,7 @@ package io.stele.perf.cli;
 import io.stele.perf.crash.RejoinPlan;
 import io.stele.perf.crash.RejoinResult;
 import io.stele.perf.crash.RejoinRun;
-import io.stele.perf.crash.ScratchDirectory;
+import io.stele.perf.process.ScratchDirectory;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.Findings;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.crash.ScratchDirectory;
+import io.stele.perf.process.ScratchDirectory;
 import io.stele.perf.versus.ClusterAdmin;
 import io.stele.perf.versus.Scoreboard;
 import io.stele.perf.versus.Side;

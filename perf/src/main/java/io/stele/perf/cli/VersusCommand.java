@@ -1,7 +1,7 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.crash.ScratchDirectory;
 import io.stele.perf.load.Scenario;
+import io.stele.perf.process.ScratchDirectory;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.SuiteReport;
 import io.stele.perf.report.Summary;

@@ -6,6 +6,8 @@ import io.stele.client.GetResult;
 import io.stele.client.KeyValue;
 import io.stele.client.SteleClient;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.process.MemberHosts;
+import io.stele.perf.process.ProcessCluster;
 import io.stele.perf.process.Standstills;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -117,9 +119,10 @@ public final class ClusterCrashLoop {
     /** Does harm so many times, in turn, with a rest before each; returns what was violated, nothing if all is well. */
     public List<String> run(int rounds, List<Fault> faults, Duration rest) throws IOException, InterruptedException {
         try (standstills;
-                ClusterProcesses cluster = new ClusterProcesses(directory, hosts, memberCount, flags);
-                SteleClient client = SteleClient.connect(
-                        new ClientContext().endpoints(cluster.endpoints()).requestTimeout(TIMEOUT))) {
+                ProcessCluster cluster = ProcessCluster.start(directory, memberCount, flags, hosts);
+                SteleClient client = SteleClient.connect(new ClientContext()
+                        .endpoints(String.join(",", cluster.endpoints()))
+                        .requestTimeout(TIMEOUT))) {
             List<CompletableFuture<Void>> load = new ArrayList<>();
             for (int key = 0; key < KEYS; key++) {
                 int register = key;
@@ -167,7 +170,7 @@ public final class ClusterCrashLoop {
     }
 
     /** Returns what was done, in words. */
-    private String harm(ClusterProcesses cluster, int victim, Fault fault) throws IOException, InterruptedException {
+    private String harm(ProcessCluster cluster, int victim, Fault fault) throws IOException, InterruptedException {
         String what = fault + " of m" + victim;
         switch (fault) {
             case KILL -> {
@@ -197,7 +200,7 @@ public final class ClusterCrashLoop {
         return what;
     }
 
-    private String stop(ClusterProcesses cluster, int victim) throws InterruptedException {
+    private String stop(ProcessCluster cluster, int victim) throws InterruptedException {
         long beginNs = System.nanoTime();
         int exitCode = cluster.node(victim).stop();
         if (exitCode != 0) {
@@ -216,7 +219,7 @@ public final class ClusterCrashLoop {
         }
     }
 
-    private void stopAll(ClusterProcesses cluster) throws InterruptedException {
+    private void stopAll(ProcessCluster cluster) throws InterruptedException {
         for (int i = 0; i < cluster.count(); i++) {
             int exitCode = cluster.node(i).stop();
             if (exitCode != 0) {

@@ -6,6 +6,8 @@ import io.stele.client.GetResult;
 import io.stele.client.SteleClient;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
+import io.stele.perf.process.Program;
+import io.stele.perf.process.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -59,14 +61,14 @@ public final class CrashLoop {
     public List<String> run(int rounds) throws IOException, InterruptedException {
         List<String> violations = new ArrayList<>();
         for (int round = 1; round <= rounds && violations.isEmpty(); round++) {
-            try (NodeProcess node = start()) {
+            try (ServerProcess node = start()) {
                 verify(node, violations);
                 loadAndKill(node);
             }
             progress.accept("round " + round + " of " + rounds + ": " + ledger.acknowledgedCount()
                     + " acknowledged writes, " + violations.size() + " violations");
         }
-        try (NodeProcess node = start()) {
+        try (ServerProcess node = start()) {
             verify(node, violations);
             if (node.stop() != 0) {
                 violations.add("the node did not stop with exit code 0");
@@ -80,11 +82,14 @@ public final class CrashLoop {
         return ledger.acknowledgedCount();
     }
 
-    private NodeProcess start() throws IOException {
-        return NodeProcess.start(directory.resolve("data"), directory.resolve("node.log"), flags);
+    private ServerProcess start() throws IOException, InterruptedException {
+        List<String> arguments = new ArrayList<>(
+                List.of("--data-dir=" + directory.resolve("data"), "--listen-client-urls=http://127.0.0.1:0"));
+        arguments.addAll(flags);
+        return ServerProcess.start(Program.stele(), arguments, directory.resolve("node.log"));
     }
 
-    private void loadAndKill(NodeProcess node) throws InterruptedException {
+    private void loadAndKill(ServerProcess node) throws InterruptedException {
         AtomicBoolean stopped = new AtomicBoolean();
         Semaphore slots = new Semaphore(IN_FLIGHT);
         SplittableRandom writerRandom = random.split();
@@ -125,7 +130,7 @@ public final class CrashLoop {
         }
     }
 
-    private void verify(NodeProcess node, List<String> violations) throws InterruptedException {
+    private void verify(ServerProcess node, List<String> violations) throws InterruptedException {
         try (SteleClient client = connect(node)) {
             List<CompletableFuture<GetResult>> reads = new ArrayList<>();
             for (int key = 0; key < KEYS; key++) {
@@ -147,7 +152,7 @@ public final class CrashLoop {
         }
     }
 
-    private static SteleClient connect(NodeProcess node) {
+    private static SteleClient connect(ServerProcess node) {
         return SteleClient.connect(new ClientContext()
                 .endpoints(node.endpoint())
                 .connectionCount(1)

@@ -4,15 +4,14 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.perf.load.Completion;
+import io.stele.perf.process.ProcessCluster;
+import io.stele.perf.process.ScratchDirectory;
+import io.stele.perf.process.ServerProcess;
 import io.stele.perf.process.Standstills;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** A cluster of real processes, in a directory of its own, whose leader is killed whenever that is asked for. */
 public final class LeaderKills implements AutoCloseable {
@@ -21,27 +20,28 @@ public final class LeaderKills implements AutoCloseable {
     private static final Bytes PROBE = Bytes.of("leader-kills");
 
     private final ScratchDirectory directory;
-    private final ClusterProcesses cluster;
+    private final ProcessCluster cluster;
     private final SteleClient client;
     private final Standstills standstills = Standstills.watched();
     private final WriteGaps gaps = new WriteGaps(standstills, System::nanoTime);
     private int count;
     private boolean isPassed;
 
-    public LeaderKills(int memberCount, List<String> flags) throws IOException {
+    public LeaderKills(int memberCount, List<String> flags) throws IOException, InterruptedException {
         directory = new ScratchDirectory("stele-kills");
         try {
-            cluster = new ClusterProcesses(directory.path(), new MemberHosts(null), memberCount, flags);
-        } catch (RuntimeException e) {
+            cluster = ProcessCluster.start(directory.path(), memberCount, flags);
+        } catch (IOException | InterruptedException | RuntimeException e) {
             directory.close(); // says where the log of the member is that did not start
             throw e;
         }
-        client = SteleClient.connect(
-                new ClientContext().endpoints(cluster.endpoints()).requestTimeout(TIMEOUT));
+        client = SteleClient.connect(new ClientContext()
+                .endpoints(String.join(",", cluster.endpoints()))
+                .requestTimeout(TIMEOUT));
     }
 
     public List<String> endpoints() {
-        return IntStream.range(0, cluster.count()).mapToObj(cluster::endpoint).toList();
+        return cluster.endpoints();
     }
 
     /** A put that is done once whatever happens to the leader. */
@@ -64,7 +64,11 @@ public final class LeaderKills implements AutoCloseable {
         gaps.onAcknowledged();
         gaps.end();
         Thread.sleep(AFTER_KILL_MS);
-        cluster.start(leader);
+        try {
+            cluster.start(leader);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         count++;
     }
 
@@ -81,18 +85,15 @@ public final class LeaderKills implements AutoCloseable {
     public long memoryBytes() {
         long most = 0;
         for (int i = 0; i < cluster.count(); i++) {
-            most = Math.max(most, anonymousBytes(cluster.node(i).pid()));
+            most = Math.max(most, anonymousBytes(cluster.node(i)));
         }
         return most;
     }
 
-    /** Resident memory of a process that is no file's; 0 if it cannot be told. */
-    static long anonymousBytes(long pid) {
-        try (Stream<String> lines = Files.lines(Path.of("/proc/" + pid + "/status"))) {
-            return lines.filter(line -> line.startsWith("RssAnon:"))
-                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) * 1024)
-                    .findFirst()
-                    .orElse(0);
+    /** The anonymous resident memory of a server, or 0 if it is down or the host has no /proc. */
+    static long anonymousBytes(ServerProcess node) {
+        try {
+            return node.anonymousBytes();
         } catch (IOException e) {
             return 0;
         }

@@ -4,7 +4,9 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.process.ProcessCluster;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,8 +40,8 @@ public final class RejoinRun {
 
     /** Runs a cluster of its own in the directory. */
     public RejoinResult run(List<String> flags) throws IOException, InterruptedException {
-        try (ClusterProcesses cluster = new ClusterProcesses(directory, new MemberHosts(null), plan.members(), flags);
-                SteleClient client = connect(cluster.endpoints())) {
+        try (ProcessCluster cluster = ProcessCluster.start(directory, plan.members(), flags);
+                SteleClient client = connect(String.join(",", cluster.endpoints()))) {
             PacedPuts puts = new PacedPuts(client, plan.putsPerSecond());
             byte[] bytes = new byte[plan.valueLength()];
             new Random(1).nextBytes(bytes);
@@ -76,7 +78,7 @@ public final class RejoinRun {
         return SteleClient.connect(new ClientContext().endpoints(endpoints).requestTimeout(TIMEOUT));
     }
 
-    private static int follower(ClusterProcesses cluster, SteleClient client) {
+    private static int follower(ProcessCluster cluster, SteleClient client) {
         int leader = cluster.leader(client);
         if (leader < 0) {
             throw new BenchException("nobody leads");
@@ -93,14 +95,21 @@ public final class RejoinRun {
         });
     }
 
-    private static long start(ClusterProcesses cluster, int away, long beginNs) {
-        cluster.start(away);
+    private static long start(ProcessCluster cluster, int away, long beginNs) {
+        try {
+            cluster.start(away);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new BenchException("interrupted while the member restarted", e);
+        }
         return System.nanoTime() - beginNs;
     }
 
     /** Returns when the member has all that there was when it was ready. */
     private static RejoinResult.Rejoined rejoin(
-            ClusterProcesses cluster, SteleClient client, int away, int leader, long beginNs, long startNs) {
+            ProcessCluster cluster, SteleClient client, int away, int leader, long beginNs, long startNs) {
         long wanted = revision(client);
         long leaderBytes = 0;
         long memberBytes = 0;
@@ -110,12 +119,8 @@ public final class RejoinRun {
                     throw new BenchException("the member is not up to date after "
                             + TimeUnit.NANOSECONDS.toMinutes(REJOIN_MAX_NS) + " minutes");
                 }
-                leaderBytes = Math.max(
-                        leaderBytes,
-                        LeaderKills.anonymousBytes(cluster.node(leader).pid()));
-                memberBytes = Math.max(
-                        memberBytes,
-                        LeaderKills.anonymousBytes(cluster.node(away).pid()));
+                leaderBytes = Math.max(leaderBytes, LeaderKills.anonymousBytes(cluster.node(leader)));
+                memberBytes = Math.max(memberBytes, LeaderKills.anonymousBytes(cluster.node(away)));
                 LockSupport.parkNanos(LOOK_AGAIN_NS);
             }
         }
@@ -127,7 +132,7 @@ public final class RejoinRun {
     }
 
     /** Whether each member, asked by itself, has the same hash of all pairs and all versions up to one revision. */
-    private static boolean isEqual(ClusterProcesses cluster, SteleClient client) {
+    private static boolean isEqual(ProcessCluster cluster, SteleClient client) {
         long revision = revision(client);
         Set<Long> hashes = new HashSet<>();
         for (int i = 0; i < cluster.count(); i++) {

@@ -4,9 +4,10 @@ import com.google.protobuf.Message;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.StatusRequest;
 import io.stele.gateway.etcdserverpb.StatusResponse;
-import io.stele.perf.crash.NodeProcess;
-import io.stele.perf.crash.ScratchDirectory;
 import io.stele.perf.load.BenchException;
+import io.stele.perf.process.ProcessCluster;
+import io.stele.perf.process.Program;
+import io.stele.perf.process.ScratchDirectory;
 import io.stele.server.FreePorts;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -53,24 +54,24 @@ public final class DifferentialRun {
 
     /** Whether there is an etcd on this machine to start. */
     public static boolean isEtcdInstalled() {
-        return EtcdProcess.isInstalled();
+        return Program.isOnPath("etcd");
     }
 
     /** Between servers of its own, which it starts and ends. */
-    public static DifferentialResult run(DifferentialPlan plan, IntConsumer progress) throws IOException {
-        if (!EtcdProcess.isInstalled()) {
+    public static DifferentialResult run(DifferentialPlan plan, IntConsumer progress)
+            throws IOException, InterruptedException {
+        if (!isEtcdInstalled()) {
             throw new BenchException("no etcd is on the PATH: install it, or give --endpoints and --peer-endpoints");
         }
-        String peerUrl = "http://127.0.0.1:" + FreePorts.find(1)[0];
-        List<String> flags = List.of(
-                "--bcrypt-cost=" + BCRYPT_COST,
-                "--listen-peer-urls=" + peerUrl,
-                "--initial-advertise-peer-urls=" + peerUrl);
+        List<String> flags = List.of("--bcrypt-cost=" + BCRYPT_COST);
         try (ScratchDirectory scratch = new ScratchDirectory("stele-differential");
-                EtcdProcess etcd = new EtcdProcess(scratch.path(), BCRYPT_COST);
-                NodeProcess node = NodeProcess.start(
-                        scratch.path().resolve("stele"), scratch.path().resolve("stele.log"), flags)) {
-            DifferentialResult result = run(plan, node.endpoint(), etcd.endpoint(), progress, true);
+                ProcessCluster etcd =
+                        new ProcessCluster(Program.of("etcd"), scratch.path().resolve("etcd"), 1, flags);
+                ProcessCluster stele =
+                        new ProcessCluster(Program.stele(), scratch.path().resolve("stele"), 1, flags)) {
+            etcd.startAll();
+            stele.startAll();
+            DifferentialResult result = run(plan, stele.endpoint(0), etcd.endpoint(0), progress, true);
             if (result.differences().isEmpty()) {
                 scratch.onPassed();
             }

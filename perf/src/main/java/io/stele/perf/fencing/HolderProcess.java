@@ -1,7 +1,7 @@
 package io.stele.perf.fencing;
 
 import io.stele.perf.load.BenchException;
-import io.stele.perf.process.JvmProcess;
+import io.stele.perf.process.Program;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -31,8 +31,8 @@ final class HolderProcess implements AutoCloseable {
     }
 
     static HolderProcess start(List<String> arguments) throws IOException {
-        List<String> command = JvmProcess.command(List.of(), LockHolder.class.getName(), arguments);
-        return new HolderProcess(new ProcessBuilder(command)
+        return new HolderProcess(Program.java(LockHolder.class.getName())
+                .builder(arguments)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start());
     }
@@ -60,7 +60,7 @@ final class HolderProcess implements AutoCloseable {
     }
 
     void pause(boolean on) throws IOException, InterruptedException {
-        JvmProcess.pause(process, on);
+        Program.pause(process, on);
     }
 
     /** Lies in its pipe until it reads it. */

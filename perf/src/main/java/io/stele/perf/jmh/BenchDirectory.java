@@ -1,6 +1,6 @@
 package io.stele.perf.jmh;
 
-import io.stele.perf.crash.DirectoryTree;
+import io.stele.perf.process.DirectoryTree;
 import io.stele.storage.file.DiskFileStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,12 +2,15 @@ package io.stele.perf.versus;
 
 import io.grpc.StatusRuntimeException;
 import io.stele.client.SteleException;
-import io.stele.perf.crash.DirectoryTree;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
 import io.stele.perf.load.ServerMemory;
-import io.stele.server.FreePorts;
+import io.stele.perf.process.DirectoryTree;
+import io.stele.perf.process.MemberHosts;
+import io.stele.perf.process.ProcessCluster;
+import io.stele.perf.process.Program;
+import io.stele.perf.process.ServerProcess;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateFiles;
 import java.io.IOException;
@@ -17,8 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -30,18 +31,27 @@ public final class BenchCluster implements AutoCloseable {
     private static final long POLL_MS = 200;
     private static final String HOST = "127.0.0.1";
 
-    private final List<List<String>> commands = new ArrayList<>();
-    private final List<MemberProcess> processes = new ArrayList<>();
     private final List<ServerMemory> memories = new ArrayList<>();
-    private final List<String> memberEndpoints = new ArrayList<>();
     private final Side side;
     private final Path directory;
-    private List<String> endpoints = memberEndpoints;
+    private final ProcessCluster processes;
+    private List<String> endpoints;
     private Access access = Access.PLAINTEXT;
 
-    private BenchCluster(Side side, Path directory) {
+    private BenchCluster(Side side, Path directory, int members, boolean isSecure) {
         this.side = side;
         this.directory = directory;
+        List<String> flags = new ArrayList<>(List.of("--quota-backend-bytes=" + (64L << 30)));
+        flags.addAll(isSecure ? createCertificates() : List.of());
+        flags.addAll(side.flags());
+        processes = new ProcessCluster(
+                Program.of(side.program()),
+                directory,
+                members,
+                flags,
+                MemberHosts.LOOPBACK,
+                isSecure ? "https" : "http");
+        endpoints = processes.endpoints();
     }
 
     /** Starts the members and returns when they have a leader. */
@@ -65,9 +75,7 @@ public final class BenchCluster implements AutoCloseable {
 
     /** A cluster whose members have not been started. */
     static BenchCluster configure(Side side, Path directory, int members, boolean isSecure) throws IOException {
-        BenchCluster cluster = new BenchCluster(side, Files.createDirectories(directory));
-        cluster.addCommands(members, isSecure);
-        return cluster;
+        return new BenchCluster(side, Files.createDirectories(directory), members, isSecure);
     }
 
     /** Where to send the load so that it reaches the leader directly. */
@@ -89,53 +97,48 @@ public final class BenchCluster implements AutoCloseable {
     }
 
     List<String> memberEndpoints() {
-        return memberEndpoints;
+        return processes.endpoints();
     }
 
-    List<MemberProcess> members() {
-        return processes;
+    List<ServerProcess> members() {
+        return processes.nodes();
     }
 
     Path dataDirectory(int member) {
-        return directory.resolve("m" + member);
+        return processes.dataDirectory(member);
     }
 
     /** CPU time of all members together. */
     long cpuNs() {
-        return processes.stream().mapToLong(MemberProcess::cpuNs).sum();
+        return members().stream().mapToLong(ServerProcess::cpuNs).sum();
     }
 
     /** Starts the members, again or for the first time, and returns how long the slowest took to be ready. */
     long launch() throws IOException, InterruptedException {
-        for (int i = 0; i < commands.size(); i++) {
-            MemberProcess process = new MemberProcess(commands.get(i), directory.resolve("m" + i + ".log"));
-            processes.add(process);
-            memories.add(ServerMemory.of(process.pid(), memberEndpoints.get(i)));
+        for (int i = 0; i < processes.count(); i++) {
+            ServerProcess process = processes.launch(i, Program.of(side.program()));
+            memories.add(ServerMemory.of(process.pid(), processes.endpoint(i)));
         }
         long readyNs = 0;
-        for (MemberProcess process : processes) {
+        for (ServerProcess process : members()) {
             readyNs = Math.max(readyNs, process.awaitReadyNs());
         }
         return readyNs;
     }
 
     /** Ends the members with SIGTERM. */
-    void stop() {
-        processes.forEach(MemberProcess::requestStop);
-        boolean isClean = true;
-        for (MemberProcess process : processes) {
-            isClean &= process.awaitStop();
+    void stop() throws InterruptedException {
+        members().forEach(ServerProcess::requestStop);
+        for (ServerProcess process : members()) {
+            process.awaitExit();
         }
         close();
-        if (!isClean) {
-            throw new BenchException("a member did not stop after SIGTERM; see the logs in " + directory);
-        }
     }
 
     /** Ends the members with SIGKILL and deletes their data. The logs stay. */
     void deleteData() throws IOException {
         close();
-        for (int i = 0; i < commands.size(); i++) {
+        for (int i = 0; i < processes.count(); i++) {
             DirectoryTree.delete(dataDirectory(i));
         }
     }
@@ -145,33 +148,7 @@ public final class BenchCluster implements AutoCloseable {
     public void close() {
         memories.forEach(ServerMemory::close);
         memories.clear();
-        processes.forEach(MemberProcess::kill);
-        processes.clear();
-    }
-
-    private void addCommands(int members, boolean isSecure) throws IOException {
-        int[] ports = FreePorts.find(2 * members);
-        String base = (isSecure ? "https://" : "http://") + HOST + ":";
-        List<String> tlsFlags = isSecure ? createCertificates() : List.of();
-        String initial = IntStream.range(0, members)
-                .mapToObj(i -> "m" + i + "=" + base + ports[members + i])
-                .collect(Collectors.joining(","));
-        for (int i = 0; i < members; i++) {
-            List<String> command = new ArrayList<>(List.of(
-                    side.program(),
-                    "--name=m" + i,
-                    "--data-dir=" + dataDirectory(i),
-                    "--listen-client-urls=" + base + ports[i],
-                    "--advertise-client-urls=" + base + ports[i],
-                    "--listen-peer-urls=" + base + ports[members + i],
-                    "--initial-advertise-peer-urls=" + base + ports[members + i],
-                    "--initial-cluster=" + initial,
-                    "--quota-backend-bytes=" + (64L << 30)));
-            command.addAll(tlsFlags);
-            command.addAll(side.flags());
-            commands.add(command);
-            memberEndpoints.add(HOST + ":" + ports[i]);
-        }
+        processes.close();
     }
 
     private List<String> createCertificates() {
@@ -192,10 +169,10 @@ public final class BenchCluster implements AutoCloseable {
         long deadlineNs = System.nanoTime() + START_NS_MAX;
         while (true) {
             try {
-                endpoints = side.admin().loadEndpoints(memberEndpoints, access);
+                endpoints = side.admin().loadEndpoints(memberEndpoints(), access);
                 return;
             } catch (SteleException | StatusRuntimeException | BenchException e) {
-                if (System.nanoTime() - deadlineNs > 0 || !processes.stream().allMatch(MemberProcess::isAlive)) {
+                if (System.nanoTime() - deadlineNs > 0 || !members().stream().allMatch(ServerProcess::isAlive)) {
                     throw new BenchException(
                             "the cluster did not start; see the logs in " + directory + ": " + Reason.of(e), e);
                 }

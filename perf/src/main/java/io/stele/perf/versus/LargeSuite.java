@@ -4,6 +4,7 @@ import io.stele.perf.load.BenchException;
 import io.stele.perf.load.KeySpace;
 import io.stele.perf.load.Phase;
 import io.stele.perf.load.Scenario;
+import io.stele.perf.process.ServerProcess;
 import io.stele.perf.space.DirectoryLength;
 import io.stele.perf.versus.ClusterLoad.Measured;
 import io.stele.perf.versus.LargePlan.Row;
@@ -137,7 +138,7 @@ public final class LargeSuite {
 
     private static long readBytes(BenchCluster cluster) throws IOException {
         long bytes = 0;
-        for (MemberProcess member : cluster.members()) {
+        for (ServerProcess member : cluster.members()) {
             bytes += member.readBytes();
         }
         return bytes;
@@ -165,7 +166,7 @@ public final class LargeSuite {
     }
 
     private void delete(BenchCluster cluster) throws IOException, InterruptedException {
-        MemberProcess member = cluster.members().get(0);
+        ServerProcess member = cluster.members().get(0);
         board.add(cluster.side(), "anonymous memory before the deletes", Unit.BYTES, (double) member.anonymousBytes());
         try (GrpcCalls calls = calls(cluster)) {
             for (int range = 0; range < DELETED_RANGES; range++) {

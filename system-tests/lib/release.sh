@@ -1,0 +1,52 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # variables come from stele.sh and go to the scripts
+# Provides a build of the release that the script's arguments name. Sets version, feature_level, release (the built
+# checkout), ctl_module (the module that holds its stelectl) and sources. $work is kept after a failure.
+
+sources=$home/system-tests/src/test/java/io/stele/systemtests/release
+if [[ -n ${JAVA_HOME:-} ]]; then PATH=$JAVA_HOME/bin:$PATH; fi
+
+# class_path CHECKOUT MODULE: the module's jar and its dependencies.
+class_path() {
+    local jars=("$1/$2/target/stele-$2"-*.jar)
+    printf '%s:' "${jars[-1]}" # the jar of an earlier version may still be there
+    cat "$1/$2/target/classpath.txt"
+}
+
+fail_usage() {
+    echo "${0##*/}: $1" >&2
+    echo "usage: ${0##*/} [VERSION | --release DIR]" >&2
+    echo "  VERSION: 0.1.0 or 0.2.0 (the default), built from git history; DIR: a built checkout of either" >&2
+    exit 2
+}
+
+release=
+if [[ $# == 2 && $1 == --release ]]; then
+    [[ -s $2/gateway/target/classpath.txt ]] || fail_usage "$2 is not a built checkout of Stele"
+    release=$(readlink -f "$2")
+    version=$(sed -n '/<version>/{s/.*<version>\([0-9.]*\).*/\1/p;q}' "$release/pom.xml")
+elif (($# <= 1)); then
+    version=${1:-0.2.0}
+else
+    fail_usage "too many arguments"
+fi
+
+case $version in
+    0.1.0) release_commit=112e981 feature_level=1 ctl_module=client modules=gateway,client ;;
+    0.2.0) release_commit=923eb1b feature_level=2 ctl_module=ctl modules=gateway,ctl,testkit ;;
+    *) fail_usage "'$version' is not a release" ;;
+esac
+if [[ -z $release ]]; then need git mvn; fi
+if [[ -z $release ]] && ! git -C "$home" cat-file -e "$release_commit"; then
+    skip "commit $release_commit is not in this clone; run git fetch --unshallow"
+fi
+
+keep_failed_work=true
+
+if [[ -z $release ]]; then
+    release=$work/release
+    echo "building release $version from git history"
+    mkdir "$release"
+    git -C "$home" archive "$release_commit" | tar -x -C "$release"
+    (cd "$release" && MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" mvn -B -ntp -q -pl "$modules" -am \
+        -Dmaven.test.skip -Dspotless.check.skip -Dcheckstyle.skip package)
+fi

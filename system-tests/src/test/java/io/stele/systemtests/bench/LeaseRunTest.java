@@ -1,0 +1,39 @@
+package io.stele.systemtests.bench;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.perf.lease.LeasePlan;
+import io.stele.perf.lease.LeaseResult;
+import io.stele.perf.lease.LeaseRun;
+import io.stele.perf.load.Access;
+import io.stele.server.Server;
+import io.stele.systemtests.SmallNode;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class LeaseRunTest {
+    /** How late an end may be says nothing on a machine that does something else. */
+    private static final long ANY_MS = 60_000;
+
+    @Test
+    void shouldSeeLeasesOfARealNodeEndInTime(@TempDir Path directory) throws InterruptedException {
+        try (Server server = Server.launch(SmallNode.config(directory), (agent, cause) -> {})) {
+            String endpoint = server.clientUrls().get(0).toString().replace("http://", "");
+            LeaseResult result = LeaseRun.run(
+                    new LeasePlan(200, 2, 2, 64, 1, 0, 0, ANY_MS),
+                    "stele",
+                    Access.PLAINTEXT,
+                    List.of(endpoint),
+                    () -> {});
+            assertEquals(List.of(), result.violations());
+            assertEquals(200, result.expired());
+            assertEquals(2, result.ttl());
+            assertTrue(result.renewals().getTotalCount() > 0);
+        }
+    }
+}

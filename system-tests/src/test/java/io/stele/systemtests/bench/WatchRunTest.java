@@ -1,0 +1,44 @@
+package io.stele.systemtests.bench;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.perf.load.Access;
+import io.stele.perf.load.Session;
+import io.stele.perf.load.Target;
+import io.stele.perf.target.Targets;
+import io.stele.perf.watch.WatchPlan;
+import io.stele.perf.watch.WatchResult;
+import io.stele.perf.watch.WatchRun;
+import io.stele.perf.watch.WatchedServers;
+import io.stele.server.Server;
+import io.stele.systemtests.SmallNode;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class WatchRunTest {
+    @Test
+    void shouldVerifyWhatWatchersOfARealNodeGet(@TempDir Path directory) throws InterruptedException {
+        try (Server server = Server.launch(SmallNode.config(directory), (agent, cause) -> {})) {
+            List<String> endpoints =
+                    List.of(server.clientUrls().get(0).toString().replace("http://", ""));
+            try (Target target = Targets.open("stele", endpoints, 1, 1);
+                    Session session = target.connect()) {
+                WatchPlan plan = new WatchPlan(20, 10, 3, 100, 1, 5, 64, 300, 0, 0, 0, 0);
+                WatchResult result = WatchRun.run(
+                        plan,
+                        "stele",
+                        Access.PLAINTEXT,
+                        WatchedServers.at(endpoints),
+                        (key, value, done) -> session.put(key, value, 0, value.length, done));
+                assertEquals(List.of(), result.violations());
+                assertEquals(402, result.puts());
+                assertTrue(result.caughtUpNs() > 0);
+            }
+        }
+    }
+}

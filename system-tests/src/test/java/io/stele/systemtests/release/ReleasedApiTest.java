@@ -1,0 +1,56 @@
+package io.stele.systemtests.release;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Programs compiled against a release must still link and compile. Add and deprecate; do not edit the record. */
+class ReleasedApiTest {
+    @ParameterizedTest
+    @EnumSource
+    void shouldKeepTheReleasedApi(Release release) throws Exception {
+        List<String> released = Files.readAllLines(release.fixture("api.txt"));
+        assertTrue(released.contains("io.stele.client.SteleClient class"));
+        assertEquals("", String.join("\n", incompatibilities(released)));
+    }
+
+    @Test
+    void shouldReportARemovedMethodAndANewAbstractMethod() throws Exception {
+        String listener = "io.stele.client.LeaseListener";
+        assertEquals(
+                List.of(
+                        "removed or changed: " + listener + " method onGone(): void",
+                        "needs a default implementation: " + listener + " requires onLost(java.lang.String): void"),
+                incompatibilities(List.of(listener + " method onGone(): void")));
+    }
+
+    private static List<String> incompatibilities(List<String> released) throws ReflectiveOperationException {
+        Set<String> current = new TreeSet<>();
+        for (String type : released.stream()
+                .map(line -> line.substring(0, line.indexOf(' ')))
+                .distinct()
+                .toList()) {
+            current.addAll(ApiSignatures.of(type));
+        }
+        List<String> problems = new ArrayList<>();
+        for (String line : released) {
+            if (!current.remove(line) && !line.contains(ApiSignatures.REQUIRES)) {
+                problems.add("removed or changed: " + line);
+            }
+        }
+        for (String added : current) {
+            if (added.contains(ApiSignatures.REQUIRES)) {
+                problems.add("needs a default implementation: " + added);
+            }
+        }
+        return problems;
+    }
+}
