@@ -1,0 +1,8 @@
+// ESLint's recommended rules for the status page. .ci/run installs ESLint and sets NODE_PATH.
+const js = require('@eslint/js');
+const globals = require('globals');
+
+module.exports = [
+  js.configs.recommended,
+  {languageOptions: {sourceType: 'module', globals: {...globals.browser, uPlot: 'readonly'}}},
+];
