@@ -186,6 +186,11 @@ public final class BallastedFileStore implements FileStore {
         }
 
         @Override
+        public boolean readFully(long position, ByteBuffer target) {
+            return file.readFully(position, target);
+        }
+
+        @Override
         public void write(long position, DirectBuffer buffer, int offset, int length) {
             file.write(position, buffer, offset, length);
         }

@@ -279,19 +279,38 @@ final class DiskStoredFile implements StoredFile {
                     read = channel.read(looked, position + done);
                 }
                 return true;
-            } catch (ClosedChannelException e) {
-                throw DiskFileStore.failure("cannot read " + path, e);
             } catch (IOException e) {
-                LOG.log(
-                        System.Logger.Level.ERROR,
-                        "cannot read {1} bytes at offset {2} of {0}: {3}; check the disk",
-                        path,
-                        count,
-                        position,
-                        e.getMessage());
+                onUnreadable(position, count, e);
                 return false;
             }
         }
+    }
+
+    @Override
+    public boolean readFully(long position, ByteBuffer target) {
+        int count = target.remaining();
+        try {
+            int read = 1;
+            while (target.hasRemaining() && read > 0) {
+                read = channel.read(target, position + count - target.remaining());
+            }
+        } catch (IOException e) {
+            onUnreadable(position, count, e);
+        }
+        return !target.hasRemaining();
+    }
+
+    private void onUnreadable(long position, int count, IOException cause) {
+        if (cause instanceof ClosedChannelException) {
+            throw DiskFileStore.failure("cannot read " + path, cause);
+        }
+        LOG.log(
+                System.Logger.Level.ERROR,
+                "cannot read {1} bytes at offset {2} of {0}: {3}; check the disk",
+                path,
+                count,
+                position,
+                cause.getMessage());
     }
 
     @Override

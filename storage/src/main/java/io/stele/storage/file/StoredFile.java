@@ -3,6 +3,7 @@ package io.stele.storage.file;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * One file of a {@link FileStore}.
@@ -75,6 +76,12 @@ public interface StoredFile extends AutoCloseable {
     /** Like {@link #read}, but returns 0 if the range is unreadable. For data that has redundant copies. */
     default int readIfReadable(long position, MutableDirectBuffer buffer, int offset, int length) {
         return isReadable(position, length) ? read(position, buffer, offset, length) : 0;
+    }
+
+    /** Fills the buffer from its position to its limit; false if the disk cannot read that range, or the file ends. */
+    default boolean readFully(long position, ByteBuffer target) {
+        int length = target.remaining();
+        return readIfReadable(position, new UnsafeBuffer(target), target.position(), length) == length;
     }
 
     /**

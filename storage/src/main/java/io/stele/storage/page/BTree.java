@@ -52,7 +52,7 @@ public final class BTree {
         this.path = new TreePath(pages, root);
         this.writer = new TreeWriter(store, root, path, pageBytes);
         this.shrinker = new TreeShrinker(store, root, path, writer);
-        this.cursor = new Cursor(pages, root);
+        this.cursor = new Cursor(pages, root, null);
         this.roomBytes = pageBytes - PageDescriptor.PAGE_HEADER_BYTES;
         this.inlineMax = TreeWriter.entryBytesMax(0, pageBytes);
     }
@@ -322,7 +322,7 @@ public final class BTree {
 
     /** A new cursor on the current state; keep it and seek again after mutations. */
     public Cursor cursor() {
-        return new Cursor(pages, root);
+        return new Cursor(pages, root, null);
     }
 
     TreeRoot root() {

@@ -15,9 +15,14 @@ public final class Cursor {
     private final SearchKey searchKey = new SearchKey();
     private final Slice key = new Slice();
     private final Slice value = new Slice();
+
+    /** Null if extents are read through the mapping. */
+    private final ExtentReader extents;
+
     private boolean valid;
 
-    Cursor(Pages pages, TreeRoot root) {
+    Cursor(Pages pages, TreeRoot root, ExtentReader extents) {
+        this.extents = extents;
         this.pages = pages;
         this.root = root;
         this.path = new TreePath(pages, root);
@@ -88,7 +93,12 @@ public final class Cursor {
         assert valid;
         int leaf = path.leaf();
         path.guard(leaf).checkEntry(path.indexes[leaf]);
-        return ValueReference.read(pages, path.buffers[leaf], path.offsets[leaf], path.indexes[leaf], value);
+        UnsafeBuffer b = path.buffers[leaf];
+        if (extents != null && isExtent()) {
+            int crc = b.getInt(reference() + PageDescriptor.RUN_CRC);
+            return extents.read(this, extentPosition(), valueLength(), crc, value);
+        }
+        return ValueReference.read(pages, b, path.offsets[leaf], path.indexes[leaf], value);
     }
 
     /** The value's {@link ValueSummary}, or null if it has none. Does not read the value. */
@@ -113,6 +123,16 @@ public final class Cursor {
         int leaf = path.leaf();
         path.guard(leaf).checkSlots(path.indexes[leaf], path.indexes[leaf] + 1);
         return Page.isExtent(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf]);
+    }
+
+    /** Where the extent of a verified entry begins. */
+    long extentPosition() {
+        return ValueReference.extentPosition(path.buffers[path.leaf()], reference(), pages.blockBytes());
+    }
+
+    private int reference() {
+        int leaf = path.leaf();
+        return ValueReference.offset(path.buffers[leaf], path.offsets[leaf], path.indexes[leaf]);
     }
 
     public boolean counted() {

@@ -287,6 +287,11 @@ final class PageFile implements AutoCloseable {
         return file.isReadable(position, length);
     }
 
+    /** See {@link StoredFile#readFully}. */
+    boolean readFully(long position, ByteBuffer target) {
+        return file.readFully(position, target);
+    }
+
     /** See {@link StoredFile#isCold}. */
     boolean isCold() {
         return file.isCold();

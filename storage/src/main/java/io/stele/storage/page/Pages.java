@@ -11,6 +11,7 @@ import static io.stele.storage.page.PageDescriptor.TYPE_BRANCH;
 import static io.stele.storage.page.PageDescriptor.TYPE_LEAF;
 
 import io.stele.storage.file.StorageException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.IntArrayList;
@@ -293,6 +294,17 @@ final class Pages {
         unwritten = writer;
     }
 
+    boolean isCold() {
+        return cache.isCold();
+    }
+
+    /** Starts reading the bytes between two positions. */
+    void prefetchRange(long from, long to) {
+        if (to > from) {
+            file.prefetch((int) (from >> blockShift), (int) (to - (from & -blockBytes)));
+        }
+    }
+
     void prefetch(int block, int length) {
         file.prefetch(block, length);
     }
@@ -305,10 +317,7 @@ final class Pages {
     Slice readExtent(long position, int length, int crc, boolean probesDisk, Slice into) {
         int block = (int) (position >> blockShift);
         int skipped = (int) position & (blockBytes - 1);
-        int count = (int) (((long) skipped + length + blockBytes - 1) >> blockShift);
-        if (block < 0 || length <= 0 || !isWithin(block, count)) {
-            throw corrupt(block, "lies outside of the file");
-        }
+        int count = blocksOfExtent(position, length);
         PageChecksum checksum = unwrittenChecksum;
         if (unwritten == null || !unwritten.read(position, length, into)) {
             if (!probesDisk && !isFrozen() && verified.containsAll(block, count)) {
@@ -325,6 +334,24 @@ final class Pages {
             throw corrupt(block, "does not match the checksum of its value");
         }
         return into;
+    }
+
+    /** Reads an extent of a frozen state with a system call. The caller verifies it. */
+    void copyExtent(long position, int length, ByteBuffer target) {
+        blocksOfExtent(position, length);
+        if (!file.readFully(position, target.limit(length))) {
+            throw corrupt((int) (position >> blockShift), "cannot be read from the disk");
+        }
+    }
+
+    /** The blocks that an extent touches, which must all lie in the file. */
+    private int blocksOfExtent(long position, int length) {
+        int block = (int) (position >> blockShift);
+        int count = (int) (((position & (blockBytes - 1)) + length + blockBytes - 1) >> blockShift);
+        if (block < 0 || length <= 0 || !isWithin(block, count)) {
+            throw corrupt(block, "lies outside of the file");
+        }
+        return count;
     }
 
     private void compareRun(int block, int length, int crc) {

@@ -27,7 +27,12 @@ public final class ReadView implements AutoCloseable {
     }
 
     public Cursor cursor(int treeId) {
-        return new Cursor(pages, trees[treeId]);
+        return new Cursor(pages, trees[treeId], null);
+    }
+
+    /** A new cursor for reading all values of a tree in order. It reads ahead, and has a buffer of 64 KiB. */
+    public Cursor scan(int treeId) {
+        return new Cursor(pages, trees[treeId], new ExtentReader(pages, trees[treeId]));
     }
 
     /** Counted entries with {@code from <= key < to}; a null {@code to} means to the end. */

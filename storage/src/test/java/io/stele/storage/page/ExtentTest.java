@@ -115,6 +115,48 @@ final class ExtentTest {
         assertIntactAfterRestart();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3000, 10_000})
+    void shouldScanAColdFileWithFewRequestsThatPrecedeTheReads(int length) {
+        useExtents();
+        putUntil(20 << 20, length);
+        store.checkpoint();
+        files.isCold = true;
+
+        try (ReadView view = store.pin()) {
+            model.assertSame(view.scan(1));
+            files.prefetched.clear();
+            files.prefetchCount = 0;
+            files.unprefetchedReadCount = 0;
+            Cursor scan = view.scan(1);
+            for (boolean isOnEntry = scan.first(); isOnEntry; isOnEntry = scan.next()) {
+                assertEquals(scan.valueLength(), scan.value().length());
+            }
+        }
+
+        assertEquals(0, files.unprefetchedReadCount);
+        assertTrue(files.prefetchCount < putBytes / (64 * 1024), "" + files.prefetchCount);
+    }
+
+    @Test
+    void shouldDetectADamagedValueInAScan() {
+        useExtents();
+        putUntil(100_000, 10_000);
+        store.checkpoint();
+
+        try (ReadView view = store.pin()) {
+            Cursor scan = view.scan(1);
+            scan.first();
+            files.bytes(context.fileName())[(int) scan.extentPosition() + 5000] ^= 1;
+
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertEquals(
+                        StorageException.Kind.CORRUPT,
+                        assertThrows(StorageException.class, scan::value).kind());
+            }
+        }
+    }
+
     @Test
     void shouldKeepWhatAPinnedViewSees() {
         useExtents();
@@ -126,6 +168,7 @@ final class ExtentTest {
             putUntil(putBytes + (3 << 20), 5000);
             store.checkpoint();
             seen.assertSame(view.cursor(1));
+            seen.assertSame(view.scan(1));
         }
         assertIntactAfterRestart();
     }

@@ -57,7 +57,7 @@ final class SnapshotEntries {
 
     /** The encoded length of the entry that a cursor is at. */
     static int length(Cursor cursor) {
-        return KEY_OFFSET + cursor.key().length() + cursor.value().length();
+        return KEY_OFFSET + cursor.key().length() + cursor.valueLength();
     }
 
     /**
