@@ -3,6 +3,7 @@ package io.stele.server.machine;
 import io.stele.index.KeyRecord;
 import io.stele.server.machine.auth.AuthTable;
 import io.stele.server.machine.index.IndexTotals;
+import io.stele.server.machine.kv.VersionSummary;
 import io.stele.server.machine.record.KeyDescriptor;
 import io.stele.server.machine.record.LeaseDescriptor;
 import io.stele.server.machine.record.LeaseRecord;
@@ -37,6 +38,7 @@ public final class ReceivedState {
     private final KeyRecord record = new KeyRecord();
     private final LeaseRecord lease = new LeaseRecord();
     private final RevisionView content = new RevisionView();
+    private final VersionSummary summary = new VersionSummary();
     private long keyCount;
     private long keysWithValue;
     private long leaseCount;
@@ -48,7 +50,14 @@ public final class ReceivedState {
         keys = store.tree(TreeIds.KEYS);
     }
 
-    /** Processes a received entry, which may be malformed. */
+    /** Like {@link StateMachine#useFormatOf}, but the store and this check share one pass over each value. */
+    public void useFormatOf(int featureLevel) {
+        if (featureLevel >= FeatureLevel.VALUE_EXTENTS) {
+            store.tree(TreeIds.REVISIONS).useExtents(summary);
+        }
+    }
+
+    /** Processes the entry that was just put into the store, which may be malformed. */
     public void onEntry(int treeId, DirectBuffer buffer, int keyAt, int keyLength, int valueAt, int valueLength) {
         value.wrap(buffer, valueAt, valueLength);
         try {
@@ -67,6 +76,7 @@ public final class ReceivedState {
         } catch (IllegalStateException e) {
             malformed = e.getMessage(); // reported at the end
         }
+        summary.reset();
     }
 
     private void onKey(DirectBuffer buffer, int keyAt, int keyLength) {
@@ -90,8 +100,7 @@ public final class ReceivedState {
                 && record.createRevision == content.createRevision()
                 && record.version == content.version()
                 && record.lease == content.lease()
-                && record.valueHash
-                        == StateDigest.valueHash(content.buffer(), content.valueOffset(), content.valueLength())) {
+                && record.valueHash == summary.valueHash(content)) {
             keysWithValue++;
         }
     }

@@ -35,8 +35,6 @@ public final class VersionSummary implements ValueSummary {
     private final long[] hashes = new long[2];
     private boolean hasHashed;
 
-    VersionSummary() {}
-
     /** From now on the store keeps long versions in extents. The state must be at feature level 3. */
     public static void useExtents(PageStore store) {
         store.tree(TreeIds.REVISIONS).useExtents(new VersionSummary());
@@ -63,12 +61,12 @@ public final class VersionSummary implements ValueSummary {
     }
 
     /** Precedes a put whose {@link #valueHash} will be asked for. */
-    void reset() {
+    public void reset() {
         hasHashed = false;
     }
 
     /** The {@link StateDigest#valueHash} of the version that was just put. Its summary has usually computed it. */
-    long valueHash(RevisionView put) {
+    public long valueHash(RevisionView put) {
         return hasHashed ? hashes[0] : StateDigest.valueHash(put.buffer(), put.valueOffset(), put.valueLength());
     }
 

@@ -179,10 +179,10 @@ public final class SnapshotReceiver {
         phase = Phase.RECEIVING;
         try {
             incoming = exchange.openIncoming();
-            if (header.blockLength() >= SnapshotChunkDecoder.BLOCK_LENGTH) {
-                StateMachine.useFormatOf(chunk.featureLevel(), incoming);
-            }
             received = new ReceivedState(incoming);
+            if (header.blockLength() >= SnapshotChunkDecoder.BLOCK_LENGTH) {
+                received.useFormatOf(chunk.featureLevel());
+            }
         } catch (StorageException e) {
             refuseIfNoSpace(e, nowNs);
             return;
