@@ -3,6 +3,7 @@ package io.stele.transport.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -74,6 +76,63 @@ final class PeerFloodTest {
                     return received.events.contains("2: hello");
                 });
             }
+        }
+    }
+
+    @Test
+    void shouldBoundTheMemoryOfUnfinishedMessagesAcrossStreams() throws IOException {
+        PeerAddress address = new PeerAddress("127.0.0.1", freePort());
+        PeerSessions sessions = new PeerSessions(new PeerIdentity(CLUSTER, 2, 22));
+        int bufferBytes = 512 * 1024; // each stream sends over half of this, and less than the longest message
+        int streamCount = IncomingStreams.ASSEMBLY_BYTES_MAX / bufferBytes + 1;
+        List<String> warnings = new ArrayList<>();
+        PeerLinkContext context = new PeerLinkContext()
+                .identity(new PeerIdentity(CLUSTER, 1, 11))
+                .listen(List.of(address))
+                .directory(directory.resolve("one"))
+                .inMemory(true)
+                .log(warnings::add);
+        context.livenessNs = TIME_NS;
+        try (AeronPeerLink link = new AeronPeerLink(context);
+                DatagramSocket socket = new DatagramSocket()) {
+            link.addPeer(2, new PeerAddress("127.0.0.1", freePort()));
+
+            while (link.counters().streamResets() == 0) { // datagrams that come before their stream is set up are lost
+                assertTrue(System.nanoTime() - startNs < TIME_NS, "no stream was reset");
+                for (int i = 0; i < streamCount; i++) {
+                    beginMessage(link, socket, address, sessions.outgoing(1, StreamKind.BULK, i), bufferBytes / 2);
+                }
+            }
+
+            assertTrue(warnings.stream().anyMatch(line -> line.contains("too many unfinished")), warnings::toString);
+            assertEquals(0, received.frames.size());
+        }
+    }
+
+    /** Sets a stream up, and sends more than {@code length} bytes of a message that never ends. */
+    private void beginMessage(AeronPeerLink link, DatagramSocket socket, PeerAddress to, int sessionId, int length)
+            throws IOException {
+        byte[] datagram = new byte[8192];
+        int streamId = PeerDriver.streamId(StreamKind.BULK);
+        new SetupFlyweight(new UnsafeBuffer(datagram))
+                .sessionId(sessionId)
+                .streamId(streamId)
+                .termLength(PeerDriver.termLength(StreamKind.BULK))
+                .mtuLength(datagram.length)
+                .headerType(HeaderFlyweight.HDR_TYPE_SETUP)
+                .frameLength(SetupFlyweight.HEADER_LENGTH);
+        send(socket, to, datagram, SetupFlyweight.HEADER_LENGTH);
+        for (int at = 0; at <= length + datagram.length; at += datagram.length) {
+            link.poll(received, 100);
+            new DataHeaderFlyweight(new UnsafeBuffer(datagram))
+                    .termOffset(at)
+                    .sessionId(sessionId)
+                    .streamId(streamId)
+                    .termId(0)
+                    .headerType(HeaderFlyweight.HDR_TYPE_DATA)
+                    .flags(at == 0 ? DataHeaderFlyweight.BEGIN_FLAG : 0)
+                    .frameLength(datagram.length);
+            send(socket, to, datagram, datagram.length);
         }
     }
 
