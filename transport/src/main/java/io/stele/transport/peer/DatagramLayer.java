@@ -25,7 +25,7 @@ final class DatagramLayer {
     private final Runnable onSetup;
     private final DatagramFilter filter;
     private final SocketReads reads = new SocketReads();
-    private final List<DatagramWriter> writers = new ArrayList<>();
+    private final List<PeerSendEndpoint> senders = new ArrayList<>();
     private final ManyToOneConcurrentArrayQueue<InetSocketAddress> absences =
             new ManyToOneConcurrentArrayQueue<>(ABSENCES_MAX);
     private volatile DatagramPeer[] peers = {};
@@ -98,22 +98,22 @@ final class DatagramLayer {
         };
     }
 
-    void add(DatagramWriter writer) {
-        writers.add(writer);
+    void add(PeerSendEndpoint sender) {
+        senders.add(sender);
     }
 
-    void remove(DatagramWriter writer) {
-        writers.remove(writer);
+    void remove(PeerSendEndpoint sender) {
+        senders.remove(sender);
     }
 
-    /** Follows each duty cycle of the driver. Returns 1 if it was handed packets, which it does not count as work. */
-    int afterCycle() {
-        for (int i = 0; i < writers.size(); i++) {
-            writers.get(i).afterCycle();
-        }
-        int workCount = hasReceived ? 1 : 0;
+    /** Follows each duty cycle of the driver. Returns whether another one should follow at once. */
+    boolean afterCycle() {
+        boolean hasMoreWork = hasReceived; // the driver does not count the packets that it was handed as work
         hasReceived = false;
-        return workCount;
+        for (int i = 0; i < senders.size(); i++) {
+            hasMoreWork |= !senders.get(i).drain();
+        }
+        return hasMoreWork;
     }
 
     void onReceived() {

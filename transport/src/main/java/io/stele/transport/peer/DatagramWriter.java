@@ -49,7 +49,6 @@ final class DatagramWriter implements AutoCloseable {
 
     private int start;
     private int end;
-    private boolean hasGrown;
     private int segmentLength;
     private boolean isSegmenting;
     private long retryNs;
@@ -87,7 +86,6 @@ final class DatagramWriter implements AutoCloseable {
             keys.wrap(FLOW_STREAM, payload.clear(), at, length, batch.clear(), end);
         }
         end += length + overhead;
-        hasGrown = true;
         if ((length == payloadLengthMax && hasCapacity()) || flush()) {
             return true;
         }
@@ -114,14 +112,6 @@ final class DatagramWriter implements AutoCloseable {
             isSegmenting = socket.segment(length);
             retryNs = clock.nanoTime() + RETRY_NS;
         }
-    }
-
-    /** Follows each duty cycle of the driver, which adds one datagram. Sends a batch that has stopped growing. */
-    void afterCycle() {
-        if (!hasGrown) {
-            flush();
-        }
-        hasGrown = false;
     }
 
     /** Returns false if part of the batch has to wait. */

@@ -60,7 +60,7 @@ final class PeerDriver implements AutoCloseable {
     /** The driver's own files, which it maps and writes to without asking whether there is room. */
     private static final long ROOM_MIN = 16L * 1024 * 1024;
 
-    /** So often the driver is run in a row while it finds something to do: each time it moves a packet of a stream. */
+    /** The most duty cycles of the driver in one run. */
     static final int ROUNDS_MAX = 64;
 
     private final Path directory;
@@ -244,7 +244,9 @@ final class PeerDriver implements AutoCloseable {
         try {
             int workCount = clientInvoker.invoke();
             for (int round = 0; driverInvoker != null && round < ROUNDS_MAX; round++) {
-                if (driverInvoker.invoke() + layer.afterCycle() == 0) {
+                // A run that only sends leaves the driver's bookkeeping to the next run that reads.
+                boolean isBusy = driverInvoker.invoke() > 0 && scope != SocketReads.Scope.NONE;
+                if (!layer.afterCycle() && !isBusy) {
                     break;
                 }
                 workCount++;
@@ -277,7 +279,7 @@ final class PeerDriver implements AutoCloseable {
     private record Spinning(DatagramLayer layer) implements IdleStrategy {
         @Override
         public void idle(int workCount) {
-            if (workCount + layer.afterCycle() == 0) {
+            if (!layer.afterCycle() && workCount == 0) {
                 idle();
             }
         }

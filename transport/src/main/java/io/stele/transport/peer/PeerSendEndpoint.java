@@ -15,6 +15,8 @@ import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.ClosedChannelException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.LangUtil;
 import org.agrona.SystemUtil;
@@ -43,6 +45,8 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     private final SocketReads.Socket reads;
     private final NanoClock clock;
     private final UnsafeBuffer reply = new UnsafeBuffer(0, 0);
+    private final List<NetworkPublication> publications = new ArrayList<>();
+    private boolean hasSent;
     private Runnable closing = () -> {};
 
     /** Of the process that last replied; 0 if the reply had no tag. */
@@ -66,18 +70,36 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     public void openChannel() {
         super.openChannel();
         closing = layer.watch(sendDatagramChannel, reads);
-        layer.add(writer);
+        layer.add(this);
+    }
+
+    @Override
+    public void registerForSend(NetworkPublication publication) {
+        super.registerForSend(publication);
+        publications.add(publication);
+    }
+
+    /** Follows a duty cycle, which sends one datagram of each stream, and sends the rest. False if some remain. */
+    boolean drain() {
+        boolean isDrained = true;
+        for (int i = 0; hasSent && i < publications.size(); i++) {
+            isDrained &= PublicationSender.drain(publications.get(i), clock.nanoTime());
+        }
+        hasSent = false;
+        writer.flush();
+        return isDrained;
     }
 
     @Override
     public void unregisterForSend(NetworkPublication publication) {
+        publications.remove(publication);
         writer.release();
         super.unregisterForSend(publication);
     }
 
     @Override
     public void close() {
-        layer.remove(writer);
+        layer.remove(this);
         writer.close();
         closing.run();
         super.close();
@@ -96,6 +118,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
         if (!writer.send(buffer, at, length, tagging)) {
             return 0;
         }
+        hasSent = true;
         if (keys != null && clock.nanoTime() - repliedNs >= SILENCE_NS) {
             sendCopies(buffer, at, length, keys);
         }

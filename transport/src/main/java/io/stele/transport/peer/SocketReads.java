@@ -1,8 +1,8 @@
 package io.stele.transport.peer;
 
 /**
- * Decides which of the media driver's socket reads reach the kernel. The driver sends one datagram per duty cycle and
- * reads every socket in each, so most of its system calls would find nothing.
+ * Decides which of the media driver's socket reads reach the kernel. The driver reads every socket in each duty cycle,
+ * so most of its system calls would find nothing.
  *
  * <p>Where the driver has a thread of its own, every read passes.
  */

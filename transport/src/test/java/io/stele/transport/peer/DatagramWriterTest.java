@@ -45,10 +45,12 @@ class DatagramWriterTest {
                 expected.add(ByteBuffer.wrap(term, position, length));
                 position += length;
             }
-            writer.afterCycle();
+            if (random.nextInt(100) == 0) {
+                writer.flush();
+            }
         }
         socket.fullIn10 = 0;
-        writer.afterCycle();
+        writer.flush();
 
         assertEquals(expected.size(), socket.wire.size());
         assertEquals(expected.size(), counts.sent());
