@@ -110,7 +110,7 @@ public final class WarmUp implements AutoCloseable {
     }
 
     private void run() {
-        LowPriority.apply(); // other members may be serving clients on the same CPUs
+        ThreadScheduling.lowerPriority(); // other members may be serving clients on the same CPUs
         IS_SCRATCH.set(true);
         WarmUpLoad load = new WarmUpLoad();
         try (ScratchCluster cluster = new ScratchCluster(config, directory());

@@ -2,6 +2,7 @@ package io.stele.server.cli;
 
 import io.stele.server.MemberRejectedException;
 import io.stele.server.Server;
+import io.stele.server.ThreadScheduling;
 import io.stele.server.WalDamageException;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.EtcdFlags;
@@ -288,12 +289,19 @@ public final class Main implements Callable<Integer> {
     private int serve(ServerConfig config, long warmUpTimeoutNs, CountDownLatch ended) throws InterruptedException {
         CountDownLatch stopRequested = new CountDownLatch(1);
         String notifySocket = System.getenv(SystemdNotifier.VARIABLE);
+        boolean hasPeers = config.cluster().isListening();
+        if (hasPeers) {
+            ThreadScheduling.deferStartUpAndCompilers(); // other members may be serving clients on the same CPUs
+        }
         Server server = launch(config, warmUpTimeoutNs);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stopGracefully(stopRequested, ended)));
         try (server) {
             try {
                 if (server.awaitWarmUp(() -> stopRequested.getCount() == 0)) {
                     announce(server, notifySocket);
+                    if (!hasPeers) {
+                        ThreadScheduling.deferStartUpAndCompilers(); // it loads a library, which would delay the start
+                    }
                 }
             } catch (UncheckedIOException e) {
                 LOG.error("stopping: {}", e.getMessage());
