@@ -9,7 +9,7 @@
   </parent>
 
   <artifactId>stele-transport</artifactId>
-  <description>Everything that crosses a wire; opaque to its meaning</description>
+  <description>Client and peer protocols, TLS and the snapshot format</description>
 
   <dependencies>
     <!-- Passwords are hashed before they are sent. -->

@@ -2,7 +2,7 @@ package io.stele.transport;
 
 import io.stele.transport.codec.ErrorCode;
 
-/** The failures that etcd's clients know, with etcd's codes and, word for word, its texts. */
+/** The API's errors. Those that etcd has keep its status codes and its exact texts. */
 public enum ApiError {
     KEY_NOT_PROVIDED(ErrorCode.INVALID_ARGUMENT, "key is not provided"),
     KEY_NOT_FOUND(ErrorCode.INVALID_ARGUMENT, "key not found"),
@@ -16,7 +16,7 @@ public enum ApiError {
     FUTURE_REVISION(ErrorCode.OUT_OF_RANGE, "mvcc: required revision is a future revision"),
     LEASE_TTL_TOO_LARGE(ErrorCode.OUT_OF_RANGE, "too large lease TTL"),
     NO_SPACE(ErrorCode.RESOURCE_EXHAUSTED, "mvcc: database space exceeded"),
-    /** Declared as RESOURCE_EXHAUSTED by etcd, but this is the code that it puts on the wire. */
+    /** etcd declares RESOURCE_EXHAUSTED, but sends this code. */
     TOO_MANY_REQUESTS(ErrorCode.UNKNOWN, "too many requests"),
     LEASE_NOT_FOUND(ErrorCode.NOT_FOUND, "requested lease not found"),
     LEASE_EXISTS(ErrorCode.FAILED_PRECONDITION, "lease already exists"),
@@ -25,13 +25,13 @@ public enum ApiError {
     MEMBER_URLS_INVALID(ErrorCode.INVALID_ARGUMENT, "given member URLs are invalid"),
     MEMBER_NOT_FOUND(ErrorCode.NOT_FOUND, "member not found"),
     MEMBER_URL_EXISTS(ErrorCode.FAILED_PRECONDITION, "Peer URLs already exists"),
-    /** Declared as FAILED_PRECONDITION by etcd, but this is the code that it puts on the wire. */
+    /** etcd declares FAILED_PRECONDITION, but sends this code. */
     MEMBERS_NOT_STARTED(ErrorCode.UNKNOWN, "re-configuration failed due to not enough started members"),
     MEMBER_NOT_LEARNER(ErrorCode.FAILED_PRECONDITION, "can only promote a learner member"),
     LEARNER_NOT_READY(ErrorCode.FAILED_PRECONDITION, "can only promote a learner member which is in sync with leader"),
     TOO_MANY_LEARNERS(ErrorCode.FAILED_PRECONDITION, "too many learner members in cluster"),
     BAD_LEADER_TRANSFEREE(ErrorCode.FAILED_PRECONDITION, "bad leader transferee"),
-    /** Has no code of its own at etcd. */
+    /** etcd assigns it no code. */
     TIMEOUT_LEADER_TRANSFER(ErrorCode.UNKNOWN, "request timed out, leader transfer took too long"),
     USER_NAME_EMPTY(ErrorCode.INVALID_ARGUMENT, "user name is empty"),
     ROLE_NAME_EMPTY(ErrorCode.INVALID_ARGUMENT, "role name is empty"),
@@ -119,7 +119,7 @@ public enum ApiError {
         return text;
     }
 
-    /** The text followed by the particulars. Not for etcd's errors, which clients compare literally. */
+    /** The text followed by a detail. Not for etcd's errors, which clients compare literally. */
     public String text(String detail) {
         return text + ": " + detail;
     }

@@ -3,16 +3,16 @@ package io.stele.transport;
 import java.net.URI;
 
 /**
- * Where a URL leads. Java's own {@link URI} knows no host with an underscore, as those of containers often have one.
+ * The host and port of a URL. {@link URI} rejects host names with an underscore, which containers often have.
  *
- * @param host name or address, IPv6 without brackets
- * @param port -1 where none is given
+ * @param host a name or an address; IPv6 without brackets
+ * @param port -1 if the URL has none
  */
 public record HostAndPort(String host, int port) {
     private static final int PORT_DIGITS_MAX = 5;
     private static final int PORT_MAX = 65_535;
 
-    /** Null where the URL names no host, or not in a way that anybody could look up. */
+    /** Returns null if the URL has no valid host. */
     public static HostAndPort of(URI url) {
         String host = url.getHost();
         if (host != null) {
@@ -36,7 +36,7 @@ public record HostAndPort(String host, int port) {
         return isNumber ? Integer.parseInt(digits) : -1;
     }
 
-    /** Labels of letters, digits, underscores and, within, dashes. A number as the last makes a wrong address. */
+    /** Labels of letters, digits, underscores and inner hyphens. A numeric last label means a malformed IP address. */
     private static boolean isName(String host) {
         boolean isNumber = true;
         char before = '.';

@@ -7,8 +7,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Direct memory for one long message: the heap holds only a few of 32 MiB. It is filled once and never reused, so a
- * receiver may keep it instead of copying it. The garbage collector frees it.
+ * Direct memory for one long message, because the heap has space for only a few of 32 MiB. It is filled once and never
+ * reused, so a receiver may keep it instead of copying it. The garbage collector frees it.
  */
 public final class LongBuffer extends UnsafeBuffer {
     /** Messages up to this length are on the heap, which includes all of the default request limit. */
@@ -36,8 +36,8 @@ public final class LongBuffer extends UnsafeBuffer {
     }
 
     /**
-     * An expandable direct buffer with room for {@code length} bytes behind its first {@code offset}. For a long
-     * message it is replaced in one exact step: expanding it would clear up to half as much again, each time.
+     * An expandable direct buffer with space for {@code length} bytes after {@code offset}. For a long message it is
+     * replaced in one exact step, because each expansion would allocate and clear up to 50 % extra.
      */
     public static MutableDirectBuffer expanded(MutableDirectBuffer buffer, int offset, int length) {
         if (length <= HEAP_LENGTH_MAX || offset + length <= buffer.capacity()) {

@@ -1,6 +1,6 @@
 package io.stele.transport;
 
-/** Bytes that are not what the schema says. Ends the connection that they came from. */
+/** The bytes do not match the schema. The connection that they came from is closed. */
 public final class MalformedMessageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -22,7 +22,7 @@ import org.agrona.DirectBuffer;
  * <p>To decode: {@code decoder.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version())}.
  */
 public final class MessageSequence {
-    /** Result of {@link #measure}: the bytes do not add up to a message. */
+    /** Result of {@link #measure}: the lengths do not form a valid message. */
     public static final int MALFORMED = -1;
     /** Result of {@link #measure}: another schema, or a template that this version does not have. */
     public static final int UNKNOWN = -2;
@@ -37,7 +37,7 @@ public final class MessageSequence {
     private int blockLength;
     private int version;
 
-    /** Takes up a frame's messages: {@code length} bytes from {@code offset}, the frame's own length not included. */
+    /** Starts on a frame's messages: {@code length} bytes from {@code offset}, without the frame's length prefix. */
     public MessageSequence wrap(DirectBuffer frame, int offset, int length) {
         frame.boundsCheck(offset, length);
         buffer = frame;
@@ -48,7 +48,9 @@ public final class MessageSequence {
         return this;
     }
 
-    /** Moves to the next message. False at the end; throws {@link MalformedMessageException} when it makes no sense. */
+    /**
+     * Moves to the next message. Returns false at the end; throws {@link MalformedMessageException} if it is invalid.
+     */
     public boolean next() {
         if (position >= limit) {
             templateId = 0;
@@ -67,14 +69,14 @@ public final class MessageSequence {
         return true;
     }
 
-    /** Like {@link #next}, where the sequence must go on with this very message. */
+    /** Like {@link #next()}, but throws unless the next message has this template. */
     public void next(int expectedTemplateId) {
         if (!next() || templateId != expectedTemplateId) {
             throw new MalformedMessageException("expected message " + expectedTemplateId + ", found " + templateId);
         }
     }
 
-    /** Moves behind a message and all its parts, as {@code TxnRequest} has them. The current message is the one. */
+    /** Moves past the current message and all its parts, such as the operations of a {@code TxnRequest}. */
     public void skipParts() {
         long remaining = RequestFrame.partCount(buffer, templateId, bodyOffset());
         while (remaining > 0) {
@@ -85,7 +87,7 @@ public final class MessageSequence {
         }
     }
 
-    /** Goes back (or on) to a message whose {@link #messageOffset} was seen before; {@link #next} delivers it. */
+    /** Seeks to a {@link #messageOffset} seen earlier, so that {@link #next} returns that message. */
     public void position(int offset) {
         assert offset >= 0 && offset <= limit;
         position = offset;

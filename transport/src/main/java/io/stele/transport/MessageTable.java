@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What is needed to measure and place a message without decoding it, read from the schema: its kind, the block length
- * of its first version and the number of variable parts. A message that is not in the schema is unknown.
+ * The facts from the schema that measure and classify a message without decoding it: its kind, the block length of its
+ * first version and its number of variable-length fields.
  */
 public final class MessageTable {
     /** Where a message may appear: its {@code semanticType} in the schema. */

@@ -11,8 +11,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Cuts one encoded reply into frames that the client takes, between messages and in place. Every frame but the first
- * needs a Continuation in front: it is written over the bytes before the cut, which were sent by then.
+ * Splits one encoded reply, in place and between messages, into frames that fit the client's limit. Every frame but the
+ * first starts with a Continuation, which overwrites bytes that have already been sent.
  *
  * <pre>
  *   reply:   | TxnReply | RangeReply | KeyValue | KeyValue | KeyValue |
@@ -20,8 +20,8 @@ import org.agrona.MutableDirectBuffer;
  *   frame 2:                     | Continuation | KeyValue | KeyValue |
  * </pre>
  *
- * <p>Use: {@code wrap}, then while {@code next()}: send {@code frameOffset(), frameLength()}. A frame that was not
- * sent may be sent again later, as long as {@code next()} has not been called.
+ * <p>Call {@code wrap}, then send {@code frameOffset(), frameLength()} while {@code next()} is true. A refused frame
+ * can be sent again until the next call of {@code next()}.
  */
 public final class ReplySplitter {
     private static final int CONTINUATION_LENGTH =
@@ -38,7 +38,7 @@ public final class ReplySplitter {
     private long correlationId;
     private boolean first;
 
-    /** Takes up the reply at {@code offset}. A message longer than {@code lengthMax} gets a frame of its own. */
+    /** Starts on the reply at {@code offset}. A message longer than {@code lengthMax} gets a frame of its own. */
     public void wrap(MutableDirectBuffer reply, int offset, int length, int lengthMax) {
         buffer = reply;
         position = offset;
@@ -48,7 +48,7 @@ public final class ReplySplitter {
         first = true;
     }
 
-    /** Makes the next frame; false when all were made. */
+    /** Prepares the next frame. Returns false after the last. */
     public boolean next() {
         if (position >= limit) {
             return false;
@@ -78,12 +78,12 @@ public final class ReplySplitter {
         return frameLength;
     }
 
-    /** Correlation id of any reply: the first field of them all. */
+    /** A reply's correlation ID, which is the first field of every reply. */
     public static long correlationId(DirectBuffer buffer, int offset) {
         return buffer.getLong(offset + MessageHeaderEncoder.ENCODED_LENGTH, LITTLE_ENDIAN);
     }
 
-    /** Whether a reply says that more frames follow for its correlation id. */
+    /** Whether more frames of this reply follow. */
     public static boolean isPartial(DirectBuffer buffer, int offset) {
         return ReplyFlagsDecoder.partial(buffer.getByte(flagsOffset(offset)));
     }
@@ -97,7 +97,7 @@ public final class ReplySplitter {
         return offset + MessageHeaderEncoder.ENCODED_LENGTH + PutReplyDecoder.flagsEncodingOffset();
     }
 
-    /** The furthest end of a message within the limit; at least one message is taken. */
+    /** The end of the last message that fits the limit. A frame always gets at least one message. */
     private int cut(int start) {
         if (limit - start <= frameLengthMax) {
             return limit;

@@ -8,17 +8,17 @@ import io.stele.transport.codec.TxnRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * Checks that a frame is exactly one request: known messages, lengths within the frame, as many parts as were
- * announced, each where it may be, nothing behind. Done on the network thread, so that the node's thread may decode
- * without looking. Says nothing about meaning: empty keys and too many operations get a reply, not a Goodbye.
+ * Checks that a frame is exactly one well-formed request: known messages in valid places, lengths within the frame, the
+ * announced number of parts, and no trailing bytes. It runs on the network thread, so that the node thread can decode
+ * without checks. It does not check meaning: an empty key gets an error reply from the node.
  */
 public final class RequestFrame {
-    /** Transactions within transactions, the outermost included. */
+    /** The deepest nesting of transactions, counting the outermost. */
     public static final int TXN_DEPTH_MAX = 8;
 
     private RequestFrame() {}
 
-    /** {@link GoodbyeReason#CLOSING} when the frame is good, else why the connection has to end. Allocates nothing. */
+    /** Returns {@link GoodbyeReason#CLOSING} for a valid frame, else the reason to disconnect. Does not allocate. */
     public static GoodbyeReason check(DirectBuffer buffer, int offset, int length) {
         if (length < MessageHeaderDecoder.ENCODED_LENGTH) {
             return GoodbyeReason.MALFORMED;
@@ -36,7 +36,7 @@ public final class RequestFrame {
         return end == limit ? GoodbyeReason.CLOSING : GoodbyeReason.MALFORMED;
     }
 
-    /** Whether the request gets a reply of its own: one that stops another does not. */
+    /** Whether the request gets a reply. A cancellation does not. */
     public static boolean isAnswered(DirectBuffer buffer, int offset) {
         return MessageTable.kind(templateId(buffer, offset)) != MessageTable.Kind.ONE_WAY;
     }
@@ -46,14 +46,14 @@ public final class RequestFrame {
         return buffer.getShort(offset + MessageHeaderDecoder.templateIdEncodingOffset(), LITTLE_ENDIAN) & 0xFFFF;
     }
 
-    /** Parts that follow this message directly; theirs not counted. */
+    /** The number of this message's direct parts, without their own parts. */
     static long partCount(DirectBuffer buffer, int templateId, int bodyOffset) {
         return templateId == TxnRequestDecoder.TEMPLATE_ID
                 ? compareCount(buffer, bodyOffset) + operationCount(buffer, bodyOffset)
                 : 0;
     }
 
-    /** Where the transaction ends that starts at {@code offset}, or -1. Recursion is bounded by TXN_DEPTH_MAX. */
+    /** The end of the transaction that starts at {@code offset}, or -1. TXN_DEPTH_MAX bounds the recursion. */
     private static int txnEnd(DirectBuffer buffer, int offset, int limit, int depth) {
         if (depth > TXN_DEPTH_MAX) {
             return -1;

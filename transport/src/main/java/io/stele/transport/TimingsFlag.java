@@ -4,7 +4,7 @@ import io.stele.transport.codec.MessageHeaderDecoder;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** The flag of a request that asks where its time went: the same bit in the flags of all requests that have it. */
+/** The request flag that asks for the latency of each stage. It is the same bit in all requests that have it. */
 public final class TimingsFlag {
     private static final int BIT = 1 << 7;
 
@@ -16,7 +16,7 @@ public final class TimingsFlag {
         return flags >= 0 && (buffer.getByte(offset + MessageHeaderDecoder.ENCODED_LENGTH + flags) & BIT) != 0;
     }
 
-    /** Asks for timings, in an encoded request; false if it is none of those that can. */
+    /** Sets the flag in an encoded request. Returns false if the request type has no such flag. */
     public static boolean set(MutableDirectBuffer buffer, int offset) {
         int flags = MessageTable.timingsOffset(RequestFrame.templateId(buffer, offset));
         if (flags < 0) {

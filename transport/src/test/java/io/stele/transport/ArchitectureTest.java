@@ -8,11 +8,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/** The arrows that a POM cannot draw. */
+/** The dependency rules between packages, which a POM cannot express. */
 class ArchitectureTest {
     private final JavaClasses classes = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
-            .withImportOption(location -> !location.contains("/codec/")) // generated, and many
+            .withImportOption(location -> !location.contains("/codec/")) // generated code
             .importPackages("io.stele");
 
     @Test

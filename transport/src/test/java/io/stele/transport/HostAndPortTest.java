@@ -20,7 +20,7 @@ final class HostAndPortTest {
         "http://under_score, under_score, -1",
         "http://member.3f2a:1, member.3f2a, 1",
     })
-    void shouldTakeNamesThatCanBeLookedUp(String url, String host, int port) {
+    void shouldAcceptValidHostNames(String url, String host, int port) {
         assertEquals(new HostAndPort(host, port), HostAndPort.of(URI.create(url)));
     }
 
@@ -43,7 +43,7 @@ final class HostAndPortTest {
                 "http://a%5fb:1",
                 "http://h\u00f6st:1",
             })
-    void shouldRefuseWhatIsNone(String url) {
+    void shouldRefuseInvalidHosts(String url) {
         assertNull(HostAndPort.of(URI.create(url)));
     }
 }

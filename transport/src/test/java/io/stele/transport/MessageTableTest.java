@@ -17,7 +17,7 @@ import org.w3c.dom.Element;
 import org.w3c.dom.Node;
 import org.w3c.dom.NodeList;
 
-/** The table against an XML parser and the generated codecs. */
+/** Compares the table with an XML parser's result and with the generated codecs. */
 class MessageTableTest {
 
     @Test
@@ -37,7 +37,7 @@ class MessageTableTest {
     }
 
     @Test
-    void shouldHaveTheCommonFieldsOfRequestsAndRepliesAtOnePlace() throws Exception {
+    void shouldHaveTheCommonFieldsOfRequestsAndRepliesAtFixedOffsets() throws Exception {
         for (Element message : messages()) {
             String name = message.getAttribute("name");
             MessageTable.Kind kind = MessageTable.kind(Integer.parseInt(message.getAttribute("id")));
@@ -53,7 +53,7 @@ class MessageTableTest {
             }
             if (kind.isClientRequest() || kind == MessageTable.Kind.INTERNAL) {
                 assertEquals("correlationId:int64", fields.get(0), name);
-                if (fields.contains("sessionId:int64")) { // a write: what makes it happen once is read without decoding
+                if (fields.contains("sessionId:int64")) { // a write: its session fields are read at fixed offsets
                     assertEquals(List.of("sessionId:int64", "sequence:int64"), fields.subList(1, 3), name);
                 }
             }

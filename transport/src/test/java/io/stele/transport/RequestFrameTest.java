@@ -31,7 +31,7 @@ class RequestFrameTest {
     }
 
     @Test
-    void shouldAcceptOneRequestAndNothingBehind() {
+    void shouldAcceptOneRequestWithoutTrailingBytes() {
         int end = Requests.put(buffer, 0, 1, "key", new byte[100]);
         assertEquals(GoodbyeReason.CLOSING, RequestFrame.check(buffer, 0, end));
         assertEquals(GoodbyeReason.MALFORMED, RequestFrame.check(buffer, 0, end + 1));

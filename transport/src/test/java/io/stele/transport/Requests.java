@@ -13,7 +13,7 @@ import io.stele.transport.codec.TxnReplyEncoder;
 import io.stele.transport.codec.TxnRequestEncoder;
 import org.agrona.MutableDirectBuffer;
 
-/** Encodes messages one behind the other; each method returns where its message ends. */
+/** Encodes consecutive messages. Each method returns the end offset of its message. */
 public final class Requests {
     private static final MessageHeaderEncoder HEADER = new MessageHeaderEncoder();
 
@@ -28,7 +28,7 @@ public final class Requests {
         return encoder.limit();
     }
 
-    /** Stops the request of this id. */
+    /** Cancels the request with this correlation ID. */
     public static int cancel(MutableDirectBuffer buffer, int offset, long correlationId) {
         return new CancelRequestEncoder()
                 .wrapAndApplyHeader(buffer, offset, HEADER)

@@ -9,15 +9,15 @@ import java.util.Arrays;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * How many connections each remote address has. Of an IPv6 address the first half counts: the other half is its
- * owner's to choose from.
+ * Counts the connections of each remote address. IPv6 addresses count by their /64 prefix, because a host can choose
+ * the rest freely.
  */
 final class AddressCounts {
     private static final int NETWORK_BYTES = 8;
 
     private final ConcurrentHashMap<InetAddress, Integer> counts = new ConcurrentHashMap<>();
 
-    /** What an address is counted by; null for one that is not known, which is not counted. */
+    /** The key under which an address is counted, or null for an unknown address, which is not counted. */
     static InetAddress key(SocketAddress remote) {
         if (!(remote instanceof InetSocketAddress socketAddress)) {
             return null;
@@ -35,7 +35,7 @@ final class AddressCounts {
         }
     }
 
-    /** Its connections, this one included. */
+    /** Counts a connection, and returns the address's new total. */
     int add(InetAddress key) {
         return key == null ? 0 : counts.merge(key, 1, Integer::sum);
     }

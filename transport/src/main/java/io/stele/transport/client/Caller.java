@@ -28,7 +28,7 @@ public record Caller(String token, String certificateName, String address, boole
     }
 
     public boolean isProbe() {
-        return address.equals(PROBE.address) && equals(PROBE); // asked for every request
+        return address.equals(PROBE.address) && equals(PROBE); // a quick test first, since this runs for every request
     }
 
     /** This caller with another token; this instance if the token is the same. */

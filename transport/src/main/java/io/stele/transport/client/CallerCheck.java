@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
-/** Asks the node whether the client of a native connection is authenticated. Belongs to the connection's thread. */
+/** Checks with the node whether a native connection's client is authenticated. Runs on the connection's thread. */
 @SuppressWarnings("FutureReturnValueIgnored") // a retry needs no result
 final class CallerCheck implements LocalHandler {
     private static final long RETRY_MS = 10;
@@ -65,7 +65,7 @@ final class CallerCheck implements LocalHandler {
             buffer.getBytes(offset, error);
         }
         connection.close();
-        // As a task: the thread is handing out replies now.
+        // In a later task, because this thread is delivering replies now.
         channel.eventLoop()
                 .execute(() -> onResult.accept(
                         error == null

@@ -10,7 +10,7 @@ public final class Clearance {
     /** Enough for any login. */
     public static final int UNCHECKED_LENGTH_MAX = 16 * 1024;
 
-    /** For so long after a revocation, a client can still make the member buffer requests that it then denies. */
+    /** For this long after a revocation, a client can still make the member buffer requests that it then denies. */
     private static final long VALID_NS = TimeUnit.SECONDS.toNanos(10);
 
     private String credentials;

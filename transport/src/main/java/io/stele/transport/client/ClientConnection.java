@@ -23,34 +23,34 @@ import org.agrona.collections.IntArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * One client's connection as the server's network thread sees it: preface, handshake, requests, farewell.
+ * The server's side of one native connection: preface, handshake, requests and Goodbye.
  *
- * <p>Complete frames go from the buffer that the socket was read into straight to the ingress ring. Only a frame that
- * arrives in pieces is collected, in a buffer that grows with what has arrived, never with what was announced.
+ * <p>Complete frames are copied from the socket's read buffer straight to the ingress ring. Only a frame that arrives
+ * in pieces is collected, in a buffer that grows with the bytes received, never with the announced length.
  *
- * <p>Everything here belongs to the network thread, but for {@link Egress}, which belongs to the node's.
+ * <p>The network thread owns all state here, except {@link Egress}, which the node thread owns.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what became of a write or a close comes as an event
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write or close is reported as a channel event
 final class ClientConnection extends ChannelInboundHandlerAdapter implements ChannelFutureListener, Recipient {
     private enum State {
-        /** Which protocol is this? */
+        /** Detecting the protocol from the first bytes. */
         SNIFFING,
-        /** Preface seen, ClientHello awaited. */
+        /** The preface has arrived; waiting for ClientHello. */
         HANDSHAKE,
         OPEN,
-        /** Goodbye written; what still arrives is thrown away until the peer hangs up too. */
+        /** Goodbye was written. Input is discarded until the client closes. */
         CLOSING,
         CLOSED
     }
 
-    /** How long after a Goodbye the peer may take to hang up; closing at once could lose the Goodbye. */
+    /** How long the client may take to close after a Goodbye. Closing at once could lose the Goodbye. */
     private static final long LINGER_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long LINGER_CLOSING_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int SNIFFED_LENGTH_MAX = 64;
     private static final String UNSUPPORTED_VERSION = "the client's version of the native protocol is not supported";
 
-    /** Answers that lie here because the client does not read: after so many no more is taken from it. */
+    /** Reading stops when this many ping replies are unsent because the client does not read. */
     static final int UNSENT_PONGS_MAX = 64;
 
     private static final int COLLECTED_LENGTH_MIN = 256;
@@ -63,18 +63,18 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
     private final ClientLinkContext context;
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
 
-    /** Of the buffers that have not left yet. */
+    /** The lengths of the buffers that the socket has not taken yet. */
     final IntArrayQueue writtenLengths = new IntArrayQueue();
 
     private int unsentPongs;
 
     private State state = State.SNIFFING;
     private final Clearance clearance = new Clearance();
-    /** Whether the node is being asked about the client, before a long request is buffered. */
+    /** Whether the node is checking the client's credentials, before a long request is buffered. */
     private boolean isChecking;
     /** Whether the long request that is arriving may be buffered. */
     private boolean isFrameCleared;
-    /** What is still to come of a request that was refused. */
+    /** The remaining bytes of a refused request, which are discarded. */
     private int skippedLength;
     /** How {@link #collected} is counted in the loop's budget. */
     private boolean isCollectedUnauthenticated;
@@ -92,7 +92,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
     private long lastReadNs;
     private long lastWriteNs;
     private long closeDeadlineNs = Long.MAX_VALUE;
-    /** The loop's own: where it stands in the list of all, and whether in that of the ones to flush. */
+    /** Maintained by the {@link NetworkLoop}: the index in its connection list, and whether a flush is due. */
     int loopIndex = -1;
 
     boolean isTouched;
@@ -159,7 +159,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         useToken("");
     }
 
-    /** From here on the node cannot reach it, and is told. */
+    /** Removes the connection from the table and notifies the node. */
     private void unregister() {
         if (isRegistered) {
             isRegistered = false;
@@ -209,7 +209,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         }
     }
 
-    /** Consumes as many whole steps as are there. */
+    /** Consumes all complete frames, or handshake steps, in the buffer. */
     private void decode(ByteBuf in) {
         boolean progress = true;
         while (progress && in.isReadable()) {
@@ -229,12 +229,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
 
     private boolean sniff(ByteBuf in) {
         if (!point.use().isNative()) {
-            return sniffOthers(in, 0);
+            return sniffOtherProtocols(in, 0);
         }
         int length = Math.min(in.readableBytes(), PREFACE_LENGTH);
         for (int i = 0; i < length; i++) {
             if (in.getByte(in.readerIndex() + i) != FrameDescriptor.preface().getByte(i)) {
-                return sniffOthers(in, i);
+                return sniffOtherProtocols(in, i);
             }
         }
         if (length < PREFACE_LENGTH) {
@@ -245,7 +245,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         return true;
     }
 
-    private boolean sniffOthers(ByteBuf in, int matched) {
+    private boolean sniffOtherProtocols(ByteBuf in, int matched) {
         boolean more = false;
         int length = Math.min(in.readableBytes(), SNIFFED_LENGTH_MAX);
         view.wrap(in.memoryAddress() + in.readerIndex(), length);
@@ -294,7 +294,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         }
     }
 
-    /** Length of the messages of the frame that starts here; 0: not all there yet; -1: refused. */
+    /** The payload length of the frame that starts here: 0 if it is incomplete, -1 if it was refused. */
     private int completeFrame(ByteBuf in, int lengthMax) {
         if (in.readableBytes() < LENGTH_LENGTH) {
             return 0;
@@ -334,7 +334,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         if (!useToken(Handshakes.token(hello))) {
             return true;
         }
-        if (link.table().add(this) == 0) { // the connection whose place it took is still closing
+        if (link.table().add(this) == 0) { // the evicted connection is still closing
             goodbye(GoodbyeReason.TOO_MANY_CONNECTIONS, link.limit(point).refusal());
             return true;
         }
@@ -381,7 +381,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
                 pause();
                 return false;
             }
-            answer(loop.handshakes().pong(channel.alloc(), view));
+            replyDirectly(loop.handshakes().pong(channel.alloc(), view));
         } else if (requestCount - egress.replyCount() >= context.inFlightMax) {
             pause();
             return false;
@@ -429,13 +429,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
             clearance.grant(caller.token(), loop.nowNs());
         } else {
             skippedLength = LENGTH_LENGTH + length;
-            answer(error);
+            replyDirectly(error);
         }
         resume();
     }
 
-    /** Sends a reply that the node has no part in. */
-    private void answer(ByteBuf frame) {
+    /** Sends a reply that does not involve the node. */
+    private void replyDirectly(ByteBuf frame) {
         unsentPongs++;
         channel.writeAndFlush(frame).addListener(sent -> {
             unsentPongs--;
@@ -470,9 +470,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         return true;
     }
 
-    // ---- frames in pieces
+    // ---- incomplete frames
 
-    /** Keeps what was not consumed, in a buffer of its own if it is little: the one read into may be large. */
+    /** Keeps the unconsumed bytes. A short rest is copied, so that it does not pin a large read buffer. */
     private void keep(ByteBuf received) {
         int length = received.readableBytes();
         if (length == 0 || state == State.CLOSED) {
@@ -564,14 +564,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
     @Override
     public void write(ByteBuf buffer) {
         if (writtenLengths.isEmpty()) {
-            lastWriteNs = loop.nowNs(); // a reader's time begins when there is something to read
+            lastWriteNs = loop.nowNs(); // the stall timeout starts when there is something to send
         }
         writtenLengths.addInt(buffer.readableBytes());
         channel.write(buffer).addListener(this);
         loop.touched(this);
     }
 
-    /** A buffer has left, or never will; they come in the order in which they were written. */
+    /** A write has completed or failed. Writes complete in order. */
     @Override
     public void operationComplete(ChannelFuture future) {
         int length = writtenLengths.pollInt() + Egress.BUFFER_COST;
@@ -579,7 +579,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
         loop.flushed(egress, length);
     }
 
-    /** Says that the end is near: clients that can go elsewhere do so, and get the replies they wait for before. */
+    /** Announces a shutdown. A client with other endpoints moves away, and still gets its pending replies. */
     void announceEnd(String text) {
         if (state == State.OPEN) {
             channel.writeAndFlush(loop.handshakes().goodbye(channel.alloc(), GoodbyeReason.CLOSING, text));
@@ -628,7 +628,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
     private void sweepOpen(long nowNs) {
         boolean writing = !writtenLengths.isEmpty();
         if (writing && nowNs - lastWriteNs > context.writeStallTimeoutNs) {
-            // Its socket is full: a Goodbye would never get through.
+            // The socket is full, so a Goodbye could not be sent.
             link.goodbye(GoodbyeReason.SLOW_READER, channel, "the client stopped reading its responses");
             channel.close();
         } else if (collected != null && !isPaused && nowNs - frameStartedNs > context.frameTimeoutNs) {

@@ -2,15 +2,15 @@ package io.stele.transport.client;
 
 import org.agrona.DirectBuffer;
 
-/** What arrives from clients, delivered on the polling thread. */
+/** Receives client events on the polling thread. */
 public interface ClientHandler {
 
     /** A connection finished its handshake. */
     void onConnected(long connectionId);
 
     /**
-     * One request frame, its first SBE header first: known messages, complete, every length within the frame (see
-     * {@link io.stele.transport.RequestFrame}). The buffer is valid during the call only.
+     * One request frame, already validated by {@link io.stele.transport.RequestFrame}, with its first SBE header at
+     * {@code offset}. The buffer is valid only during the call.
      */
     void onRequest(long connectionId, DirectBuffer buffer, int offset, int length);
 

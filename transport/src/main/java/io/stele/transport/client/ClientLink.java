@@ -3,11 +3,11 @@ package io.stele.transport.client;
 import org.agrona.DirectBuffer;
 
 /**
- * The node's side of all client connections: the client port. Polled and written by one thread, the node's.
+ * The node's interface to all client connections. Only the node thread polls it and sends on it.
  *
- * <p>Requests of one connection arrive in the order in which they were sent; replies leave in the order of
- * {@link #send}. Every request that was delivered is to be answered by at least one reply, the last of which is not
- * flagged partial: unanswered requests count against the connection's limit.
+ * <p>A connection's requests arrive in the order in which they were sent, and replies leave in the order of
+ * {@link #send}. Every delivered request must get a final reply that is not flagged partial, because unanswered
+ * requests count against the connection's limit.
  */
 public interface ClientLink extends AutoCloseable {
 
@@ -30,16 +30,16 @@ public interface ClientLink extends AutoCloseable {
     }
 
     /**
-     * Queues one reply frame (SBE header first). Returns a {@link io.stele.transport.SendResult}: 1 if queued,
-     * {@code BACK_PRESSURED} when the connection or the link is full (nothing was queued; the wake-up hook is called
-     * when there is room again), {@code CLOSED}.
+     * Queues one reply frame, starting with its SBE header. Returns a {@link io.stele.transport.SendResult}:
+     * {@code QUEUED}, {@code CLOSED}, or {@code BACK_PRESSURED} if the connection or the link is full. In that case
+     * nothing was queued, and the wake-up hook is called when there is capacity again.
      */
     int send(long connectionId, DirectBuffer buffer, int offset, int length);
 
-    /** While true, a client must authenticate before the link buffers a long request of it. */
+    /** While true, a client must authenticate before the link buffers a long request from it. */
     default void requireAuthentication(boolean value) {}
 
-    /** The caller's connection no longer gives way to others; see {@link ConnectionSlot}. */
+    /** Protects the caller's connection from eviction; see {@link ConnectionSlot}. */
     default void onAuthenticated(Caller caller) {}
 
     /** Wakes the network threads for what was queued since the last flush. Called once a duty cycle. */
@@ -49,15 +49,15 @@ public interface ClientLink extends AutoCloseable {
     long queuedBytes(long connectionId);
 
     /**
-     * Has the wake-up hook called when the socket takes more of what is queued for the connection. Look at
-     * {@link #queuedBytes} once more afterwards: it may just have taken the last of it.
+     * Requests a call of the wake-up hook when the socket takes more of the connection's queue. Check
+     * {@link #queuedBytes} again afterwards, since the queue may just have drained.
      */
     default void wakeWhenTaken(long connectionId) {}
 
-    /** Longest frame that this client takes; 0 when the connection is gone. */
+    /** The longest frame that this client accepts; 0 if the connection is gone. */
     int frameLengthMax(long connectionId);
 
-    /** Closes one connection after what is queued for it, telling the client why (a number of GoodbyeReason). */
+    /** Closes a connection after its queued replies, with a Goodbye. {@code reasonCode} is a GoodbyeReason's value. */
     void close(long connectionId, int reasonCode, String reason);
 
     @Override

@@ -8,20 +8,20 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.BitUtil;
 
-/** How a {@link NettyClientLink} is to be; {@link #conclude} checks it. Limits are bytes or counts. */
+/** The settings of a {@link NettyClientLink}, which {@link #conclude} validates. */
 public final class ClientLinkContext {
     public static final int CONNECTIONS_MAX_DEFAULT = 10_000;
 
     private static final int FRAME_SLACK_BYTES = 512 * 1024 - 64;
     /** The ingress ring takes messages of at most an eighth of its capacity. */
     private static final int RING_MESSAGES_MIN = 8;
-    /** So many connections from one address are nobody's attack. */
+    /** The lowest default limit of connections per address. */
     private static final int CONNECTIONS_PER_ADDRESS_LEAST = 100;
 
     /** The peer ports have a limit of their own, so that clients cannot lock members out. */
     static final int PEER_CONNECTIONS_MAX = 128;
 
-    /** So have the metrics ports, which need no credentials. */
+    /** The metrics ports have their own limit too, because they need no credentials. */
     static final int METRICS_CONNECTIONS_MAX = 128;
 
     private static final int RING_CAPACITY_MAX = 16 * 1024 * 1024;
@@ -54,46 +54,46 @@ public final class ClientLinkContext {
     long writeStallTimeoutNs = TimeUnit.SECONDS.toNanos(30);
     long idleTimeoutNs = TimeUnit.HOURS.toNanos(2);
 
-    /** Listens there for everything; port 0: any free one, see {@link NettyClientLink#ports}. */
+    /** Listens on this address for all protocols. Port 0 picks a free one: see {@link NettyClientLink#ports}. */
     public ClientLinkContext address(InetSocketAddress value) {
         listenPoints.add(new ListenPoint(value, PortUse.CLIENTS, protocols, PortSecurity.PLAINTEXT));
         return this;
     }
 
-    /** Listens there for what the use of the port allows, and for these protocols. */
-    public ClientLinkContext address(InetSocketAddress value, PortUse use, List<PortProtocol> spoken) {
-        return address(value, use, spoken, PortSecurity.PLAINTEXT);
+    /** Listens on this address for the given use and protocols. */
+    public ClientLinkContext address(InetSocketAddress value, PortUse use, List<PortProtocol> served) {
+        return address(value, use, served, PortSecurity.PLAINTEXT);
     }
 
-    /** Likewise, with or without TLS, on TCP or on a {@link UnixDomainSocketAddress}. */
+    /** Listens with or without TLS, on TCP or on a {@link UnixDomainSocketAddress}. */
     public ClientLinkContext address(
-            SocketAddress value, PortUse use, List<PortProtocol> spoken, PortSecurity security) {
-        listenPoints.add(new ListenPoint(value, use, List.copyOf(spoken), security));
+            SocketAddress value, PortUse use, List<PortProtocol> served, PortSecurity security) {
+        listenPoints.add(new ListenPoint(value, use, List.copyOf(served), security));
         return this;
     }
 
-    /** Another protocol for the addresses of which nothing is said. */
+    /** Adds a protocol for the addresses that were given without protocols. */
     public ClientLinkContext protocol(PortProtocol value) {
         protocols.add(value);
         return this;
     }
 
     /**
-     * Called by network threads after a batch of events was made available, and when a back-pressured connection has
-     * room again. Must be cheap, above all while the node is awake.
+     * Called by network threads after they have queued a batch of events, and when a back-pressured connection has
+     * capacity again. It must be cheap, especially while the node is awake.
      */
     public ClientLinkContext wakeup(Runnable value) {
         wakeup = value;
         return this;
     }
 
-    /** Likewise, for connections from within the process: called by their threads, whoever drives the link. */
+    /** The wake-up hook for in-process connections, which call it from their own threads even if the link is driven. */
     public ClientLinkContext localWakeup(Runnable value) {
         localWakeup = value;
         return this;
     }
 
-    /** Who answers: sent to every client. */
+    /** The server's identity, which every client gets in the handshake. */
     public ClientLinkContext identity(long cluster, long member, String name, String version) {
         clusterId = cluster;
         memberId = member;
@@ -102,88 +102,88 @@ public final class ClientLinkContext {
         return this;
     }
 
-    /** Network threads; 0: one on up to 4 cores, else a quarter of the cores, at most 8. */
+    /** The number of network threads. With 0, one on up to 4 cores, else a quarter of the cores, at most 8. */
     public ClientLinkContext loopCount(int value) {
         loopCount = value;
         return this;
     }
 
-    /** False: Java's own selector even where epoll is there. */
+    /** False selects the JDK's selector even where epoll is available. */
     public ClientLinkContext useEpoll(boolean value) {
         useEpoll = value;
         return this;
     }
 
     /**
-     * True: no network thread. The polling thread does the network's work itself within {@code poll} and {@code flush},
-     * and waits in {@link NettyClientLink#await} when it has nothing to do.
+     * If true, there is no network thread. The polling thread does the I/O inside {@code poll} and {@code flush}, and
+     * waits in {@link NettyClientLink#await} when idle.
      */
     public ClientLinkContext driven(boolean value) {
         driven = value;
         return this;
     }
 
-    /** How long a network thread keeps looking, instead of sleeping, while replies are owed; 0: never. */
+    /** How long a network thread spins, instead of sleeping, while replies are pending; 0 never spins. */
     public ClientLinkContext spinNs(long value) {
         spinNs = value;
         return this;
     }
 
-    /** Longest request that makes sense; frames may be half a MiB longer so that a refusal can be a reply. */
+    /** The request limit. Frames may be 512 KiB longer, so that an oversized request gets an error reply. */
     public ClientLinkContext requestBytesMax(int value) {
         requestBytesMax = value;
         return this;
     }
 
-    /** Connections from outside, and as many from within the process. */
+    /** The limit of socket connections, and separately of in-process connections. */
     public ClientLinkContext connectionsMax(int value) {
         connectionsMax = value;
         return this;
     }
 
-    /** A lower limit for connections from outside, which take a file descriptor each. */
+    /** A lower limit for socket connections, which take a file descriptor each. */
     public ClientLinkContext socketsMax(int value) {
         socketsMax = value;
         return this;
     }
 
-    /** Connections from one address, half an IPv6 address that is; 0: half of all, but at least 100. */
+    /** The limit per address, or per IPv6 /64 prefix. With 0, half of all connections but at least 100. */
     public ClientLinkContext connectionsPerAddressMax(int value) {
         connectionsPerAddressMax = value;
         return this;
     }
 
-    /** Who is told of the connections that are ended from this side. */
+    /** The listener for connections that the server closes. */
     public ClientLinkContext goodbyes(GoodbyeListener value) {
         goodbyes = value;
         return this;
     }
 
-    /** Unanswered requests of one connection before it is not read any further. */
+    /** A connection is not read while it has this many unanswered requests. */
     public ClientLinkContext inFlightMax(int value) {
         inFlightMax = value;
         return this;
     }
 
-    /** Bytes of replies that one connection may have waiting. One reply is always taken when nothing waits. */
+    /** The limit of one connection's unsent replies. An empty queue always accepts one reply. */
     public ClientLinkContext connectionQueueBytesMax(int value) {
         connectionQueueBytesMax = value;
         return this;
     }
 
-    /** Bytes of replies waiting on all connections; as it fills, each one's share shrinks. */
+    /** The limit of unsent replies over all connections. As it fills, each connection's share shrinks. */
     public ClientLinkContext queueBytesMax(long value) {
         queueBytesMax = value;
         return this;
     }
 
-    /** Bytes of unfinished requests of all connections. */
+    /** The limit of incomplete requests over all connections. */
     public ClientLinkContext partialBytesMax(long value) {
         partialBytesMax = value;
         return this;
     }
 
-    /** From accepted to ClientHello complete. */
+    /** From accept to a complete ClientHello. */
     public ClientLinkContext handshakeTimeoutNs(long value) {
         handshakeTimeoutNs = value;
         return this;
@@ -201,13 +201,13 @@ public final class ClientLinkContext {
         return this;
     }
 
-    /** Replies wait and the socket takes nothing. */
+    /** How long replies may wait without the socket taking any bytes. */
     public ClientLinkContext writeStallTimeoutNs(long value) {
         writeStallTimeoutNs = value;
         return this;
     }
 
-    /** Nothing received and nothing owed; 0: never. */
+    /** How long a connection may be without input and without pending requests; 0 for no limit. */
     public ClientLinkContext idleTimeoutNs(long value) {
         idleTimeoutNs = value;
         return this;

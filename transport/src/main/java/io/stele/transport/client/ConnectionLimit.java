@@ -14,20 +14,19 @@ import java.util.function.Consumer;
 
 /**
  * Counts the connections of a group of listeners. Each listener has a reserve that the others cannot take, and all
- * share the rest. When there is no place left, an unauthenticated connection gives its place to the new one.
- * Thread-safe.
+ * share the rest. At the limit, an unauthenticated connection is evicted for the new one. Thread-safe.
  */
 final class ConnectionLimit {
     /** Sockets beyond the limit that may stay open while their clients are told why they were refused. */
     static final int REFUSALS_MAX = 64;
 
-    /** The listeners' reserves together are one part in so many of the limit. */
+    /** The listeners' reserves together are the limit divided by this. */
     private static final int RESERVED_SHARE = 5;
 
     /** Every connection may hold a token of this length, which covers simple tokens and ordinary JWTs. */
     private static final int TOKEN_CHARS_FREE = 1024;
 
-    /** What all longer tokens together may have beyond that. */
+    /** The total by which all longer tokens may exceed that. */
     private static final int TOKEN_CHARS_SHARED = 4 * 1024 * 1024;
 
     private final int connectionsMax;
@@ -43,7 +42,7 @@ final class ConnectionLimit {
     /** The connections of one listener. */
     static final class Share {
         private final AddressCounts addresses = new AddressCounts();
-        /** By address, the oldest first. */
+        /** The unauthenticated connections by address, oldest first. */
         private final Map<InetAddress, Set<ConnectionSlot>> evictable = new HashMap<>();
 
         private int count;
@@ -65,9 +64,9 @@ final class ConnectionLimit {
     }
 
     /**
-     * Counts a socket until {@link #leave}, even a refused one. Null: it must be closed at once.
+     * Counts a socket until {@link #leave}, even a refused one. Returns null if it must be closed immediately.
      *
-     * @param onEvicted must close the connection that has lost its place to this one
+     * @param onEvicted must close the connection that is evicted for this one
      */
     synchronized ConnectionSlot admit(Share share, Channel channel, Consumer<ConnectionSlot> onEvicted) {
         ConnectionSlot slot = new ConnectionSlot(share, channel);

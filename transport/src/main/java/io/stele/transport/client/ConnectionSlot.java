@@ -5,8 +5,8 @@ import io.netty.util.AttributeKey;
 import java.net.InetAddress;
 
 /**
- * An accepted socket's place in its listener's {@link ConnectionLimit}. Until its client has authenticated, the
- * connection gives way to others: it is the first to be closed when connections or memory run out. Thread-safe.
+ * An accepted socket's entry in its listener's {@link ConnectionLimit}. Until its client has authenticated, the
+ * connection is among the first to be closed when connections or memory run out. Thread-safe.
  */
 public final class ConnectionSlot {
     private static final AttributeKey<ConnectionSlot> KEY = AttributeKey.valueOf(ConnectionSlot.class, "slot");
@@ -17,7 +17,7 @@ public final class ConnectionSlot {
     /** As in {@link Caller#address}. */
     final String address;
 
-    /** Why the connection is refused; null while it has a place. */
+    /** Why the connection was refused or evicted; null while it is admitted. */
     volatile String refusal;
 
     volatile boolean isUnauthenticated;

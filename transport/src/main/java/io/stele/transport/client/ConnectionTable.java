@@ -4,21 +4,21 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.agrona.collections.IntArrayList;
 
 /**
- * Finds a connection by its id, from any thread.
+ * Finds a connection by its ID, from any thread.
  *
  * <pre>
  *   connectionId:  | generation (44 bits) | slot (20 bits) |      never 0, never used twice
  * </pre>
  *
- * <p>Sockets have the lower slots, connections within the process the upper ones: a socket that was let in
- * finds a place, however many streams the gRPC clients have.
+ * <p>Sockets use the lower slots and in-process connections the upper ones, so an admitted socket always finds a slot,
+ * however many streams the gRPC clients have open.
  */
 final class ConnectionTable {
     private static final int SLOT_BITS = 20;
     private static final int SLOT_MASK = (1 << SLOT_BITS) - 1;
     static final int CAPACITY_MAX = (1 << (SLOT_BITS - 1)) - ClientLinkContext.PEER_CONNECTIONS_MAX;
 
-    /** One in so many places within the process is kept for connections that do not stay. */
+    /** One in this many in-process slots is reserved for short-lived connections. */
     private static final int RESERVE_SHARE = 10;
 
     private final AtomicReferenceArray<Recipient> slots;
@@ -37,7 +37,7 @@ final class ConnectionTable {
         }
     }
 
-    /** Registers the connection and tells its id; 0 when there is no place for its kind. */
+    /** Registers the connection and returns its ID, or 0 if no slot of its kind is free. */
     synchronized long add(Recipient connection) {
         IntArrayList freeSlots = connection instanceof LocalConnection ? freeForLocals : freeForSockets;
         if (freeSlots.isEmpty()) {

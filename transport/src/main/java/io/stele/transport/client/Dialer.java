@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 
 /** Connects to servers; owns the client's network threads. */
-@SuppressWarnings("FutureReturnValueIgnored") // what became of a task comes as an event
+@SuppressWarnings("FutureReturnValueIgnored") // tasks report their results to the handler
 public final class Dialer implements AutoCloseable {
     private static final long FAREWELL_MS = 1000;
 
@@ -67,22 +67,22 @@ public final class Dialer implements AutoCloseable {
                 () -> new ReplyWait(context.replyWaitNs));
     }
 
-    /** Starts to connect and returns at once; how it goes is told to the handler. */
+    /** Starts to connect and returns at once. The handler receives the result. */
     public void dial(String host, int port, ServerHandler handler) {
         dial(host, port, context.tls, handler);
     }
 
-    /** Likewise, with this TLS context; null for plaintext. */
+    /** Connects with this TLS context, or in plaintext for null. */
     public void dial(String host, int port, TlsContext tls, ServerHandler handler) {
         start(InetSocketAddress.createUnresolved(host, port), host, port, Security.of(tls), handler);
     }
 
-    /** Likewise, to a Unix domain socket. With TLS, the server's certificate must be valid for localhost. */
+    /** Connects to a Unix domain socket. With TLS, the server's certificate must be valid for localhost. */
     public void dial(Path socket, TlsContext tls, ServerHandler handler) {
         start(UnixDomainSocketAddress.of(socket), "localhost", 0, Security.of(tls), handler);
     }
 
-    /** Likewise, with any source of TLS; null for plaintext. A negative port makes the host a socket's path. */
+    /** Connects with any source of TLS, or in plaintext for null. A negative port makes the host a socket's path. */
     public void open(String host, int port, Security tls, ServerHandler handler) {
         if (port < 0) {
             start(UnixDomainSocketAddress.of(host), "localhost", 0, tls, handler);
@@ -123,7 +123,7 @@ public final class Dialer implements AutoCloseable {
         }
     }
 
-    /** On a thread of its own: a name server that does not answer must not keep replies from being read. */
+    /** Resolves on a separate thread, so that a slow name server does not delay the reading of replies. */
     private void resolve(
             String host, int port, Bootstrap bootstrap, ServerConnection connection, ServerHandler handler) {
         Runnable lookUp = () -> {
@@ -139,7 +139,7 @@ public final class Dialer implements AutoCloseable {
         thread.setUncaughtExceptionHandler((failed, e) -> onFailure.accept(e));
         try {
             thread.start();
-        } catch (OutOfMemoryError e) { // no more threads
+        } catch (OutOfMemoryError e) { // no thread could be started
             onFailure.accept(e);
         }
     }
@@ -166,8 +166,8 @@ public final class Dialer implements AutoCloseable {
     }
 
     /**
-     * Runs a task on one of the network threads; not at all once they have ended. If there is one thread, tasks run in
-     * the order in which they came, whoever gave them, which {@link #schedule} does not promise even without a delay.
+     * Runs a task on a network thread, unless the threads have ended. With one thread, tasks run in the order of
+     * submission from any thread, which {@link #schedule} does not guarantee even without a delay.
      */
     public void execute(Runnable task) {
         try {
@@ -177,7 +177,7 @@ public final class Dialer implements AutoCloseable {
         }
     }
 
-    /** Runs a task on one of the network threads after a while; not at all once they have ended. */
+    /** Runs a task on a network thread after a delay, unless the threads have ended. */
     public void schedule(Runnable task, long delayNs) {
         try {
             threads.group().schedule(task, delayNs, TimeUnit.NANOSECONDS);
@@ -202,10 +202,10 @@ public final class Dialer implements AutoCloseable {
         return false;
     }
 
-    /** Ends all connections and threads; what was sent before has left, if the servers take it at once. */
+    /** Closes all connections and stops the threads. Queued requests are sent if the sockets accept them at once. */
     @Override
     public void close() {
-        // Threads that end close their connections before they do what they were given last.
+        // A stopping event loop closes its channels before it runs its last tasks.
         for (EventExecutor executor : threads.group()) {
             if (!executor.isShuttingDown()) {
                 executor.submit(() -> {}).awaitUninterruptibly(FAREWELL_MS);

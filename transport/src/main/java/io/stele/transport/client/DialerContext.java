@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** How a client's connections are to be. */
+/** The settings of a {@link Dialer}. */
 public final class DialerContext {
     int loopCount = 1;
     boolean useEpoll = true;
@@ -22,13 +22,13 @@ public final class DialerContext {
     Function<String, List<InetAddress>> resolver = DialerContext::resolve;
     long replyWaitNs = Runtime.getRuntime().availableProcessors() > 1 ? TimeUnit.MICROSECONDS.toNanos(500) : 0;
 
-    /** Network threads. */
+    /** The number of network threads. */
     public DialerContext loopCount(int value) {
         loopCount = value;
         return this;
     }
 
-    /** False: Java's own selector even where epoll is there. */
+    /** False selects the JDK's selector even where epoll is available. */
     public DialerContext useEpoll(boolean value) {
         useEpoll = value;
         return this;
@@ -40,13 +40,13 @@ public final class DialerContext {
         return this;
     }
 
-    /** How long a network thread stays awake, yielding, for the reply to a lone request; 0 to sleep at once. */
+    /** How long a network thread spins, yielding, for the reply to a single request; 0 to sleep at once. */
     public DialerContext replyWaitNs(long value) {
         replyWaitNs = value;
         return this;
     }
 
-    /** Longest frame that servers are asked to send; one pair that is longer comes as a longer frame. */
+    /** The longest frame that servers are asked to send. A longer key-value pair still arrives in one frame. */
     public DialerContext frameLengthMax(int value) {
         frameLengthMax = value;
         return this;

@@ -13,15 +13,15 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The node's end of one connection: replies of a duty cycle are gathered, framed, in one pooled off-heap buffer, which
- * is handed to the network thread as it is. So a reply is copied once, and a batch costs one write.
+ * The node's end of one connection. The replies of a duty cycle are framed into one pooled off-heap buffer, which is
+ * handed to the network thread as it is. A reply is thus copied once, and a batch costs one write.
  *
- * <p>Used by the node's thread; the three counters with another writer say so.
+ * <p>Used by the node thread, except where a field says otherwise.
  */
 final class Egress {
     /**
-     * What a buffer takes beside its content, in bytes: of one with a single short reply that is most of it, and a
-     * client that reads nothing may have got thousands of them.
+     * The overhead charged for each buffer. It dominates for a single short reply, and a client that reads nothing can
+     * accumulate thousands of those.
      */
     static final int BUFFER_COST = 512;
 
@@ -33,7 +33,7 @@ final class Egress {
     private final AtomicLong replies = new AtomicLong();
     /** Written by the network thread. */
     private final AtomicLong flushedBytes = new AtomicLong();
-    /** Set here, taken by the network thread. */
+    /** Set by the node thread, cleared by the network thread. */
     private final AtomicBoolean isRefused = new AtomicBoolean();
 
     private ByteBuf out;
@@ -46,7 +46,7 @@ final class Egress {
         this.allocator = allocator;
     }
 
-    /** All that it was ever given, with what the buffers cost. */
+    /** The total of all bytes accepted, including the buffers' overhead. */
     long acceptedBytes() {
         return acceptedBytes;
     }
@@ -64,7 +64,7 @@ final class Egress {
         flushedBytes.lazySet(flushedBytes.get() + length);
     }
 
-    /** Says that the node wants to hear when there is room. */
+    /** Records that the node wants a wake-up when there is capacity. */
     void refuse() {
         isRefused.set(true);
     }
@@ -73,7 +73,7 @@ final class Egress {
         return isRefused.get() && isRefused.getAndSet(false);
     }
 
-    /** Appends one frame. The caller has checked that there is room for it. */
+    /** Appends one frame. The caller has checked the queue limits. */
     int append(DirectBuffer reply, int offset, int length, UnsafeBuffer view) {
         int framed = FrameDescriptor.LENGTH_LENGTH + length;
         ByteBuf target = out;
@@ -82,7 +82,7 @@ final class Egress {
             if (grown <= BUFFER_LENGTH_MAX) {
                 target.capacity(grown);
             } else if (connection.loop().outbox().offer(connection, target)) {
-                out = null; // theirs, whether there is memory for another one or not
+                out = null; // the network thread owns it now, even if the next allocation fails
                 target = null;
             } else {
                 return SendResult.BACK_PRESSURED;
@@ -113,7 +113,7 @@ final class Egress {
         return first;
     }
 
-    /** Gives the gathered frames to the network thread; false if it has no room for them now. */
+    /** Hands the buffered frames to the network thread. Returns false if its outbox is full. */
     boolean handOver() {
         if (out != null) {
             int length = out.readableBytes();

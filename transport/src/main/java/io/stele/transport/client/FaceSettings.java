@@ -1,16 +1,16 @@
 package io.stele.transport.client;
 
 /**
- * What an operator decides about the protocols that are not Stele's own.
+ * The operator's settings for the front ends that serve etcd's protocols.
  *
- * @param bcryptCost work that goes into the hash of a password; each step doubles it
- * @param enableV2 whether etcd's API of version 2 is served, too
- * @param streamsMax calls that one gRPC connection may have open
- * @param keepaliveMinMs a gRPC client that pings more often is cut off
- * @param keepaliveIntervalMs a gRPC connection that has been silent so long is pinged
- * @param keepaliveTimeoutMs and closed if it does not answer within this
- * @param http whom it answers over HTTP
- * @param measuresCalls whether it is measured how long calls take
+ * @param bcryptCost the cost of password hashes; each step doubles the work
+ * @param enableV2 whether etcd's v2 API is served
+ * @param streamsMax the limit of open calls on one gRPC connection
+ * @param keepaliveMinMs a gRPC client that pings more often is disconnected
+ * @param keepaliveIntervalMs a gRPC connection is pinged after this long without traffic
+ * @param keepaliveTimeoutMs a pinged connection is closed unless it responds within this time
+ * @param http the allowed origins and hosts for HTTP
+ * @param measuresCalls whether call durations are recorded
  */
 public record FaceSettings(
         int bcryptCost,
@@ -21,7 +21,7 @@ public record FaceSettings(
         long keepaliveTimeoutMs,
         HttpAccess http,
         boolean measuresCalls) {
-    /** etcd's, but for the streams: etcd counts to four thousand million. */
+    /** etcd's defaults, except for the stream limit, which in etcd is four billion. */
     public static final FaceSettings DEFAULT =
             new FaceSettings(10, false, 10_000, 5_000, 7_200_000, 20_000, HttpAccess.DEFAULT, false);
 }

@@ -7,7 +7,7 @@ import io.stele.transport.codec.MessageHeaderEncoder;
 import org.agrona.DirectBuffer;
 
 /**
- * What is on the wire, from the first byte of a connection.
+ * The byte layout of a native connection, from its first byte.
  *
  * <pre>
  *   client:
@@ -30,9 +30,9 @@ public final class FrameDescriptor {
     public static final int LENGTH_LENGTH = 4;
     /** A frame holds at least one message, and a message at least its header. */
     public static final int FRAME_LENGTH_MIN = MessageHeaderEncoder.ENCODED_LENGTH;
-    /** Longest frame before the handshake is over. */
+    /** The longest frame before the handshake is complete. */
     public static final int HANDSHAKE_FRAME_LENGTH_MAX = 16 * 1024;
-    /** No frame is ever longer, whatever a hello says. */
+    /** The longest frame that a handshake can negotiate. */
     public static final int FRAME_LENGTH_CEILING = 512 * 1024 * 1024;
 
     private static final DirectBuffer PREFACE =
@@ -45,7 +45,7 @@ public final class FrameDescriptor {
         return PREFACE;
     }
 
-    /** Length of the messages of the frame at {@code offset}, as the peer claims. */
+    /** The payload length of the frame at {@code offset}, as the peer states it: not yet validated. */
     static int frameLength(DirectBuffer buffer, int offset) {
         return buffer.getInt(offset, LITTLE_ENDIAN);
     }

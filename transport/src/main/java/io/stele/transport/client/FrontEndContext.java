@@ -6,17 +6,17 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What a {@link FrontEnd} knows of its node.
+ * What a {@link FrontEnd} needs to know about its node.
  *
- * @param link the way to the node
- * @param clusterId the node's cluster
- * @param memberId the node's member
- * @param memberName its name
- * @param serverVersion version of the server
- * @param requestBytesMax longest request
- * @param electionTimeoutMs how long a follower waits for its leader
- * @param settings what an operator decides
- * @param log one line for people
+ * @param link the in-process connection to the node
+ * @param clusterId the cluster's ID
+ * @param memberId the member's ID
+ * @param memberName the member's name
+ * @param serverVersion the server's version
+ * @param requestBytesMax the request limit
+ * @param electionTimeoutMs the election timeout
+ * @param settings the operator's settings
+ * @param log writes one line to the server's log
  * @param certificates the TLS certificates that are in use now
  */
 public record FrontEndContext(

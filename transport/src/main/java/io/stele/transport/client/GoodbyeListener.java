@@ -3,7 +3,7 @@ package io.stele.transport.client;
 import io.stele.transport.codec.GoodbyeReason;
 import java.net.SocketAddress;
 
-/** Is told of each connection that the server ends, and why. */
+/** Receives each connection that the server closes, with the reason. */
 @FunctionalInterface
 public interface GoodbyeListener {
     /** On a network thread; {@code remote} may be null. */

@@ -24,7 +24,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** The messages that the network layer itself speaks. One per network thread; rare, so they are copied freely. */
+/**
+ * Encodes and decodes the messages that the network layer handles itself. Each network thread has one. These messages
+ * are rare, so they are copied freely.
+ */
 final class Handshakes {
     private final ClientLinkContext context;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
@@ -36,7 +39,7 @@ final class Handshakes {
         this.context = context;
     }
 
-    /** The frame as a ClientHello, null if it is none. */
+    /** The frame as a ClientHello, or null if it is not one. */
     ClientHelloDecoder hello(DirectBuffer frame, int length) {
         if (RequestFrame.templateId(frame, 0) != ClientHelloDecoder.TEMPLATE_ID
                 || MessageSequence.measure(frame, 0, length) != length) {

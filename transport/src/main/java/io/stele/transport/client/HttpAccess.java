@@ -3,16 +3,17 @@ package io.stele.transport.client;
 import java.util.List;
 
 /**
- * Whom etcd's face answers over HTTP. Nobody is kept away by it but browsers, which say truly who asks.
+ * The origins and host names that the HTTP routes accept. They restrain only browsers, since other clients can forge
+ * both headers.
  *
- * @param origins pages of which sites may ask, {@code *} for all
- * @param hosts by which names this member may be asked, {@code *} for all; another one is a trick with names
- * @param servesJson whether the API is served as JSON
+ * @param origins the origins that may send cross-origin requests; {@code *} for all
+ * @param hosts the accepted Host headers, against DNS rebinding; {@code *} for all
+ * @param servesJson whether the v3 API is served as JSON
  */
 public record HttpAccess(List<String> origins, List<String> hosts, boolean servesJson) {
     private static final String ALL = "*";
 
-    /** As at etcd: for everybody. */
+    /** As in etcd, all origins and hosts are allowed. */
     public static final HttpAccess DEFAULT = new HttpAccess(List.of(ALL), List.of(ALL), true);
 
     public HttpAccess {
@@ -20,7 +21,7 @@ public record HttpAccess(List<String> origins, List<String> hosts, boolean serve
         hosts = List.copyOf(hosts);
     }
 
-    /** What a page of this origin is told about who may ask: null if it may not. {@code origin} may be null. */
+    /** The Access-Control-Allow-Origin value for this origin, which may be null; null if it is not allowed. */
     public String allowedOrigin(String origin) {
         if (origins.isEmpty() || origins.contains(ALL)) {
             return ALL;
@@ -28,7 +29,7 @@ public record HttpAccess(List<String> origins, List<String> hosts, boolean serve
         return origin != null && origins.contains(origin) ? origin : null;
     }
 
-    /** Whether the member may be asked by this name. */
+    /** Whether this Host header is accepted. */
     public boolean knowsHost(String host) {
         return hosts.isEmpty() || hosts.contains(ALL) || hosts.contains(host);
     }

@@ -17,7 +17,7 @@ record ListenPoint(SocketAddress address, PortUse use, List<PortProtocol> protoc
         return use == PortUse.MEMBERS;
     }
 
-    /** The same with the port that it was bound to. */
+    /** A copy with the port that was bound. */
     ListenPoint withPort(int port) {
         return address instanceof InetSocketAddress inet
                 ? new ListenPoint(new InetSocketAddress(inet.getAddress(), port), use, protocols, security)

@@ -2,11 +2,11 @@ package io.stele.transport.client;
 
 import org.agrona.DirectBuffer;
 
-/** What comes back on a {@link LocalConnection}, on the thread that it belongs to. */
+/** Receives the replies of a {@link LocalConnection}, on that connection's thread. */
 public interface LocalHandler {
-    /** One reply frame, its first SBE header first. The buffer is valid during the call only. */
+    /** One reply frame, starting with its SBE header. The buffer is valid only during the call. */
     void onReply(DirectBuffer buffer, int offset, int length);
 
-    /** The node has ended the connection: nothing comes any more. */
+    /** The node has closed the connection. No further call follows. */
     void onClosed(String reason);
 }

@@ -3,17 +3,17 @@ package io.stele.transport.client;
 import io.netty.channel.EventLoop;
 import io.netty.channel.IoHandlerFactory;
 
-/** The way to a node from within its own process: the frames of the native protocol, without a socket between. */
+/** Opens in-process connections to a node. They carry the native protocol's frames without a socket. */
 public interface LocalLink {
     /**
-     * Opens a connection that belongs to one thread of Netty's: replies come on it, and all calls are made on it.
-     * Returns null when the node takes no more connections.
+     * Opens a connection that is owned by this event loop: all calls must be made on it, and replies arrive on it.
+     * Returns null if the node's connection limit is reached.
      */
     LocalConnection connect(EventLoop eventLoop, LocalHandler handler);
 
     /**
-     * Whether there is room for one more connection that stays open for what may come, as those of watches do. Some
-     * places are kept for the others. Any thread.
+     * Whether another long-lived connection, such as a watch stream's, may be opened. Some slots are reserved for
+     * short-lived ones. Thread-safe.
      */
     boolean hasCapacityForLongLived();
 
@@ -23,10 +23,10 @@ public interface LocalLink {
     /** Longest request frame that {@link LocalConnection#send} takes. */
     int frameLengthMax();
 
-    /** Whether authentication is enabled, as far as the node has told. Any thread. */
+    /** Whether authentication is enabled, as last reported by the node. Thread-safe. */
     boolean requiresAuthentication();
 
-    /** False while the member warms up. Its metrics ports are open all the same. Any thread. */
+    /** False while the member warms up, although its metrics ports are open. Thread-safe. */
     default boolean areClientPortsOpen() {
         return true;
     }

@@ -25,7 +25,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Clients over TCP.
+ * The client link on Netty sockets.
  *
  * <pre>
  *   socket -> ClientConnection -> Ingress (ring, many to one) -> poll -> node
@@ -33,22 +33,22 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   '------ network thread ---'                              '------------ node's thread -----------------------'
  * </pre>
  *
- * <p>A request is copied once (to the ring) and a reply is copied once (to its connection's buffer). A batch of
- * requests wakes the node once; a batch of replies wakes a network thread once, and not at all while it is awake.
+ * <p>A request is copied once, to the ring, and a reply once, to its connection's buffer. A batch of requests wakes the
+ * node once. A batch of replies wakes a network thread once, or not at all if it is awake.
  *
- * <p>Nothing is without a bound: frames by length before any memory is taken, unfinished frames by a budget,
- * unanswered requests by count (the socket is then not read), waiting replies by bytes per connection and in all, where
- * each connection's share shrinks as the whole fills up, so that slow readers cannot take it all.
+ * <p>Everything is bounded: frames by their length before memory is allocated, incomplete frames by a budget,
+ * unanswered requests by their count, and unsent replies by bytes per connection and in total. Each connection's share
+ * of that total shrinks as it fills, so slow readers cannot take it all.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what became of a write or a close comes as an event
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write or close is reported as a channel event
 public final class NettyClientLink implements ClientLink, LocalLink {
     private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
     /**
-     * Tasks of a driven loop that are done at once. A burst of new connections is a task for each: those that are there
-     * already, and all else that the thread does, come in between.
+     * The time that a driven loop spends on tasks at once. Each new connection is a task, and a burst of them must not
+     * starve existing connections or the thread's other work.
      */
     private static final long TASKS_NS_MAX = TimeUnit.MILLISECONDS.toNanos(1);
-    /** A connection for which nothing waits may queue a reply of this length whatever others have queued. */
+    /** A connection with an empty queue may always queue a reply of this length. */
     private static final int SMALL_REPLY_LENGTH = 4 * 1024;
 
     private final ClientLinkContext context;
@@ -56,7 +56,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private final Ingress ingress;
     private final NetworkThreads threads;
     private final ManualIoEventLoop drivenLoop;
-    /** The link's own threads, then those of others who connect from within the process. */
+    /** The link's own loops, then those of in-process clients. */
     private volatile NetworkLoop[] loops;
 
     /** One for each listen point, like {@link #ports}. */
@@ -68,7 +68,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private final ConnectionLimit peerLimit;
     private final ConnectionLimit metricsLimit;
     private final AtomicLongArray goodbyes = new AtomicLongArray(256);
-    private final AtomicBoolean isCrowded = new AtomicBoolean();
+    private final AtomicBoolean isSharedLimitReached = new AtomicBoolean();
 
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private final ArrayList<Recipient> dirty = new ArrayList<>();
@@ -81,7 +81,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private boolean isOwned;
     private boolean isClosed;
 
-    /** Listens, or throws {@link UncheckedIOException} with one clear line and leaves nothing behind. */
+    /** Starts listening. On a failure it releases everything and throws {@link UncheckedIOException}. */
     public NettyClientLink(ClientLinkContext context) {
         context.conclude();
         this.context = context;
@@ -98,7 +98,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         table = new ConnectionTable(context.connectionsMax + peersMax, context.connectionsMax);
         threads = new NetworkThreads(
                 "stele-net", context.loopCount, context.useEpoll, () -> new SpinStrategy(context.spinNs));
-        threads.start(); // Netty would wait for ever for a bind on a thread that cannot start
+        threads.start(); // Netty would wait forever for a bind on a thread that cannot start
         ingress = new Ingress(context.ringCapacity());
         drivenLoop = context.driven ? threads.drivenLoop() : null;
         NetworkLoop[] own = new NetworkLoop[context.loopCount];
@@ -257,12 +257,12 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return ports.clone();
     }
 
-    /** Connections there are now, in whatever state. */
+    /** The number of connections, in any state. */
     public int connectionCount() {
         return clientLimit.count() + peerLimit.count() + metricsLimit.count();
     }
 
-    /** How often a connection was ended for this reason. */
+    /** How many connections were closed for this reason. */
     public long goodbyeCount(GoodbyeReason reason) {
         return goodbyes.get(reason.value());
     }
@@ -280,7 +280,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return count;
     }
 
-    /** Driven links only: waits for network events or {@link #wakeup}, at most so long. */
+    /** Driven links only: waits for network events, a {@link #wakeup} or the timeout. */
     public void await(long timeoutNs) {
         own();
         drivenLoop.run(timeoutNs, TASKS_NS_MAX);
@@ -288,15 +288,15 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     /** Driven links only: ends an {@link #await}; from any thread. */
     public void wakeup() {
-        // A task, not the loop's own wakeup(): that one is lost when it comes shortly before the wait begins.
+        // Use a task: the loop's own wakeup() is lost if it comes just before the wait begins.
         drivenLoop.execute(() -> {});
     }
 
     /**
-     * Calls back when a packet comes to a socket that somebody else reads: on a network thread. For driven links that
-     * is the one that drives, and it ends an {@link #await}.
+     * Calls back, on a network thread, when a datagram arrives on a socket that another component reads. On a driven
+     * link that is the driving thread, and it ends an {@link #await}.
      *
-     * @return what ends that; to be run before the socket is closed
+     * @return a task that stops watching; run it before closing the socket
      */
     public Runnable watch(DatagramChannel channel, Runnable onReadable) {
         return SocketWatch.begin((IoEventLoop) loops[0].eventLoop(), channel, onReadable);
@@ -345,9 +345,9 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         if (!hasCapacity(egress.queuedBytes(), framed)) {
             egress.refuse();
             if (egress.queuedBytes() == 0) {
-                isCrowded.set(true); // it is the others' replies that have to be taken
+                isSharedLimitReached.set(true); // the limit is taken by other connections' replies
             }
-            // Room may have appeared before the wish for it was noted: look once more.
+            // Capacity may have been freed before the flag was set, so check again.
             if (!hasCapacity(egress.queuedBytes(), framed)) {
                 return SendResult.BACK_PRESSURED;
             }
@@ -366,12 +366,12 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         return result;
     }
 
-    /** Network threads: whether the node waits for room that others take. */
-    boolean takeCrowded() {
-        return isCrowded.get() && isCrowded.getAndSet(false);
+    /** For network threads: returns and clears whether the node waits for other connections' queues to drain. */
+    boolean takeSharedLimitReached() {
+        return isSharedLimitReached.get() && isSharedLimitReached.getAndSet(false);
     }
 
-    /** Dynamic threshold: a connection may queue as much as all together leave free, up to its own limit. */
+    /** Dynamic threshold: a connection may queue as much as is free in total, up to its own limit. */
     private boolean hasCapacity(long queuedBytes, int framed) {
         long totalBytes = acceptedBytes;
         for (NetworkLoop loop : loops) {
@@ -443,19 +443,19 @@ public final class NettyClientLink implements ClientLink, LocalLink {
         }
     }
 
-    /** Takes no new connections and tells the clients there are to go elsewhere; any thread. */
+    /** Stops accepting connections, and tells connected clients to move to another member. Thread-safe. */
     public void announceEnd(String text) {
         for (Channel listener : listeners) {
             listener.close();
         }
         for (NetworkLoop loop : loops) {
-            if (!loop.isForeign()) { // those have been told by their owners, whose threads may have ended
+            if (!loop.isForeign()) { // the owners of foreign loops notify their clients, and may have ended
                 loop.eventLoop().execute(() -> loop.announceEnd(text));
             }
         }
     }
 
-    /** Connections that requests may come from; any thread. */
+    /** The number of connections that can send requests. Thread-safe. */
     public int openCount() {
         return table.count();
     }

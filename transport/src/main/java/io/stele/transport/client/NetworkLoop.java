@@ -13,11 +13,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.collections.LongArrayList;
 
 /**
- * One network thread of the server: its connections, what the node has for them, and who waits for what.
+ * One network thread of the server: its connections, their outbox, and the connections that wait for the ingress ring.
  *
- * <p>As a task it takes up what the node handed over: the node schedules it at most once until it has run.
+ * <p>As a task it drains the outbox. The node schedules that task at most once until it has run.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what became of a write or a close comes as an event
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write or close is reported as a channel event
 final class NetworkLoop implements Runnable {
     private static final int OUTBOX_CAPACITY = 8 * 1024;
     private static final long SWEEP_INTERVAL_MAX_NS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -32,7 +32,7 @@ final class NetworkLoop implements Runnable {
     private final long sweepIntervalNs;
     private final Runnable announceTask = this::announceNow;
     private final RunFlag scheduled = new RunFlag();
-    /** Set by whoever could not hand something over; the other side then wakes it when there is room. */
+    /** Set by the side that found a queue full. The other side wakes it when there is capacity. */
     private final AtomicBoolean isIngressBlocked = new AtomicBoolean();
 
     private final AtomicBoolean isOutboxBlocked = new AtomicBoolean();
@@ -53,7 +53,7 @@ final class NetworkLoop implements Runnable {
     private long unauthenticatedBytes;
     private long requestCount;
 
-    /** {@code isForeign}: no thread of the link's own, nor the node's. */
+    /** {@code isForeign}: the loop belongs to an in-process client, not to the link or the node. */
     NetworkLoop(NettyClientLink link, EventLoop eventLoop, boolean isForeign) {
         ClientLinkContext context = link.context();
         this.isForeign = isForeign;
@@ -98,7 +98,7 @@ final class NetworkLoop implements Runnable {
             try {
                 eventLoop.execute(this);
             } catch (RejectedExecutionException e) {
-                if (!isForeign) { // else its owner has ended it, and nobody waits for replies there any more
+                if (!isForeign) { // a foreign loop may have been stopped by its owner
                     throw e;
                 }
             }
@@ -118,7 +118,7 @@ final class NetworkLoop implements Runnable {
         isOutboxBlocked.set(true);
     }
 
-    /** Lets waiting connections go on; the ring was just emptied. */
+    /** Lets blocked connections retry, after the node has drained the ring. */
     void unblockIngress() {
         if (isIngressBlocked.get()) {
             wake();
@@ -140,7 +140,7 @@ final class NetworkLoop implements Runnable {
             outbox.drain();
             isDrained = true;
         } finally {
-            if (!isDrained) { // one who could not take his replies does not keep the others from theirs
+            if (!isDrained) { // one failing connection must not block the others' replies
                 wake();
             }
         }
@@ -164,14 +164,14 @@ final class NetworkLoop implements Runnable {
         while (!disconnected.isEmpty()) {
             if (!link.ingress().offer(Ingress.DISCONNECTED, disconnected.getLong(0))) {
                 isIngressBlocked.set(true);
-                hasEnqueued = true; // the node may have emptied the ring meanwhile: make it look again
+                hasEnqueued = true; // the node may have drained the ring meanwhile, so wake it again
                 announce();
                 return;
             }
             hasEnqueued = true;
             disconnected.removeAt(0);
         }
-        // Each one gets a turn; one that fails again puts itself back at the end.
+        // Each connection retries once. If the ring is still full, it queues itself again.
         for (int i = blocked.size(); i > 0; i--) {
             blocked.poll().resume();
         }
@@ -185,14 +185,14 @@ final class NetworkLoop implements Runnable {
         }
     }
 
-    /** So much of what waited for a client has been taken: wakes the node if it waits for that. */
+    /** The socket has taken this many bytes. Wakes the node if it waits for capacity. */
     void flushed(Egress egress, int length) {
         egress.flushed(length);
         flushedBytes.lazySet(flushedBytes.get() + length);
-        // The node notes its wish, then looks for room once more. Here it is the other way round: make room, then look
-        // for a wish, and not before the room can be seen.
+        // The node sets its flag and then checks the capacity. This side frees capacity and then checks the flag. The
+        // fence keeps that order, so that no wake-up is lost.
         VarHandle.fullFence();
-        if (egress.takeRefused() || link.takeCrowded()) {
+        if (egress.takeRefused() || link.takeSharedLimitReached()) {
             nodeWakeup.run();
         }
     }
@@ -206,7 +206,7 @@ final class NetworkLoop implements Runnable {
         hasEnqueued = true;
     }
 
-    /** Wakes the node if there is anything new for it. */
+    /** Wakes the node if events were queued for it. */
     void announce() {
         if (hasEnqueued) {
             hasEnqueued = false;
@@ -214,7 +214,7 @@ final class NetworkLoop implements Runnable {
         }
     }
 
-    /** Likewise, but once for all requests of this turn of the event loop, so that the node gets them as a batch. */
+    /** Like {@link #announce}, but once per turn of the event loop, so that the node gets the requests as a batch. */
     void announceLater() {
         if (hasEnqueued && !isAnnounceDue && !eventLoop.isShutdown()) {
             isAnnounceDue = true;
@@ -230,7 +230,7 @@ final class NetworkLoop implements Runnable {
     void block(Recipient connection) {
         blocked.add(connection);
         isIngressBlocked.set(true);
-        // The node may have emptied the ring between the refusal and the mark: make it look again.
+        // The node may have drained the ring before the flag was set, so wake it again.
         hasEnqueued = true;
     }
 
@@ -305,7 +305,7 @@ final class NetworkLoop implements Runnable {
         }
     }
 
-    /** Tells all that the end is near; they are still served. */
+    /** Announces the shutdown to all clients, which are still served. */
     void announceEnd(String text) {
         for (int i = connections.size() - 1; i >= 0; i--) {
             if (i < connections.size()) {
@@ -314,7 +314,7 @@ final class NetworkLoop implements Runnable {
         }
     }
 
-    /** Says goodbye to all; what was queued before goes first. */
+    /** Closes all connections with a Goodbye, after their queued replies. */
     void closeAll(String text) {
         run();
         for (LocalConnection connection : List.copyOf(locals)) {

@@ -33,16 +33,16 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Network threads: epoll where the machine has it, else Java's selector. */
+/** The network threads, on epoll where it is available and otherwise on the JDK's selector. */
 final class NetworkThreads implements AutoCloseable {
     private final boolean isEpoll;
     private final List<SelectStrategy> strategies = new ArrayList<>();
     private final EventLoopGroup group;
 
-    /** {@code strategy}: makes what decides when a thread sleeps; called once for each thread. */
+    /** {@code strategy} is called once per thread, and its result decides when that thread sleeps. */
     NetworkThreads(String name, int count, boolean useEpoll, Supplier<SelectStrategy> strategy) {
         isEpoll = useEpoll && Epoll.isAvailable();
-        // Strategies are made in the order of the threads: the group makes one for each, one after the other.
+        // The group creates one strategy per thread, in the order of the threads.
         SelectStrategyFactory factory = () -> {
             SelectStrategy made = strategy.get();
             strategies.add(made);
@@ -73,7 +73,7 @@ final class NetworkThreads implements AutoCloseable {
         throw new IllegalArgumentException("not a thread of this group");
     }
 
-    /** A loop without a thread: whoever owns it runs it. */
+    /** An event loop without a thread, which its owner runs. */
     ManualIoEventLoop drivenLoop() {
         return new ManualIoEventLoop(null, handlers(() -> new SpinStrategy(0)));
     }

@@ -4,7 +4,10 @@ import io.netty.buffer.ByteBuf;
 import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.BitUtil;
 
-/** Filled buffers on their way from the node to one network thread: a ring of pairs, one writer, one reader. */
+/**
+ * Carries filled buffers from the node to one network thread: a single-producer, single-consumer ring of connection and
+ * buffer pairs.
+ */
 final class Outbox {
     private final Recipient[] connections;
     private final ByteBuf[] buffers;
@@ -32,7 +35,7 @@ final class Outbox {
         return true;
     }
 
-    /** Hands every pair that is there now to its connection, on the network thread. */
+    /** Passes each queued buffer to its connection, on the network thread. */
     void drain() {
         long end = tail.get();
         for (long position = head.get(); position < end; position++) {
@@ -46,7 +49,7 @@ final class Outbox {
         }
     }
 
-    /** Frees what was never taken, after the reader has ended. */
+    /** Frees the remaining buffers, after the consumer has stopped. */
     void release() {
         long end = tail.get();
         for (long position = head.get(); position < end; position++) {

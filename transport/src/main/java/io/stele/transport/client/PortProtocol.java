@@ -4,13 +4,13 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import org.agrona.DirectBuffer;
 
-/** Another protocol on the client port, told from Stele's own by a connection's first bytes. */
+/** A further protocol on a client port, detected by a connection's first bytes. */
 public interface PortProtocol {
     /** Whether the bytes seen so far are this protocol's. */
     enum Match {
         YES,
         NO,
-        /** More bytes are needed to tell. */
+        /** More bytes are needed to decide. */
         MORE
     }
 

@@ -1,19 +1,19 @@
 package io.stele.transport.client;
 
-/** Whom a port is for, which decides what is spoken there. */
+/** The purpose of a port, which decides the protocols that it serves. */
 public enum PortUse {
-    /** Clients of every kind. */
+    /** All client protocols. */
     CLIENTS,
-    /** Clients of every kind but those of HTTP/1.1, who have a port of their own. */
+    /** All client protocols except HTTP, which has its own port. */
     CLIENTS_WITHOUT_HTTP,
-    /** Clients of HTTP/1.1 alone. */
+    /** Only HTTP. */
     HTTP,
-    /** Those who watch over a member: whether it is healthy, and what it counts. */
+    /** Only health checks and metrics. */
     METRICS,
-    /** The members of the cluster and those who want to join, who ask in Stele's own protocol. */
+    /** Members and joining members, over the native protocol. */
     MEMBERS;
 
-    /** Whether Stele's own protocol is spoken there. */
+    /** Whether the port serves the native protocol. */
     public boolean isNative() {
         return this != HTTP && this != METRICS;
     }

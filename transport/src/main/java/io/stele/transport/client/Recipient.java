@@ -3,7 +3,7 @@ package io.stele.transport.client;
 import io.netty.buffer.ByteBuf;
 import io.stele.transport.codec.GoodbyeReason;
 
-/** One end of a connection to the node: a socket's, or one within the process. */
+/** A connection that receives the node's replies: a socket or an in-process connection. */
 interface Recipient {
     long id();
 
@@ -12,18 +12,18 @@ interface Recipient {
 
     NetworkLoop loop();
 
-    /** The node's end. */
+    /** The node's end of the connection. */
     Egress egress();
 
-    /** Longest frame that this client takes. */
+    /** The longest frame that this client accepts. */
     int clientFrameLengthMax();
 
     /** Takes a filled buffer from the node, on the network thread. */
     void write(ByteBuf buffer);
 
-    /** Goes on with what was put off; called when replies went out or the ring has room. */
+    /** Continues deferred work. Called when replies were sent or the ingress ring has capacity. */
     void resume();
 
-    /** Ends it from this side, on the network thread. */
+    /** Closes the connection from the server's side, on the network thread. */
     void goodbye(GoodbyeReason reason, String text);
 }

@@ -4,9 +4,9 @@ import io.netty.channel.SelectStrategy;
 import io.netty.util.IntSupplier;
 
 /**
- * Whether a client's network thread may sleep. After it has sent a request or two, and nothing else, it keeps looking
- * for the answer for a while, yielding to whoever wants the core: a lone caller's reply then needs no wake-up of a
- * sleeping core, which takes as long as half a force of the server's log. With more under way it sleeps at once.
+ * Decides when a client's network thread sleeps. After sending only one or two requests, it spins briefly, yielding. A
+ * sequential caller's reply then needs no wake-up of a sleeping core, which takes half as long as the server's fsync.
+ * With more requests in flight it sleeps at once.
  */
 final class ReplyWait implements SelectStrategy {
     private static final int REQUESTS_MAX = 2;
@@ -19,14 +19,14 @@ final class ReplyWait implements SelectStrategy {
         this.waitNs = waitNs;
     }
 
-    /** Network thread: so many requests have just been sent. */
+    /** Called by the network thread with the number of requests that it has just sent. */
     void onSent(int count) {
         waiting = count > 0 && count <= REQUESTS_MAX && waitNs > 0;
         untilNs = waiting ? System.nanoTime() + waitNs : 0;
     }
 
     @Override
-    @SuppressWarnings("ThreadPriorityCheck") // yielding is what is meant
+    @SuppressWarnings("ThreadPriorityCheck") // the yield is intended
     public int calculateStrategy(IntSupplier selectNow, boolean hasTasks) throws Exception {
         if (!hasTasks && !waiting) {
             return SelectStrategy.SELECT;

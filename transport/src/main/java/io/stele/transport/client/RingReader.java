@@ -3,13 +3,13 @@ package io.stele.transport.client;
 import org.agrona.concurrent.MessageHandler;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
-/** Reading a ring so that nothing read means that nothing is there. */
+/** Reads an Agrona ring so that a result of 0 means that it is empty. */
 final class RingReader {
     private RingReader() {}
 
     /**
-     * As {@link RingBuffer#read(MessageHandler, int)}, which also answers 0 when all it met was the padding at the
-     * ring's end: with messages waiting at its beginning, and nobody left to wake the reader for them.
+     * Like {@link RingBuffer#read(MessageHandler, int)}, which also returns 0 if it consumed only the padding at the
+     * ring's end. Messages at the ring's start would then wait without a wake-up.
      */
     static int read(RingBuffer ring, MessageHandler handler, int limit) {
         long position = ring.consumerPosition();

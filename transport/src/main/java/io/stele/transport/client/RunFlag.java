@@ -4,27 +4,27 @@ import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Whether a run is scheduled that takes up what others hand over: a batch schedules one run, not one for each piece.
+ * Coalesces wake-ups: a batch of queued items schedules one run of the consumer, not one per item.
  *
  * <pre>
- *   any thread   hand over, request -> schedule if it says so
- *   the run      begin, take all there is
+ *   producer   enqueue, then request(); schedule a run if it returns true
+ *   consumer   begin(), then drain the queue
  * </pre>
  *
- * In this order, on both sides, nothing is left behind.
+ * <p>If both sides keep this order, no item is missed.
  */
 final class RunFlag {
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
-    /** After something was handed over: whether the caller is to schedule a run. */
+    /** Call after enqueuing. Returns whether the caller must schedule a run. */
     boolean request() {
-        // Queues publish with a release store, which a processor may still hold back while it reads what comes next:
-        // it would see a run scheduled that has looked already, and what was handed over would wait for the next one.
+        // Queues publish with a release store, which the following load may overtake. The producer would then count on
+        // a run that has already drained the queue, and the item would wait for the next one.
         VarHandle.fullFence();
         return !isScheduled.get() && isScheduled.compareAndSet(false, true);
     }
 
-    /** First thing in a run: what is handed over from here on gets a run of its own. */
+    /** Call at the start of a run, so that later items schedule another. */
     void begin() {
         isScheduled.set(false);
     }

@@ -6,7 +6,7 @@ import java.util.SplittableRandom;
 
 /** The mix of operations, keys and values that a {@link SampleClient} sends. */
 public final class SampleRequests {
-    /** What a request does. */
+    /** The operation of a request. */
     public enum Kind {
         PUT,
         GET,

@@ -10,8 +10,8 @@ import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 
 /**
- * Frames on their way from any thread to a connection's network thread. Callers copy them straight into the buffers
- * that will be written to the socket, so many requests share one system call.
+ * Carries frames from any thread to a connection's network thread. Callers copy them straight into the buffers that are
+ * written to the socket, so many requests share one system call.
  */
 final class SendQueue {
     private static final int BATCH_LENGTH_MIN = 512;

@@ -10,7 +10,7 @@ import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;
 
 /** The client's side of one connection. Once it is open, any thread may send; see {@link SendQueue}. */
-@SuppressWarnings("FutureReturnValueIgnored") // what became of a write or a close comes as an event
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write or close is reported as a channel event
 public final class ServerConnection implements Runnable {
     private final ServerHandler handler;
     private final LongConsumer onSent;
@@ -18,7 +18,7 @@ public final class ServerConnection implements Runnable {
     private final RunFlag scheduled = new RunFlag();
     private final ServerReader reader;
     private volatile Channel channel;
-    /** Of the channel's thread; set before the channel is. */
+    /** The wait strategy of the channel's thread. Set before the channel. */
     private ReplyWait replyWait;
 
     private volatile int wireVersion;
@@ -43,7 +43,7 @@ public final class ServerConnection implements Runnable {
         return result;
     }
 
-    /** The schema version that both ends speak; 1 has no authentication. Known once connected. */
+    /** The schema version that both ends support; 1 has no authentication. Known once connected. */
     public int wireVersion() {
         return wireVersion;
     }
@@ -65,7 +65,7 @@ public final class ServerConnection implements Runnable {
         }
     }
 
-    /** Runs a task on this connection's network thread after a while. */
+    /** Runs a task on this connection's network thread after a delay. */
     public void schedule(Runnable task, long delayNs) {
         channel.eventLoop().schedule(task, delayNs, TimeUnit.NANOSECONDS);
     }
@@ -76,12 +76,12 @@ public final class ServerConnection implements Runnable {
         return current != null && current.eventLoop().inEventLoop();
     }
 
-    /** Whether requests leave; if not, the server has not taken what was sent before. */
+    /** False while the socket is full, because the server has not read earlier requests. */
     public boolean isWritable() {
         return channel.isWritable();
     }
 
-    /** Ends the connection; the handler hears of it. */
+    /** Closes the connection, and notifies the handler. */
     public void close() {
         Channel current = channel;
         if (current != null) {
@@ -107,7 +107,7 @@ public final class ServerConnection implements Runnable {
         run();
     }
 
-    /** Sends what callers have offered, as long as the socket takes it. */
+    /** Writes the queued frames while the socket is writable. */
     @Override
     public void run() {
         scheduled.begin();
@@ -141,7 +141,7 @@ public final class ServerConnection implements Runnable {
         }
     }
 
-    /** Nothing is accepted any more; what was and did not leave is handed back. */
+    /** Stops accepting requests, and returns the unsent ones to the handler. */
     void end(String text) {
         boolean first = !isEnded;
         queue.close();

@@ -4,7 +4,7 @@ import java.net.InetAddress;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
-/** What happens on a client's connection, told on its network thread. */
+/** Receives the events of a client's connection, on its network thread. */
 public interface ServerHandler {
 
     /** Picks the address to connect to among those of a host name. Called on the thread that resolved the name. */
@@ -18,27 +18,27 @@ public interface ServerHandler {
     /** A batch of {@link #onSent} calls begins at this {@link System#nanoTime}. */
     default void onSending(long nowNs) {}
 
-    /** This request is being handed to the socket: from here on nobody can say that the server did not get it. */
+    /** This request is being written to the socket. From now on the server may have received it. */
     void onSent(long correlationId);
 
-    /** One reply frame, its first SBE header first, every length within the frame. Valid during the call only. */
+    /** One reply frame with validated lengths, starting with its SBE header. Valid only during the call. */
     void onReply(DirectBuffer buffer, int offset, int length);
 
     /** All complete replies of one read from the socket have been passed on. */
     default void onRepliesRead() {}
 
-    /** After the end: this request was accepted by the connection, but never left. */
+    /** The connection has closed, and this request was queued but never sent. */
     void onUnsent(long correlationId);
 
     /**
-     * The server is about to end the connection in good order: it takes nothing new for long, but still answers. True
-     * if the handler will close the connection when it has all its replies, false to have it closed now.
+     * The server is shutting down, but still replies for a short time. Return true if the handler will close the
+     * connection after its last reply, or false to close it now.
      */
     default boolean onGoodbye(String text) {
         return false;
     }
 
-    /** The connection has ended, or never was; said once, last. The text is one line for people. */
+    /** The connection has closed or could not be opened. This is the last call. The text is a one-line reason. */
     void onClosed(String text);
 
     /** TLS failed for a reason that a retry will not cure, such as a wrong CA. {@link #onClosed} follows. */

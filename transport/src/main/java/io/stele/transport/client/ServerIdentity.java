@@ -1,5 +1,5 @@
 package io.stele.transport.client;
 
-/** Who answered, and what it takes. */
+/** The server's identity and limits, from its handshake. */
 public record ServerIdentity(
         long clusterId, long memberId, String memberName, String serverVersion, int frameLengthMax, int inFlightMax) {}

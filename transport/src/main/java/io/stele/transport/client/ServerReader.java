@@ -18,8 +18,8 @@ import io.stele.transport.codec.ServerHelloDecoder;
 import io.stele.transport.tls.TlsFailures;
 import java.util.concurrent.TimeUnit;
 
-/** Reads a server's frames: the hello, then replies. Does not trust what it reads any more than a server would. */
-@SuppressWarnings("FutureReturnValueIgnored") // what became of a write or a close comes as an event
+/** Reads a server's frames: the hello, then replies. It validates them as strictly as a server validates requests. */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write or close is reported as a channel event
 final class ServerReader extends ChannelInboundHandlerAdapter {
     /** A receive buffer that one large frame has grown beyond this is dropped afterwards. */
     private static final int RETAINED_LENGTH_MAX = 8 * 1024 * 1024;
@@ -97,7 +97,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
         }
         try {
             while (frame(channelContext)) {
-                // one after the other
+                // each call handles one frame
             }
         } catch (MalformedMessageException e) {
             fail(channelContext, "protocol error: " + e.getMessage());
@@ -145,7 +145,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
         }
         if (isOpen) {
             while (sequence.next()) {
-                // every length is checked before anybody decodes
+                // next() validates each message's lengths before the handler decodes it
             }
             handler.onReply(view, 0, length);
         } else {

@@ -16,14 +16,13 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectableChannel;
 
 /**
- * Lets a loop that serves clients notice packets on a socket that somebody else reads: a thread that serves both can
- * then sleep in one place. Only noticing is done here; reading stays with the socket's owner. A registration that fails
- * leaves the sleep as long as it would be.
+ * Lets a client event loop notice datagrams on a socket that another component reads, so that a thread that serves both
+ * can sleep in one place. It never reads the socket. If the registration fails, the thread wakes only at its timeout.
  */
 final class SocketWatch {
     private SocketWatch() {}
 
-    /** Calls back on the loop when there is something to be read, where that can be done; returns what ends it. */
+    /** Calls back on the loop when the socket becomes readable, if that is supported. Returns a task that stops it. */
     static Runnable begin(IoEventLoop loop, DatagramChannel channel, Runnable onReadable) {
         if (loop.isCompatible(NioWatch.class)) {
             return register(loop, channel, new NioWatch(channel, onReadable), NioIoOps.READ);
@@ -32,14 +31,14 @@ final class SocketWatch {
         if (descriptor < 0 || !loop.isCompatible(EpollWatch.class)) {
             return () -> {};
         }
-        // Once for each packet that comes, not as long as there are some: their owner may leave them for a while.
+        // Edge-triggered, because the socket's owner may leave datagrams unread for a while.
         EpollIoOps interest = EpollIoOps.EPOLLIN.with(EpollIoOps.EPOLLET);
         return register(loop, channel, new EpollWatch(descriptor, onReadable), interest);
     }
 
     private static Runnable register(IoEventLoop loop, DatagramChannel channel, IoHandle handle, IoOps interest) {
         Future<IoRegistration> watching = loop.submit(() -> {
-            // Its number is another's once it is closed.
+            // The descriptor's number is reused once the socket is closed.
             IoRegistration registration =
                     channel.isOpen() ? loop.register(handle).getNow() : null;
             if (registration != null) {
@@ -48,7 +47,7 @@ final class SocketWatch {
             return registration;
         });
         return () -> {
-            watching.cancel(false); // if it has not begun yet
+            watching.cancel(false); // in case it has not started yet
             IoRegistration registration = watching.getNow();
             if (registration != null && !loop.isShuttingDown()) {
                 registration.cancel();
@@ -57,8 +56,8 @@ final class SocketWatch {
     }
 
     /**
-     * The number under which the system knows a socket; -1 if the JDK does not tell. There is no other way to it: the
-     * JVM is started with this package opened.
+     * The socket's file descriptor, or -1 if it is not accessible. The JDK has no public way to get it, so the JVM is
+     * started with this package opened.
      */
     static int descriptor(DatagramChannel channel) {
         try {
@@ -89,7 +88,7 @@ final class SocketWatch {
             onReadable.run();
         }
 
-        /** The socket is its owner's to close. */
+        /** The socket's owner closes it. */
         @Override
         public void close() {}
     }
@@ -113,7 +112,7 @@ final class SocketWatch {
             onReadable.run();
         }
 
-        /** The socket is its owner's to close. */
+        /** The socket's owner closes it. */
         @Override
         public void close() {}
     }

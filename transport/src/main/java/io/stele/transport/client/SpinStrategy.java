@@ -4,8 +4,8 @@ import io.netty.channel.SelectStrategy;
 import io.netty.util.IntSupplier;
 
 /**
- * Whether a network thread may sleep. While replies are owed it keeps looking for a while: an answer then needs no
- * wake-up, which is most of a small request's time. With nothing owed it always sleeps.
+ * Decides when a server's network thread sleeps. While replies are pending it spins briefly, because a wake-up is most
+ * of a small request's latency. Otherwise it always sleeps.
  */
 final class SpinStrategy implements SelectStrategy {
     private final long spinNs;

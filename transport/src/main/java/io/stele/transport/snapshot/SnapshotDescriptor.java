@@ -7,7 +7,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A snapshot's bytes, on the wire and as a file. Little endian.
+ * The byte layout of a snapshot, on the wire and as a file. Little endian.
  *
  * <pre>
  *   +==========+=======+=======+     +=====+================+===================+
@@ -27,13 +27,13 @@ import org.agrona.MutableDirectBuffer;
  *   chunk
  *   0      4        8        12
  *   +------+--------+--------+-------------------+
- *   | type | length | CRC32C | so many bytes     |      the checksum covers type, length and bytes
+ *   | type | length | CRC32C | length bytes      |      the checksum covers type, length and bytes
  *   +------+--------+--------+-------------------+
- *   ENTRIES: of the state's trees, opaque here; STATE: what else belongs to it; END: entry count (8)
+ *   ENTRIES: tree entries, opaque here; STATE: the state machine's metadata; END: entry count (8)
  * </pre>
  *
- * The length modulo 512 is that of a hash, as etcd's tools expect of theirs. The format is the feature level of
- * the state, so a release refuses a snapshot whose contents it would misread.
+ * <p>The length modulo 512 is that of a SHA-256, as etcd's tools expect. The format is the feature level of the state,
+ * so a release refuses a snapshot whose contents it would misread.
  */
 public final class SnapshotDescriptor {
     public static final int HEADER_LENGTH = 512;
@@ -41,7 +41,7 @@ public final class SnapshotDescriptor {
     public static final int HASH_LENGTH = 32;
     public static final int BLOCK_LENGTH = 512;
 
-    /** Longer chunks are refused: what is read has to fit into memory. */
+    /** Longer chunks are refused, because a chunk is read into memory. */
     public static final int CHUNK_LENGTH_MAX = 64 * 1024 * 1024;
 
     public static final int ENTRIES = 1;
@@ -101,7 +101,7 @@ public final class SnapshotDescriptor {
         return crc(buffer, offset + CLUSTER_OFFSET, HEADER_LENGTH - CLUSTER_OFFSET, new CRC32C());
     }
 
-    /** In front of a chunk's bytes, which are there already. */
+    /** Writes the header in front of a chunk's bytes, which must already be in place. */
     static void putChunkHeader(MutableDirectBuffer buffer, int offset, int type, int length) {
         buffer.putInt(offset, type, LITTLE_ENDIAN);
         buffer.putInt(offset + LENGTH_OFFSET, length, LITTLE_ENDIAN);

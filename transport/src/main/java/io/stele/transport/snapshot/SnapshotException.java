@@ -1,6 +1,6 @@
 package io.stele.transport.snapshot;
 
-/** A file is no snapshot, or a damaged one; the message is one line that says which. */
+/** A file is not a snapshot, or is damaged. The message is one line with the cause. */
 public final class SnapshotException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -1,16 +1,16 @@
 package io.stele.transport.snapshot;
 
 /**
- * What a snapshot says of itself at its beginning.
+ * The metadata at the start of a snapshot.
  *
- * @param clusterId the cluster that it is of
- * @param memberId the member that has written it
- * @param appliedIndex log index of the last entry in it
+ * @param clusterId the cluster that it was taken from
+ * @param memberId the member that wrote it
+ * @param appliedIndex the log index of the last entry in it
  * @param appliedTerm the term of that entry
- * @param revision newest revision
- * @param compactRevision oldest revision that is readable; -1: nothing was ever compacted
- * @param keyCount live keys
- * @param entryCount entries of all trees
+ * @param revision the newest revision
+ * @param compactRevision the oldest readable revision, or -1 if nothing was compacted
+ * @param keyCount the number of live keys
+ * @param entryCount the number of entries in all trees
  * @param featureLevel the feature level of the state
  */
 public record SnapshotHeader(

@@ -6,8 +6,8 @@ import java.security.NoSuchAlgorithmException;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Makes a snapshot's bytes, piece by piece, in buffers of the caller, and sums up the hash on the way. In this order:
- * the header, chunks, the end.
+ * Encodes a snapshot piece by piece into the caller's buffers, and computes its hash on the way. Write the header, the
+ * chunks and the end, in that order.
  */
 public final class SnapshotWriter {
     private static final int COPY_LENGTH = 16 * 1024;
@@ -25,7 +25,7 @@ public final class SnapshotWriter {
         }
     }
 
-    /** Bytes made so far. */
+    /** The bytes written so far. */
     public long length() {
         return length;
     }
@@ -37,8 +37,8 @@ public final class SnapshotWriter {
     }
 
     /**
-     * Completes a chunk whose {@code bytes} the caller has put behind room for a chunk's header, which begins at
-     * {@code offset}. Returns the length of both.
+     * Completes a chunk. The caller has left space for the chunk header at {@code offset}, and put the bytes after it.
+     * Returns the total length.
      */
     public int chunk(MutableDirectBuffer buffer, int offset, int type, int bytes, int entries) {
         SnapshotDescriptor.putChunkHeader(buffer, offset, type, bytes);
@@ -46,13 +46,13 @@ public final class SnapshotWriter {
         return done(buffer, offset, SnapshotDescriptor.CHUNK_HEADER_LENGTH + bytes);
     }
 
-    /** Writes the last chunk, the zeros and the hash; returns the length of it all. */
+    /** Writes the END chunk, the padding and the hash. Returns their total length. */
     public int end(MutableDirectBuffer buffer, int offset) {
         int at = offset + SnapshotDescriptor.CHUNK_HEADER_LENGTH;
         buffer.putLong(at, entryCount, ByteOrder.LITTLE_ENDIAN);
         at = offset + chunk(buffer, offset, SnapshotDescriptor.END, Long.BYTES, 0);
         int zeros = (int) (-length & (SnapshotDescriptor.BLOCK_LENGTH - 1));
-        buffer.putLong(at + zeros, 0); // makes room, if need be
+        buffer.putLong(at + zeros, 0); // expands the buffer if necessary
         buffer.setMemory(at, zeros, (byte) 0);
         at += done(buffer, at, zeros);
         buffer.putBytes(at, hash.digest());

@@ -1,45 +1,45 @@
 package io.stele.transport.source;
 
 /**
- * The content of another store, as of one revision, to be taken over. Leases come first and are as of now: one that is
- * granted between the two is told of by {@link Keys#onKey} alone, and asked for by {@link #lease}.
+ * The contents of another store at one revision, for an import. Leases are listed first, in their current state. A
+ * lease that the list misses appears only in {@link Keys#onKey}, and is then fetched with {@link #lease}.
  *
- * <p>What goes wrong is a {@link KeySourceException}.
+ * <p>All failures are {@link KeySourceException}s.
  */
 public interface KeySource extends AutoCloseable {
-    /** What it is, for people. */
+    /** A description of the source, for messages. */
     String description();
 
     /** The revision that is read. */
     long revision();
 
-    /** How many keys there were at it. */
+    /** The number of keys at that revision. */
     long keyCount();
 
-    /** Tells of all leases. */
+    /** Reports all leases. */
     void leases(Leases leases);
 
-    /** Tells of one lease; of none if it is gone. */
+    /** Reports one lease, or nothing if it no longer exists. */
     void lease(long leaseId, Leases leases);
 
-    /** Tells of the next keys, in order; false when all have been told of. */
+    /** Reports the next keys, in order. Returns false after the last. */
     boolean next(Keys keys);
 
     @Override
     void close();
 
-    /** Is told of leases. */
+    /** Receives leases. */
     interface Leases {
         /**
          * One lease.
          *
-         * @param grantedSeconds what it was granted for
-         * @param remainingSeconds what it has left
+         * @param grantedSeconds the TTL that it was granted with
+         * @param remainingSeconds its remaining TTL
          */
         void onLease(long leaseId, long grantedSeconds, long remainingSeconds);
     }
 
-    /** Is told of keys. */
+    /** Receives keys. */
     interface Keys {
         void onKey(SourceKey key);
     }

@@ -1,6 +1,6 @@
 package io.stele.transport.source;
 
-/** Why a source cannot be read, in one line that says what to do. */
+/** A source cannot be read. The message is one line with the cause and the remedy. */
 public final class KeySourceException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -2,9 +2,9 @@ package io.stele.transport.source;
 
 import io.stele.transport.tls.TlsSettings;
 
-/** Opens sources of one kind; found by {@code ServiceLoader}, so that whoever reads need not know what there is. */
+/** Opens sources of one kind. It is found by {@code ServiceLoader}, so the server does not depend on it. */
 public interface KeySourceProvider {
-    /** What it is called on the command line. */
+    /** The source's name on the command line. */
     String name();
 
     /**

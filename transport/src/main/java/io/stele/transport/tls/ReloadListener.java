@@ -3,7 +3,7 @@ package io.stele.transport.tls;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Is told when watched files have changed. Called on the thread that noticed the change. */
+/** Receives changes of watched files, on the thread that noticed them. */
 @FunctionalInterface
 public interface ReloadListener {
     /** The files cannot be used, and their previous content stays in use. Called once for each cause. */

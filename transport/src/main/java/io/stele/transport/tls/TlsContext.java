@@ -165,7 +165,7 @@ public final class TlsContext {
         return socket;
     }
 
-    /** Takes the files that have changed into use. */
+    /** Reloads the files that have changed. */
     public synchronized void reload() {
         boolean isChanged = identity.reload();
         isChanged |= clientIdentity.reload();

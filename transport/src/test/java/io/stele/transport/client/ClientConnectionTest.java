@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One connection whose socket takes something only when it is flushed, and whose deadlines are looked at by hand. */
+/** One connection on a socket that takes bytes only when flushed. The tests run its timeout checks themselves. */
 class ClientConnectionTest {
     private static final long STALL_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -49,11 +49,11 @@ class ClientConnectionTest {
     }
 
     @Test
-    void shouldGiveAReaderItsTimeFromWhenThereIsSomethingToRead() {
+    void shouldStartTheStallTimeoutWithTheFirstUnsentReply() {
         channel.pipeline().addLast(connection);
         connection.channelActive(channel.pipeline().lastContext());
         channel.writeInbound(bytes(SocketPeer.hello(1 << 20)));
-        // As if the silence had lasted for as long as a reader may take: the first reply then is looked at at once.
+        // As if the connection had been idle for the whole stall timeout just before its first reply is checked.
         long writtenNs = System.nanoTime();
         connection.write(bytes(new byte[100]));
         connection.sweep(writtenNs + STALL_NS);
@@ -64,7 +64,7 @@ class ClientConnectionTest {
         assertEquals(1, link.goodbyeCount(GoodbyeReason.SLOW_READER));
     }
 
-    /** A socket that takes nothing until it is told to. */
+    /** A socket that takes nothing until the test lets it. */
     private static final class FullSocket extends ChannelOutboundHandlerAdapter {
         private final ArrayDeque<ByteBuf> messages = new ArrayDeque<>();
         private final ArrayDeque<ChannelPromise> promises = new ArrayDeque<>();
@@ -93,7 +93,7 @@ class ClientConnectionTest {
     }
 
     @Test
-    void shouldTakeNoMorePingsFromOneWhoDoesNotReadTheAnswers() {
+    void shouldStopReadingPingsFromAClientThatReadsNoReplies() {
         FullSocket socket = open();
         UnsafeBuffer message = new UnsafeBuffer(new byte[64]);
         PingRequestEncoder ping = new PingRequestEncoder().wrapAndApplyHeader(message, 0, new MessageHeaderEncoder());
@@ -114,7 +114,7 @@ class ClientConnectionTest {
     }
 
     @Test
-    void shouldForgetWhatHasLeftThoughMoreIsAlwaysWaiting() {
+    void shouldForgetCompletedWritesEvenIfTheQueueNeverEmpties() {
         FullSocket socket = open();
         connection.write(bytes(new byte[10]));
         for (int i = 0; i < 1000; i++) {

@@ -16,23 +16,23 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a node may rely on, whatever is behind the port. */
+/** The behaviour that the node relies on, which every {@link ClientLink} must have. */
 @Timeout(60)
 abstract class ClientLinkContract {
     static final int IN_FLIGHT_MAX = 16;
     static final int QUEUE_BYTES_MAX = 256 * 1024;
 
-    /** One client, from outside. */
+    /** The client's end of a connection. */
     interface Peer {
         void send(DirectBuffer buffer, int offset, int length);
 
-        /** The next frame; null at the end of the stream. Waits for it. */
+        /** Waits for the next frame. Returns null at the end of the stream. */
         byte[] receive();
 
-        /** Ends the connection without a word. */
+        /** Closes the connection abruptly. */
         void cut();
 
-        /** What the Goodbye said, after {@link #receive} returned null. */
+        /** The Goodbye's reason, after {@link #receive} has returned null. */
         GoodbyeReason reason();
     }
 
@@ -43,7 +43,7 @@ abstract class ClientLinkContract {
     final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     final Recorder recorder = new Recorder();
 
-    /** Notes what arrived; answers when told to. */
+    /** Records the link's events, and replies only when the test does. */
     static final class Recorder implements ClientHandler {
         final List<Long> connected = new ArrayList<>();
         final List<Long> disconnected = new ArrayList<>();
@@ -144,7 +144,7 @@ abstract class ClientLinkContract {
     }
 
     @Test
-    void shouldTellOfConnectionsThatEnd() {
+    void shouldReportClosedConnections() {
         Peer first = connect();
         Peer second = connect();
         pollUntil(() -> recorder.connected.size() == 2);
@@ -191,7 +191,7 @@ abstract class ClientLinkContract {
     }
 
     @Test
-    void shouldCloseAConnectionAfterWhatIsQueuedForIt() {
+    void shouldCloseAConnectionAfterItsQueuedReplies() {
         Peer peer = connect();
         pollUntil(() -> recorder.connected.size() == 1);
         long id = recorder.connected.get(0);

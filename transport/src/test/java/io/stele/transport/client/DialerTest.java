@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class DialerTest {
-    /** Tells why a connection was not made. */
+    /** Records why a connection failed. */
     private static final class Refused implements ServerHandler {
         private final CompletableFuture<String> reason = new CompletableFuture<>();
 
@@ -38,7 +38,7 @@ class DialerTest {
     }
 
     @Test
-    void shouldGoOnWhileANameIsLookedUp() throws Exception {
+    void shouldKeepRunningTasksDuringANameLookup() throws Exception {
         CountDownLatch answer = new CountDownLatch(1);
         DialerContext context = new DialerContext();
         context.resolver = host -> {
@@ -52,7 +52,8 @@ class DialerTest {
         try (Dialer dialer = new Dialer(context)) {
             Refused handler = new Refused();
             CompletableFuture<Void> others = new CompletableFuture<>();
-            dialer.execute(() -> dialer.dial("slow.test", 1, handler)); // as lanes do, on the only network thread
+            // On the only network thread, as the client does.
+            dialer.execute(() -> dialer.dial("slow.test", 1, handler));
             dialer.execute(() -> others.complete(null));
             others.get(20, TimeUnit.SECONDS);
             answer.countDown();

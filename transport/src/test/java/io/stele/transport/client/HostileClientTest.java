@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What arrives from those who mean harm, or just speak something else. */
+/** Malformed, stalled and foreign-protocol input on the client port. */
 @Timeout(120)
 class HostileClientTest {
     private static final int REQUEST_BYTES_MAX = 64 * 1024;
@@ -100,7 +100,7 @@ class HostileClientTest {
         node.join();
     }
 
-    /** The detector looks when a buffer is allocated, and only logs unless it is asked to tell. */
+    /** Netty's leak detector checks on allocation, and only logs unless it has a listener. */
     @AfterAll
     static void shouldHaveLeakedNothing() {
         System.gc();
@@ -175,7 +175,7 @@ class HostileClientTest {
     }
 
     @Test
-    void shouldTellWhoSpeaksSomethingElse() {
+    void shouldSendAGoodbyeForAnUnknownProtocol() {
         open();
         String[] others = {
             "GET / HTTP/1.1\r\nHost: x\r\n\r\n",
@@ -278,7 +278,7 @@ class HostileClientTest {
     }
 
     @Test
-    void shouldHangUpOnThoseWhoSayNothing() {
+    void shouldDisconnectSilentClients() {
         context.handshakeTimeoutNs(TimeUnit.MILLISECONDS.toNanos(50));
         open();
         List<SocketPeer> silent = new ArrayList<>();
@@ -296,7 +296,7 @@ class HostileClientTest {
     }
 
     @Test
-    void shouldHangUpOnThoseWhoDoNotFinishWhatTheyStarted() {
+    void shouldDisconnectClientsThatLeaveAFrameIncomplete() {
         context.frameTimeoutNs(TimeUnit.MILLISECONDS.toNanos(50));
         open();
         SocketPeer idle = peer();
@@ -307,14 +307,14 @@ class HostileClientTest {
         half.write(Arrays.copyOf(frame, frame.length - 1));
         assertNull(half.receive());
         assertEquals(GoodbyeReason.FRAME_TIMEOUT, half.reason());
-        // Silence between frames is nobody's fault.
+        // An idle connection between frames is not an error.
         idle.write(frame);
         assertEquals(1, ReplySplitter.correlationId(new UnsafeBuffer(idle.receive()), 0));
         idle.cut();
     }
 
     @Test
-    void shouldForgetThoseWhoHangUpHalfWay() {
+    void shouldReleaseClientsThatDisconnectMidFrame() {
         open();
         for (int i = 0; i < 100; i++) {
             SocketPeer peer = peer();
@@ -384,7 +384,7 @@ class HostileClientTest {
             peers.add(peer);
         }
         until(() -> link.goodbyeCount(GoodbyeReason.OVERLOADED) > 0);
-        // Whoever was not refused is served in the end.
+        // Every client that was not refused is eventually served.
         int served = 0;
         int refused = 0;
         for (SocketPeer peer : peers) {

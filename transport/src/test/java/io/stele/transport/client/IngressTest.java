@@ -27,7 +27,7 @@ class IngressTest {
         Random random = new Random(3);
         int offered = 0;
         for (int round = 0; round < 10_000; round++) {
-            // Mostly one event alone: then the ring's end often holds nothing but padding.
+            // Mostly single events, so that the ring's end often holds only padding.
             for (int i = random.nextInt(4) == 0 ? 3 : 1; i > 0; i--) {
                 int length = Requests.put(buffer, 0, offered, "key", new byte[random.nextInt(900)]);
                 offered += ingress.offerRequest(1, null, 0, buffer, 0, length) ? 1 : 0;

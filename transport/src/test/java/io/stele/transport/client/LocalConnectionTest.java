@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Connections from within the process. */
+/** In-process connections to a link. */
 @Timeout(60)
 class LocalConnectionTest {
     private static final int CONNECTIONS_MAX = 2;
@@ -45,7 +45,7 @@ class LocalConnectionTest {
     private static final LocalHandler SILENT = new LocalHandler() {
         @Override
         public void onReply(DirectBuffer buffer, int offset, int length) {
-            // nothing is asked
+            // no requests are sent
         }
 
         @Override
@@ -70,7 +70,7 @@ class LocalConnectionTest {
 
         @Override
         public void onRequest(long connectionId, DirectBuffer buffer, int offset, int length) {
-            // nothing is asked
+            // no requests are sent
         }
 
         @Override
@@ -86,7 +86,7 @@ class LocalConnectionTest {
     }
 
     @Test
-    void shouldEndWhatCannotTakeAReply() throws Exception {
+    void shouldCloseAConnectionWhoseHandlerThrows() throws Exception {
         CompletableFuture<String> closed = new CompletableFuture<>();
         CopyOnWriteArrayList<Integer> lengths = new CopyOnWriteArrayList<>();
         LocalHandler handler = new LocalHandler() {
@@ -119,9 +119,9 @@ class LocalConnectionTest {
         assertEquals(1, lengths.size(), "nothing is delivered behind what was not taken");
     }
 
-    /** What was handed over is not handed over again. */
+    /** A buffer that was handed to the network thread must not be handed over again. */
     @Test
-    void shouldGoOnWhereThereWasNoMemoryForAReply() throws Exception {
+    void shouldRecoverFromAFailedReplyAllocation() throws Exception {
         AtomicBoolean isFull = new AtomicBoolean();
         ByteBufAllocator allocator = new AbstractByteBufAllocator(true) {
             @Override
@@ -142,16 +142,16 @@ class LocalConnectionTest {
                 return false;
             }
         };
-        BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+        BlockingQueue<String> received = new LinkedBlockingQueue<>();
         LocalHandler handler = new LocalHandler() {
             @Override
             public void onReply(DirectBuffer buffer, int offset, int length) {
-                heard.add("reply");
+                received.add("reply");
             }
 
             @Override
             public void onClosed(String reason) {
-                heard.add(reason);
+                received.add(reason);
             }
         };
         ClientLinkContext context =
@@ -162,7 +162,7 @@ class LocalConnectionTest {
             while (connected.get() == 0) {
                 small.poll(node, 10);
             }
-            UnsafeBuffer reply = new UnsafeBuffer(new byte[100_000]); // more than two have room for in one buffer
+            UnsafeBuffer reply = new UnsafeBuffer(new byte[100_000]); // two of these do not fit one buffer
             PingReplyEncoder encoder = new PingReplyEncoder().wrapAndApplyHeader(reply, 0, new MessageHeaderEncoder());
             encoder.correlationId(0).revision(0).raftTerm(0).flags().clear();
             small.send(connected.get(), reply, 0, reply.capacity());
@@ -170,15 +170,15 @@ class LocalConnectionTest {
             assertThrows(OutOfMemoryError.class, () -> small.send(connected.get(), reply, 0, reply.capacity()));
             isFull.set(false);
             small.flush();
-            assertEquals("reply", heard.take());
+            assertEquals("reply", received.take());
             small.send(connected.get(), reply, 0, reply.capacity());
             small.flush();
-            assertEquals("reply", heard.take());
+            assertEquals("reply", received.take());
         }
     }
 
     @Test
-    void shouldLeaveSocketsTheirPlaces() throws Exception {
+    void shouldNotTakeTheSlotsOfSockets() throws Exception {
         Callable<LocalConnection> connecting = () -> link.connect(thread, SILENT);
         LocalConnection first = thread.submit(connecting).get();
         assertNotNull(thread.submit(connecting).get());
@@ -199,9 +199,9 @@ class LocalConnectionTest {
         assertNotNull(thread.submit(connecting).get(), "the place is free again");
     }
 
-    /** Watch streams stay, lists come and go: many of the former must not end the latter. */
+    /** Many long-lived watch streams must not lock out short-lived lists. */
     @Test
-    void shouldKeepPlacesForThoseThatDoNotStay() throws Exception {
+    void shouldReserveSlotsForShortLivedConnections() throws Exception {
         Callable<LocalConnection> connecting = () -> link.connect(thread, SILENT);
         assertTrue(link.hasCapacityForLongLived());
         assertNotNull(thread.submit(connecting).get());
@@ -215,9 +215,9 @@ class LocalConnectionTest {
         return encoder.limit();
     }
 
-    /** Each of many short replies has a buffer of its own, which takes more than what it holds. */
+    /** Each short reply has its own buffer, which takes more memory than its content. */
     @Test
-    void shouldCountWhatUnreadRepliesReallyTake() throws Exception {
+    void shouldCountTheBufferOverheadOfUnreadReplies() throws Exception {
         LocalConnection silent =
                 thread.submit(() -> link.connect(thread, SILENT)).get();
         thread.submit(silent::pause).get();
@@ -231,7 +231,7 @@ class LocalConnectionTest {
             accepted++;
             link.flush();
             if (accepted % 1000 == 0) {
-                thread.submit(() -> {}).get(); // takes what is under way
+                thread.submit(() -> {}).get(); // waits for the deliveries in progress
             }
         }
         assertTrue(accepted > 1000 && accepted * 512L < 5 * 1024 * 1024, accepted + " buffers for one connection");
@@ -239,8 +239,8 @@ class LocalConnectionTest {
     }
 
     @Test
-    void shouldGiveOthersTheirRepliesThoughOneCannotTakeHis() throws Exception {
-        CompletableFuture<Integer> heard = new CompletableFuture<>();
+    void shouldDeliverOtherRepliesAfterOneHandlerThrows() throws Exception {
+        CompletableFuture<Integer> received = new CompletableFuture<>();
         LocalHandler failing = new LocalHandler() {
             @Override
             public void onReply(DirectBuffer buffer, int offset, int length) {
@@ -253,7 +253,7 @@ class LocalConnectionTest {
         LocalHandler patient = new LocalHandler() {
             @Override
             public void onReply(DirectBuffer buffer, int offset, int length) {
-                heard.complete(length);
+                received.complete(length);
             }
 
             @Override
@@ -270,6 +270,6 @@ class LocalConnectionTest {
             link.send(connected.get(), reply, 0, length);
         }
         link.flush();
-        assertEquals(length, heard.get(30, TimeUnit.SECONDS));
+        assertEquals(length, received.get(30, TimeUnit.SECONDS));
     }
 }

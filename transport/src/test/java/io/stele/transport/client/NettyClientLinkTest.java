@@ -76,7 +76,7 @@ class NettyClientLinkTest {
             context.driven(true);
         }
 
-        /** The network runs within poll, so somebody has to poll while a client waits. */
+        /** A driven link does its I/O inside poll, so the test must poll while a client waits. */
         @Override
         Peer connect() {
             Peer peer = super.connect();

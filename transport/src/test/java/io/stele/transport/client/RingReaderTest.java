@@ -13,13 +13,13 @@ class RingReaderTest {
     private static final int CAPACITY = 1024;
 
     @Test
-    void shouldReadOnBehindThePaddingAtTheEnd() {
+    void shouldReadPastThePaddingAtTheEnd() {
         UnsafeBuffer message = new UnsafeBuffer(new byte[120]);
         RingBuffer ring =
                 new ManyToOneRingBuffer(new UnsafeBuffer(new byte[CAPACITY + RingBufferDescriptor.TRAILER_LENGTH]));
         int pads = 0;
         for (int i = 0; i < 100; i++) {
-            // One message at a time: sooner or later the reader stands on padding alone.
+            // One message at a time, so that the reader eventually finds only padding.
             assertTrue(ring.write(1, message, 0, 60 + i % 50));
             long end = ring.producerPosition();
             pads += end / CAPACITY > ring.consumerPosition() / CAPACITY && end % CAPACITY != 0 ? 1 : 0;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 class RunFlagTest {
     private static final long ROUNDS = 1_000_000;
     private static final long OVER = Long.MAX_VALUE;
-    /** With one core to spare each round takes a while. */
+    /** Rounds are slow if the two threads share a core. */
     private static final long TIME_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final RunFlag flag = new RunFlag();
@@ -30,15 +30,15 @@ class RunFlagTest {
         assertTrue(flag.request());
     }
 
-    /** Something is handed over by a release store, as queues do it, in the very moment in which a run begins. */
+    /** An item is published by a release store, as queues do it, just as a run begins. */
     @Test
-    void shouldLeaveNothingBehind() throws InterruptedException {
+    void shouldNeverMissAnItem() throws InterruptedException {
         Thread giver = new Thread(this::handOver);
         giver.start();
         long endNs = System.nanoTime() + TIME_NS;
         int leftBehind = 0;
         for (long i = 1; i <= ROUNDS && System.nanoTime() - endNs < 0; i++) {
-            flag.request(); // a run is scheduled for what came before
+            flag.request(); // an earlier item has scheduled a run
             round.set(i);
             for (int spins = (int) (i & 63); spins > 0; spins--) {
                 Thread.onSpinWait();

@@ -14,7 +14,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A client over a plain blocking socket: shares no code with what is tested but the schema. */
+/** A client on a plain blocking socket. It shares only the schema with the code under test. */
 final class SocketPeer implements ClientLinkContract.Peer {
     private final Socket socket;
     private final DataInputStream in;
@@ -53,7 +53,7 @@ final class SocketPeer implements ClientLinkContract.Peer {
         return bytes;
     }
 
-    /** Says hello and reads the answer. */
+    /** Sends ClientHello and returns the server's reply. */
     byte[] handshake() {
         write(hello(1 << 20));
         return receive();

@@ -44,7 +44,7 @@ public final class SimClient {
         return true;
     }
 
-    /** The next reply frame, null if there is none now. */
+    /** The next reply frame, or null if none is available. */
     public byte[] receive() {
         byte[] frame = received.poll();
         if (frame != null) {
@@ -53,7 +53,7 @@ public final class SimClient {
         return frame;
     }
 
-    /** Ends the connection at once: what was under way is lost. */
+    /** Closes the connection abruptly. Frames in flight are lost. */
     public void cut() {
         if (!isClosed) {
             isClosed = true;

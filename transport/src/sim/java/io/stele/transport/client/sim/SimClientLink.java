@@ -16,9 +16,9 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The client port in memory: one thread, no clock, no chance; what happens depends on the order of the calls alone.
- * Requests can be polled as soon as their client sent them, replies can be received after {@link #flush}. A
- * connection that is cut loses what was under way, in both directions.
+ * An in-memory client link without threads, clock or randomness, so only the order of calls decides what happens.
+ * Requests can be polled as soon as they are sent, and replies received after {@link #flush}. A cut connection loses
+ * the frames in flight in both directions.
  */
 public final class SimClientLink implements ClientLink {
     private static final int FRAME_LENGTH_MAX = 4 * 1024 * 1024;
@@ -35,19 +35,19 @@ public final class SimClientLink implements ClientLink {
     private final long queueBytesMax;
     private final ArrayDeque<Event> events = new ArrayDeque<>();
     private final Long2ObjectHashMap<SimClient> clients = new Long2ObjectHashMap<>();
-    /** In the order of connecting: never iterate the map. */
+    /** In the order of connecting. Iterating the map instead would not be deterministic. */
     private final List<SimClient> connected = new ArrayList<>();
 
     private long lastId;
     private Caller caller = Caller.ANONYMOUS;
 
-    /** Limits per connection: unanswered requests and bytes of replies waiting. */
+    /** The limits are per connection: unanswered requests, and bytes of unsent replies. */
     public SimClientLink(int inFlightMax, long queueBytesMax) {
         this.inFlightMax = inFlightMax;
         this.queueBytesMax = queueBytesMax;
     }
 
-    /** A new client, its handshake done. */
+    /** Returns a new client whose handshake is complete. */
     public SimClient connect() {
         SimClient client = new SimClient(this, ++lastId);
         clients.put(client.connectionId(), client);
@@ -118,7 +118,7 @@ public final class SimClientLink implements ClientLink {
     @Override
     public void flush() {
         for (int i = 0; i < connected.size(); i++) {
-            connected.get(i).flush(); // no iterator: this is done in every cycle
+            connected.get(i).flush(); // no iterator, since this runs in every cycle
         }
     }
 
