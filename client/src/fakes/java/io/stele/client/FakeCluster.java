@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** What fake members know in common: each other, who leads, and what sessions remember. */
+/** The state that fake members share: the member list, the leader and the deduplication sessions. */
 final class FakeCluster {
     static final int SLOTS = 8;
 
@@ -43,7 +43,7 @@ final class FakeCluster {
         endpoints.put(memberId, endpoint);
     }
 
-    /** Somebody else leads, in another term. */
+    /** Makes this member the leader, in a new term. */
     synchronized void leader(long memberId) {
         leaderId = memberId;
         term++;
@@ -53,7 +53,7 @@ final class FakeCluster {
         sessions.clear();
     }
 
-    /** From now on what is repeated is known to have been done, and no more. */
+    /** From now on, a repeated write is reported as applied, but without its reply. */
     synchronized void loseReplies() {
         losesReplies = true;
     }
@@ -92,7 +92,10 @@ final class FakeCluster {
         return reply.limit();
     }
 
-    /** Writes the answer to a write that was done before, or that must not be done; returns its length, else 0. */
+    /**
+     * Encodes the reply to a repeated write, or the error for an unknown session. Returns its length, or 0 for a new
+     * write.
+     */
     synchronized int recall(DirectBuffer request, int offset, MutableDirectBuffer buffer) {
         long sessionId = sessionId(request, offset);
         if (sessionId == 0) {

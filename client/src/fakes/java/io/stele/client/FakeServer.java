@@ -51,54 +51,54 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A server of a few lines: a sorted map behind a real link. It has no history and no conditions: every comparison
- * holds. What it is told to do wrong is in the volatile fields.
+ * A minimal server: a sorted map behind a real client link. It has no history, and every comparison holds. Tests inject
+ * faults through its public fields.
  */
 public final class FakeServer implements ClientHandler, AutoCloseable {
     static final int RANGE_CHUNK = 100;
 
-    /** Nothing is taken any more, until the buffers on the way are full. */
+    /** Stops reading, so that the socket buffers fill up. */
     volatile boolean isFrozen;
-    /** Requests are taken, and nothing is answered. */
+    /** Reads requests but never replies. */
     volatile boolean isMute;
-    /** Connections on which nothing arrives, as if their way had gone. */
+    /** Connections whose requests are dropped, as if their network path had failed. */
     private final Set<Long> lost = ConcurrentHashMap.newKeySet();
 
     private final Set<Long> connected = ConcurrentHashMap.newKeySet();
 
-    /** The next request ends its connection instead of being answered, after it was done. */
+    /** The number of requests that are executed and then close their connection instead of being answered. */
     final AtomicInteger hangUps = new AtomicInteger();
-    /** Whether it comes back from a hang-up as a learner, which refuses everything. */
+    /** Whether the server refuses all requests after a hang-up, as a learner does. */
     volatile boolean isDemoted;
 
     volatile ApiError refusalOnReturn = ApiError.NOT_FOR_LEARNER;
 
-    /** Cut off from the other members: it knows of no leader, and refuses everything but to say so. */
+    /** Acts as a partitioned member: lists the members without a leader, and refuses all other requests. */
     volatile boolean isCutOff;
 
-    /** So many requests are refused before anything is done. */
+    /** The number of requests to refuse without executing them. */
     final AtomicInteger refusals = new AtomicInteger();
 
-    /** So many reads and keep-alives are taken and never answered. */
+    /** The number of reads and keep-alives to drop without a reply. */
     final AtomicInteger swallows = new AtomicInteger();
 
-    /** Reads that were asked for. */
+    /** Counts the reads served. */
     final AtomicInteger reads = new AtomicInteger();
 
-    /** How often somebody asked who the members are. */
+    /** Counts the member list requests. */
     final AtomicInteger lists = new AtomicInteger();
 
-    /** So many writes are done whose replies are too long to be sent. */
+    /** The number of writes to apply and then fail as if their reply were too long. */
     final AtomicInteger overflows = new AtomicInteger();
 
-    /** Requests taken while mute. */
+    /** Counts the requests dropped while mute. */
     final AtomicInteger unanswered = new AtomicInteger();
 
     final AtomicInteger puts = new AtomicInteger();
 
     final AtomicInteger renewals = new AtomicInteger();
 
-    /** Watches that were asked for; there will never be any events. */
+    /** Counts the watch requests. No events are ever sent. */
     final AtomicInteger watches = new AtomicInteger();
 
     private final NavigableMap<Bytes, Bytes> store;
@@ -112,7 +112,7 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
     private final ReplySplitter splitter = new ReplySplitter();
     private final ArrayDeque<Object[]> backlog = new ArrayDeque<>();
 
-    /** The ends of answers to reads, and whether they are held back. */
+    /** The last chunks of reads, which are delayed while {@link #isReading}. */
     private final ArrayDeque<Runnable> ends = new ArrayDeque<>();
 
     private volatile boolean isReading;
@@ -124,7 +124,7 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
         this(port, store, new FakeCluster(), 5);
     }
 
-    /** A member of a cluster; all of them see one store at once. */
+    /** A member of a cluster. All members share one store, without replication lag. */
     FakeServer(int port, NavigableMap<Bytes, Bytes> store, FakeCluster cluster, long memberId) {
         this.store = store;
         this.cluster = cluster;
@@ -153,7 +153,7 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
         return cluster.sessionCount();
     }
 
-    /** The next write is done, but its answer is lost, and whoever asks again hears only that it was done. */
+    /** The next write is applied but its reply is lost, and a retry learns only that it was applied. */
     public void forgetAnswer() {
         cluster.loseReplies();
         hangUps.set(1);
@@ -183,7 +183,7 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
         link.close();
     }
 
-    /** From now on reads take long, until they are told to end: of the answers in chunks all but the last is sent. */
+    /** Delays the last chunk of each read until {@link #endReads}. */
     void readSlowly() {
         isReading = true;
     }
@@ -193,7 +193,7 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
         LockSupport.unpark(thread);
     }
 
-    /** As a server does that is about to stop. */
+    /** Announces a shutdown, as a stopping server does. */
     void announceEnd() {
         link.announceEnd("fake server stopped");
     }
@@ -209,12 +209,12 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
         }
     }
 
-    /** All that there ever were. */
+    /** The number of connections ever opened. */
     int connectionCount() {
         return connected.size();
     }
 
-    /** Of those that there are now; a new one works. */
+    /** Drops all further requests on the current connections. New connections work. */
     void loseConnections() {
         lost.addAll(connected);
     }
@@ -279,10 +279,10 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
             case WatchCancelRequestDecoder.TEMPLATE_ID,
                     WatchProgressRequestDecoder.TEMPLATE_ID,
                     CloseSessionRequestDecoder.TEMPLATE_ID -> {
-                return; // nobody waits for it
+                return; // the client does not wait for a reply
             }
             default -> {
-                synchronized (cluster) { // a repetition may be with another member at the same time
+                synchronized (cluster) { // a retry may reach another member at the same time
                     end = cluster.recall(frame, offset, buffer);
                     if (end == 0) {
                         operation(correlationId);
@@ -407,7 +407,7 @@ public final class FakeServer implements ClientHandler, AutoCloseable {
         end = reply.limit();
     }
 
-    /** A lease lives for as many seconds as its id says. */
+    /** A lease's TTL in seconds equals its ID. */
     private void keepAlive(long correlationId) {
         LeaseKeepAliveRequestDecoder request = new LeaseKeepAliveRequestDecoder();
         request.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());

@@ -23,7 +23,7 @@ final class Backlog {
         boolean isClosed();
     }
 
-    /** A queued request. {@code left} opens when it has left the queue. */
+    /** A queued request. The latch {@code left} opens when the request leaves the queue. */
     private record Entry(Call<?> call, boolean isNew, CountDownLatch left) {}
 
     private final Sender sender;
@@ -84,7 +84,7 @@ final class Backlog {
         if (isEmpty() || drainsAsked.getAndIncrement() != 0) {
             return;
         }
-        int served = 1;
+        int onServed = 1;
         do {
             long nowNs = System.nanoTime();
             if (hasProgressed) {
@@ -93,8 +93,8 @@ final class Backlog {
             }
             boolean hasCapacity = drain(retries, true, nowNs);
             drain(arrivals, hasCapacity, nowNs);
-            served = drainsAsked.addAndGet(-served);
-        } while (served != 0);
+            onServed = drainsAsked.addAndGet(-onServed);
+        } while (onServed != 0);
     }
 
     private boolean drain(ArrayDeque<Entry> queue, boolean hasCapacity, long nowNs) {

@@ -7,7 +7,7 @@ import java.util.Arrays;
 /** An immutable byte string: a key or a value. Ordered as the server orders keys: byte by byte, unsigned. */
 public final class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0]);
-    /** As a range's end: no end. As a range's start: from the first key on. */
+    /** As a range's end, an open end. As its start, the first key. */
     static final Bytes ZERO = new Bytes(new byte[1]);
 
     private final byte[] bytes;
@@ -72,7 +72,7 @@ public final class Bytes implements Comparable<Bytes> {
         return bytes.clone();
     }
 
-    /** The array itself, for reading. */
+    /** The backing array. Do not modify it. */
     byte[] array() {
         return bytes;
     }

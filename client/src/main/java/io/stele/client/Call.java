@@ -17,9 +17,9 @@ import io.stele.transport.codec.SnapshotReplyDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * One request of the future kind: keeps its encoded form, to be able to send it again, and gathers its reply.
+ * One request whose result is a future. It keeps the encoded request for retries, and assembles the reply.
  *
- * <p>Everything but its creation happens on network threads, one after the other.
+ * <p>After its creation it is used only by network threads, one at a time.
  */
 abstract class Call<T> implements ReplyHandler {
     final SteleClient client;
@@ -31,10 +31,10 @@ abstract class Call<T> implements ReplyHandler {
     long deadlineNs;
     int attemptCount;
 
-    /** The session in which this write is numbered, and its slot there; null: none. */
-    OnceSessions.Once once;
+    /** The deduplication session that numbers this write, or null. */
+    DedupSessions.DedupSession dedupSession;
 
-    int onceSlot;
+    int dedupSlot;
 
     /** Keep-alives and logins use reserved slots when a connection is full. */
     boolean hasPriority;
@@ -61,13 +61,13 @@ abstract class Call<T> implements ReplyHandler {
     /** The thread that is starting the request; null afterwards. */
     Thread starter;
 
-    /** Whether the connection has failed, not the server refused. */
+    /** Whether the last attempt failed by a lost connection rather than an error reply. */
     boolean isLost;
 
-    /** Whether an earlier attempt may have been carried out. */
+    /** Whether an earlier attempt may have been applied. */
     private boolean isUncertain;
 
-    /** A long reply's messages so far, without Continuations. */
+    /** The messages of a multi-frame reply so far, without their Continuation headers. */
     private HeapBuffer gathered;
 
     private int gatheredLength;
@@ -84,15 +84,15 @@ abstract class Call<T> implements ReplyHandler {
         deadlineNs = startNs + timeoutNs;
     }
 
-    /** Makes the result of a whole reply. The sequence stands on its first message. */
+    /** Decodes a complete reply. The sequence is positioned on its first message. */
     abstract T decode(ReplyReader reader, MessageSequence reply);
 
-    /** One chunk of a range or of a snapshot that is not the last. */
+    /** Handles a chunk of a range or snapshot other than the last. */
     void chunk(ReplyReader reader, MessageSequence reply) {
         throw new MalformedMessageException("chunked reply to a request that is not a range");
     }
 
-    /** Throws away what came so far: it starts from the beginning. False if that cannot be. */
+    /** Discards the partial reply before a retry. Returns false if the request cannot be restarted. */
     boolean restart() {
         gathered = null;
         gatheredLength = 0;
@@ -114,13 +114,13 @@ abstract class Call<T> implements ReplyHandler {
                     receive(gathered, 0, gatheredLength, false);
                 }
             }
-        } catch (RuntimeException | Error e) { // whatever a handler throws: nobody else knows of this request any more
+        } catch (RuntimeException | Error e) { // the session has released the request, so it must be failed here
             fail(ErrorCode.INTERNAL, Outcome.UNKNOWN, "cannot process the reply: " + e);
         }
     }
 
     private void receive(DirectBuffer buffer, int offset, int length, boolean isPartial) {
-        if (future.isSettled()) { // cancelled, or its handler has failed: nobody wants the rest
+        if (future.isSettled()) { // cancelled, or its handler has failed: drop the rest
             if (!isPartial) {
                 client.settled(this, false);
             }
@@ -161,17 +161,17 @@ abstract class Call<T> implements ReplyHandler {
         gatheredLength += length - skipped;
     }
 
-    /** Whether it does no harm to send it again though it may have been carried out. */
+    /** Whether a retry is safe even if an earlier attempt was applied. */
     boolean isRepeatable() {
-        return !isWrite || once != null;
+        return !isWrite || dedupSession != null;
     }
 
-    /** Whether nobody waits for it any more: its time is up, or its caller gave it up. */
+    /** Whether the request has timed out or was cancelled. */
     boolean isOver(long nowNs) {
         return nowNs - deadlineNs > 0 || future.isSettled();
     }
 
-    /** Whether an attempt may have been carried out of which nothing more will be heard. */
+    /** Whether an earlier attempt may have been applied without its reply arriving. */
     boolean isUncertain() {
         return isUncertain;
     }
@@ -189,15 +189,15 @@ abstract class Call<T> implements ReplyHandler {
         }
     }
 
-    /** The attempt under way is over, and perhaps it was carried out. */
+    /** The current attempt has ended with an unknown outcome. */
     void onUncertain() {
         isUncertain = isWrite;
     }
 
     void fail(ErrorCode code, Outcome outcome, String text) {
         Outcome known = isWrite ? outcome : Outcome.NOT_APPLIED;
-        if (isUncertain && known == Outcome.NOT_APPLIED && !isVerdict(code, text)) {
-            known = Outcome.UNKNOWN; // this attempt was refused, which says nothing about the one before
+        if (isUncertain && known == Outcome.NOT_APPLIED && !isConclusive(code, text)) {
+            known = Outcome.UNKNOWN; // refusing this attempt says nothing about the earlier one
         }
         client.settled(this, true);
         finish(
@@ -220,14 +220,14 @@ abstract class Call<T> implements ReplyHandler {
         client.callbacks().onFinished(this, failure == null ? ErrorCode.OK : failure.code());
     }
 
-    /** Whether a refusal would have met an earlier attempt too, or shows that none was carried out. */
-    private boolean isVerdict(ErrorCode code, String text) {
-        return once != null
-                && !text.equals(ApiError.NOT_FOR_LEARNER.text()) // says something of the member, nothing of the write
+    /** Whether this error would also have met any earlier attempt, or proves that none was applied. */
+    private boolean isConclusive(ErrorCode code, String text) {
+        return dedupSession != null
+                && !text.equals(ApiError.NOT_FOR_LEARNER.text()) // specific to the member, not to the write
                 && !text.equals(ApiError.NOT_LEADER.text())
                 && !ApiError.needsNewToken(text)
                 && !text.equals(ApiError.AUTH_FAILED.text())
-                && !text.equals(ApiError.TOO_MANY_OPERATIONS.text()) // limits are set for each member
+                && !text.equals(ApiError.TOO_MANY_OPERATIONS.text()) // limits can differ between members
                 && !text.equals(ApiError.REQUEST_TOO_LARGE.text())
                 && (code == ErrorCode.INVALID_ARGUMENT
                         || code == ErrorCode.NOT_FOUND

@@ -49,7 +49,7 @@ final class CallbackQueue {
     private final class Worker implements Runnable {
         volatile Thread thread;
 
-        /** The thread that runs application code: the worker's, or one that it lends its turn to. */
+        /** The thread that runs application code: the worker's own, or one in {@link #runInTurn}. */
         volatile Thread holder;
 
         volatile boolean mayAwaitQueue;
@@ -110,7 +110,7 @@ final class CallbackQueue {
         flush();
     }
 
-    /** Has the queued tasks run. */
+    /** Starts running the queued tasks. */
     void flush() {
         if (!isBusy) {
             return;
@@ -219,7 +219,7 @@ final class CallbackQueue {
 
     private void startWorker() {
         Worker started = new Worker();
-        threads.execute(started); // it takes the lock before it reads the field
+        threads.execute(started); // the worker takes the lock before it reads the field
         worker = started;
     }
 

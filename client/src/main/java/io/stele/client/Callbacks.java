@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /** Delivers a client's results and notifications to application code, on the threads its settings ask for. */
 final class Callbacks implements Executor {
-    /** How long the loss of a lease, or the end of the client, waits behind a blocked callback. */
+    /** How long the notification of a lost lease or a closed client waits behind a blocked callback. */
     private static final long URGENT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(200);
@@ -110,7 +110,7 @@ final class Callbacks implements Executor {
         return queue;
     }
 
-    /** For application code that has no place in the order of callbacks. */
+    /** For application code that is not ordered with the callbacks. */
     Executor threads() {
         return threads;
     }

@@ -10,32 +10,31 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 
 /**
- * One place for a connection: keeps it connected, going round the endpoints, waiting longer after each failure in a
- * row. In a cluster it goes where the leader is, as soon as the leader is known to be elsewhere, and leaves a server
- * that gives no sign of life; the connection that it leaves goes on receiving what it waits for. A server that says
- * goodbye goes on serving for a while: it is used until there is another connection.
+ * Keeps one of the client's connections open, rotating over the endpoints with exponential backoff. In cluster mode it
+ * follows the leader, and fails over from a silent server. A replaced connection still receives its pending replies. A
+ * server that announces its shutdown is used until another connection is open.
  *
  * <pre>
- *     dialling ----&gt; current ----&gt; retired: takes nothing new, ends with its last reply
+ *     dialling ----&gt; current ----&gt; retired: takes no new requests, closes after its last reply
  *        ^              |
- *        '-- closed &lt;---'          at times there are two: the current one, and one dialled to take its place
+ *        '-- closed &lt;---'          a replacement can be dialled while the current one is still in use
  * </pre>
  */
 final class ConnectionSlot {
     private static final long BACKOFF_MIN_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long BACKOFF_MAX_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How soon a member is asked again who leads when it does not know. */
+    /** The delay before a member that knows no leader is queried again. */
     private static final long NO_LEADER_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** So long a server that says goodbye may take to say who leads now; then any other will do. */
-    private static final long FAREWELL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** How long a stopping server has to name the new leader, before any other endpoint is dialled. */
+    private static final long SHUTDOWN_LOOKUP_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** How soon it is tried again to reach the leader. */
+    /** The delay between attempts to reach the leader. */
     private static final long UNREACHABLE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /** A login may take this many answer timeouts, because the server hashes the password. */
-    private static final int LOGIN_PATIENCE = 4;
+    private static final int LOGIN_TIMEOUT_FACTOR = 4;
 
     private final SteleClient client;
     private final ClientContext context;
@@ -46,22 +45,22 @@ final class ConnectionSlot {
     private int failureCount;
     private boolean isClosed;
 
-    /** The session over which it is being asked who leads; null: none. */
-    private Session asking;
+    /** The session with a leader lookup in progress, or null. */
+    private Session lookupSession;
 
-    /** Whether it is planned to ask again because the leader is elsewhere. */
+    /** Whether another leader lookup is scheduled, because this connection is not to the leader. */
     private boolean isFollowing;
 
-    private int hastyCount;
+    private int slowDialCount;
     private volatile long termSeen;
 
-    /** The session whose server is about to stop; null: none. It is used while there is no other. */
+    /** The session whose server is shutting down, or null. It is used until there is another. */
     private volatile Session leaving;
 
-    /** The session being dialled; null if none is. */
+    /** The session being dialled, or null. */
     private Session dialled;
 
-    /** What callers use; null while there is no connection. */
+    /** The session for new requests; null while there is no connection. */
     private volatile Session session;
 
     ConnectionSlot(SteleClient client, ClientContext context, Dialer dialer, Endpoints endpoints, int index) {
@@ -76,9 +75,9 @@ final class ConnectionSlot {
         return session;
     }
 
-    /** How long a server that owes replies may be silent. */
-    long patienceNs() {
-        return endpoints.patienceNs(context.answerTimeoutNs, System.nanoTime());
+    /** How long a server with pending requests may be silent. */
+    long silenceLimitNs() {
+        return endpoints.silenceLimitNs(context.answerTimeoutNs, System.nanoTime());
     }
 
     Authenticator authenticator() {
@@ -97,7 +96,7 @@ final class ConnectionSlot {
         client.onCapacity();
     }
 
-    boolean isOfCluster() {
+    boolean isClusterMode() {
         return context.isCluster();
     }
 
@@ -112,18 +111,18 @@ final class ConnectionSlot {
         dialled = next;
         endpoints.dial(dialer, endpoint, next);
         if (context.isCluster()) {
-            long patienceNs = patienceNs() << Math.min(hastyCount, 5);
-            dialer.schedule(() -> giveUp(next), patienceNs);
+            long silenceLimitNs = silenceLimitNs() << Math.min(slowDialCount, 5);
+            dialer.schedule(() -> onDialTimeout(next), silenceLimitNs);
         }
     }
 
-    /** A server that is stopped, but not gone, takes connections and says nothing: others are tried meanwhile. */
-    private synchronized void giveUp(Session slow) {
+    /** Tries the next endpoint after a slow handshake. A paused server accepts connections but never responds. */
+    private synchronized void onDialTimeout(Session slow) {
         if (dialled == slow && !isClosed) {
-            hastyCount++;
+            slowDialCount++;
             endpoints.failed(slow.endpoint(), slow.address(), System.nanoTime());
             if (endpoints.count() > 1) {
-                dialled = null; // closes itself should it be opened yet
+                dialled = null; // it is closed if the handshake still completes
                 dial();
             }
         }
@@ -135,8 +134,8 @@ final class ConnectionSlot {
                 opened.close();
                 return;
             }
-            if (endpoints.isStranger(opened.endpoint(), opened.identity().clusterId())) {
-                opened.close(); // and counts as failed when it is closed
+            if (endpoints.isOtherCluster(opened.endpoint(), opened.identity().clusterId())) {
+                opened.close(); // closed() then marks the endpoint as failed
                 return;
             }
             if (!client.isForStreams()) {
@@ -144,7 +143,7 @@ final class ConnectionSlot {
             }
             dialled = null;
             failureCount = 0;
-            hastyCount = 0;
+            slowDialCount = 0;
             endpoints.connected(
                     opened.endpoint(), opened.address(), opened.identity().memberId());
             Session before = session;
@@ -156,7 +155,7 @@ final class ConnectionSlot {
         }
         client.slotOpened();
         if (!authenticator().isLoginPending()) {
-            askWhoLeads(opened);
+            lookUpLeader(opened);
         }
     }
 
@@ -175,7 +174,7 @@ final class ConnectionSlot {
             }
             endpoints.failed(closed.endpoint(), closed.address(), System.nanoTime());
             if ((session != null && session != leaving) || dialled != null) {
-                return; // there is another
+                return; // another session is open or being dialled
             }
             failureCount++;
             dialer.schedule(this::dial, delayNs());
@@ -183,7 +182,7 @@ final class ConnectionSlot {
         client.slotFailed(text, failureCount, closed.isTlsFailure());
     }
 
-    /** A first failure is answered at once by trying the next endpoint, where there is one. */
+    /** No delay until every endpoint has failed once, then exponential backoff with jitter. */
     private long delayNs() {
         int rounds = failureCount / endpoints.count();
         if (rounds == 0) {
@@ -193,8 +192,8 @@ final class ConnectionSlot {
         return ThreadLocalRandom.current().nextLong(ceilingNs / 2, ceilingNs + 1);
     }
 
-    /** The server is about to stop. It knows who leads now, and serves until there is a connection to go to. */
-    void left(Session left) {
+    /** The server is shutting down. It knows the new leader, and serves until the client has moved. */
+    void onServerStopping(Session left) {
         synchronized (this) {
             if (session == left && context.isCluster() && endpoints.count() > 1) {
                 leaving = left;
@@ -202,26 +201,26 @@ final class ConnectionSlot {
             }
         }
         if (leaving == left) {
-            askWhoLeads(left);
-            dialer.schedule(this::dial, FAREWELL_NS);
+            lookUpLeader(left);
+            dialer.schedule(this::dial, SHUTDOWN_LOOKUP_NS);
         } else {
             replace(left);
             left.retire();
         }
     }
 
-    /** Nothing has come for too long. */
-    void suspected(Session suspect) {
+    /** The server has been silent for too long: fails over, if there is another endpoint. */
+    void onSilent(Session suspect) {
         if (endpoints.count() > 1) {
             endpoints.onSuspicion(System.nanoTime());
             leave(suspect);
         }
     }
 
-    /** What can safely be asked elsewhere is. */
-    void leave(Session useless) {
-        replace(useless);
-        useless.abandon();
+    /** Replaces the session, and retries elsewhere the requests that are safe to retry. */
+    void leave(Session unusable) {
+        replace(unusable);
+        unusable.abandon();
     }
 
     private synchronized void replace(Session old) {
@@ -233,52 +232,52 @@ final class ConnectionSlot {
         }
     }
 
-    // ---- who leads
+    // ---- finding the leader
 
-    /** A reply speaks of this term: if it is a new one, somebody else may lead. */
-    void onTerm(Session speaker, long term) {
+    /** Called with each reply's Raft term. A new term may have a new leader. */
+    void onTerm(Session source, long term) {
         if (term > termSeen && !authenticator().isLoginPending()) {
             termSeen = term;
-            askWhoLeads(speaker);
+            lookUpLeader(source);
         }
     }
 
-    /** It has refused something, or says nothing: perhaps it knows of no leader, or is dead. */
-    void doubted(Session doubtful) {
-        askWhoLeads(doubtful);
+    /** The server was unavailable or is slow to respond. A leader lookup shows whether it is alive and has a leader. */
+    void probe(Session suspect) {
+        lookUpLeader(suspect);
     }
 
-    /** Asks the member at the other end of the lane, unless that is being done. */
-    private void askWhoLeads(Session asked) {
+    /** Starts a leader lookup on the current session, unless one is in progress. */
+    private void lookUpLeader(Session queried) {
         if (!context.isCluster()) {
             return;
         }
         synchronized (this) {
-            if (asking == asked || isClosed || session != asked) {
+            if (lookupSession == queried || isClosed || session != queried) {
                 return;
             }
-            asking = asked;
+            lookupSession = queried;
         }
-        new Question(asked).put();
+        new LeaderLookup(queried).send();
     }
 
     /**
-     * Who leads? Put to a member until it knows. One that is cut off from the others will never know, and one without a
-     * state refuses even to answer this: when that lasts, others are asked.
+     * Polls a member until it names a leader. A partitioned member never will, and one without state refuses the
+     * request, so after a while the client fails over.
      */
-    private final class Question implements ReplyHandler {
-        private final Session asked;
+    private final class LeaderLookup implements ReplyHandler {
+        private final Session queried;
         private final long firstNs = System.nanoTime();
 
-        Question(Session asked) {
-            this.asked = asked;
+        LeaderLookup(Session queried) {
+            this.queried = queried;
         }
 
-        void put() {
-            if (session != asked) {
+        void send() {
+            if (session != queried) {
                 done();
-            } else if (asked.ask(membersRequest, this) < 0) {
-                dialer.schedule(this::put, NO_LEADER_NS);
+            } else if (queried.sendProbe(membersRequest, this) < 0) {
+                dialer.schedule(this::send, NO_LEADER_NS);
             }
         }
 
@@ -286,15 +285,15 @@ final class ConnectionSlot {
         public void onReply(long token, DirectBuffer buffer, int offset, int length) {
             MessageSequence reply = new MessageSequence().wrap(buffer, offset, length);
             reply.next();
-            ReplyReader reader = new ReplyReader(asked.identity());
+            ReplyReader reader = new ReplyReader(queried.identity());
             long leaderId = reader.leaderId(reply);
             MemberListResult result = reader.members(reply);
             endpoints.learn(result.members(), leaderId, result.header());
             if (leaderId == 0) {
-                putAgain();
+                retry();
                 return;
             }
-            asked.heard();
+            queried.heard();
             done();
             follow();
         }
@@ -302,29 +301,29 @@ final class ConnectionSlot {
         @Override
         public void onFailure(long token, ErrorCode code, Outcome outcome, String text) {
             if (code == ErrorCode.UNAVAILABLE) {
-                putAgain();
+                retry();
                 return;
             }
             done();
             if (Authenticator.isDenial(text)) {
-                onDenied(asked);
+                onDenied(queried);
             }
         }
 
-        private void putAgain() {
-            boolean isHopeless = System.nanoTime() - firstNs > patienceNs();
-            if (isHopeless && session == asked && endpoints.count() > 1) {
+        private void retry() {
+            boolean hasTimedOut = System.nanoTime() - firstNs > silenceLimitNs();
+            if (hasTimedOut && session == queried && endpoints.count() > 1) {
                 done();
-                leave(asked);
+                leave(queried);
             } else {
-                dialer.schedule(this::put, NO_LEADER_NS);
+                dialer.schedule(this::send, NO_LEADER_NS);
             }
         }
 
         private void done() {
             synchronized (ConnectionSlot.this) {
-                if (asking == asked) {
-                    asking = null;
+                if (lookupSession == queried) {
+                    lookupSession = null;
                 }
             }
         }
@@ -333,21 +332,21 @@ final class ConnectionSlot {
     /**
      * The member is alive but lists the members only after a login, which never finishes if the member has no leader.
      */
-    private void onDenied(Session asked) {
-        asked.heard();
+    private void onDenied(Session queried) {
+        queried.heard();
         Authenticator.Token rejected = authenticator().token();
-        asked.schedule(
+        queried.schedule(
                 () -> {
                     boolean isStuck =
                             authenticator().isLoginPending() && authenticator().token() == rejected;
-                    if (isStuck && session == asked && endpoints.count() > 1) {
-                        leave(asked);
+                    if (isStuck && session == queried && endpoints.count() > 1) {
+                        leave(queried);
                     }
                 },
-                LOGIN_PATIENCE * patienceNs());
+                LOGIN_TIMEOUT_FACTOR * silenceLimitNs());
     }
 
-    /** Goes to the leader, if that is elsewhere, and asks again until it is there. */
+    /** Connects to the leader if it is another member, and repeats the lookup until that has succeeded. */
     private synchronized void follow() {
         if (isClosed || session == null || endpoints.isLeader(session.identity().memberId())) {
             return;
@@ -355,15 +354,15 @@ final class ConnectionSlot {
         Endpoint leader = endpoints.leader(System.nanoTime());
         boolean isUnderWay = dialled != null && dialled.endpoint().equals(leader);
         if (leader != null && !isUnderWay && !leader.equals(session.endpoint())) {
-            dial(leader); // what is being dialled now closes itself when it is opened
+            dial(leader); // any session being dialled is closed when it opens
         }
         if (!isFollowing) {
             isFollowing = true;
-            dialer.schedule(this::followOn, UNREACHABLE_NS);
+            dialer.schedule(this::repeatLookup, UNREACHABLE_NS);
         }
     }
 
-    private void followOn() {
+    private void repeatLookup() {
         synchronized (this) {
             isFollowing = false;
         }
@@ -373,7 +372,7 @@ final class ConnectionSlot {
     void refresh() {
         Session current = session;
         if (current != null) {
-            askWhoLeads(current);
+            lookUpLeader(current);
         }
     }
 

@@ -13,14 +13,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Where servers are, as far as this client knows: those it was told of, and, of a cluster, those that its members say
- * there are. Says which one to try next: the leader, if it is known and has not just failed, else the one whose last
- * failure is longest ago, in turn.
+ * The configured endpoints and, in cluster mode, those that the members advertise. It chooses the next one to try: the
+ * leader if it is known and has not just failed, else the endpoint whose last failure is oldest.
  *
- * <p>What a member says counts unless another has spoken of a later term.
+ * <p>A member list is ignored if one from a later term has been seen.
  */
 final class Endpoints {
-    /** So long an endpoint that has failed is not taken for the leader's, whatever the others still believe. */
+    /** For this long after a failure, an endpoint is not chosen as the leader, even if members still name it. */
     private static final long RECENT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final int SUSPICIONS_MAX = 5;
@@ -103,7 +102,7 @@ final class Endpoints {
         return count;
     }
 
-    /** The one to connect to; {@code turn} counts the attempts of one place for a connection. */
+    /** The endpoint to connect to. {@code turn} counts the attempts of one connection slot, to rotate among equals. */
     synchronized Endpoint next(int turn, long nowNs) {
         Endpoint leader = leader(nowNs);
         if (leader != null) {
@@ -119,7 +118,7 @@ final class Endpoints {
         return best.endpoint;
     }
 
-    /** One after the other, whoever leads there: members share the watches. */
+    /** Round-robin without regard to the leader, which spreads watches over the members. */
     synchronized Endpoint inTurn(int turn) {
         return all.get(Math.floorMod(turn, all.size())).endpoint;
     }
@@ -131,7 +130,7 @@ final class Endpoints {
         return known.failedNs - than.failedNs < 0;
     }
 
-    /** Where the leader is; null if that is not known, or it has just failed there. */
+    /** The leader's endpoint, or null if it is unknown or has just failed. */
     synchronized Endpoint leader(long nowNs) {
         if (leaderId == 0) {
             return null;
@@ -150,16 +149,16 @@ final class Endpoints {
     }
 
     /**
-     * Whether who answers at an address that we only know from members is none of theirs. What a member advertises may
-     * be somebody else from here: its own loopback, or an address that has been given to another machine since.
+     * Whether a discovered endpoint leads to another cluster. An advertised URL can name a different server from here:
+     * a loopback address, or one that has since been reassigned.
      */
-    synchronized boolean isStranger(Endpoint endpoint, long otherClusterId) {
+    synchronized boolean isOtherCluster(Endpoint endpoint, long otherClusterId) {
         Known known = find(endpoint);
-        boolean wasGivenToUs = known != null && known.isConfigured;
-        return !wasGivenToUs && clusterId != 0 && clusterId != otherClusterId;
+        boolean wasConfigured = known != null && known.isConfigured;
+        return !wasConfigured && clusterId != 0 && clusterId != otherClusterId;
     }
 
-    /** A member has answered there. */
+    /** Records a successful handshake with the member at this endpoint. */
     synchronized void connected(Endpoint endpoint, InetAddress address, long memberId) {
         Known known = find(endpoint);
         if (known != null) {
@@ -169,7 +168,7 @@ final class Endpoints {
         }
     }
 
-    /** There is no connection there, or it is of no use. */
+    /** Records that the endpoint is unreachable or cannot serve requests. */
     synchronized void failed(Endpoint endpoint, InetAddress address, long nowNs) {
         addressFailed(endpoint, address);
         Known known = find(endpoint);
@@ -179,15 +178,15 @@ final class Endpoints {
         }
     }
 
-    /** A server was left because it was silent. Slow ones must not be left again and again. */
+    /** Records a failover from a silent server. It lengthens the timeout, so slow servers do not cause flapping. */
     synchronized void onSuspicion(long nowNs) {
         suspicionCount = Math.min(suspicionCount(nowNs) + 1, SUSPICIONS_MAX);
         suspicionNs = nowNs;
     }
 
-    /** How long a server may be silent: longer after suspicions, as before when there were none for some time. */
-    synchronized long patienceNs(long leastNs, long nowNs) {
-        return leastNs << Math.max(0, suspicionCount(nowNs) - 1);
+    /** How long a server may be silent. It doubles with repeated failovers, and decays without them. */
+    synchronized long silenceLimitNs(long minNs, long nowNs) {
+        return minNs << Math.max(0, suspicionCount(nowNs) - 1);
     }
 
     private int suspicionCount(long nowNs) {
@@ -196,7 +195,7 @@ final class Endpoints {
                 : (int) Math.max(0, suspicionCount - (nowNs - suspicionNs) / SUSPICION_DURATION_NS);
     }
 
-    /** What a member knows of the cluster. */
+    /** Updates the endpoints and the leader from a member list. */
     synchronized void learn(List<Member> members, long newLeaderId, Header header) {
         boolean isSameCluster = header.clusterId() == clusterId;
         if (isSameCluster && header.raftTerm() < term) {
@@ -205,29 +204,29 @@ final class Endpoints {
         clusterId = header.clusterId();
         term = header.raftTerm();
         leaderId = newLeaderId;
-        Map<Endpoint, Long> told = new LinkedHashMap<>();
+        Map<Endpoint, Long> advertised = new LinkedHashMap<>();
         for (Member member : members) {
             for (String url : member.clientUrls()) {
-                tell(url, member.id(), told);
+                collectUsable(url, member.id(), advertised);
             }
         }
-        all.removeIf(known -> !known.isConfigured && !told.containsKey(known.endpoint));
-        told.forEach(this::add);
+        all.removeIf(known -> !known.isConfigured && !advertised.containsKey(known.endpoint));
+        advertised.forEach(this::add);
     }
 
     /** A TLS client never follows a plaintext URL, and a plaintext client has no settings for a TLS one. */
-    private void tell(String url, long memberId, Map<Endpoint, Long> told) {
+    private void collectUsable(String url, long memberId, Map<Endpoint, Long> advertised) {
         try {
             Endpoint endpoint = Endpoint.parse(url, false);
             if (!endpoint.isUnix() && endpoint.isTls() == (tls != null)) {
-                told.put(endpoint, memberId);
+                advertised.put(endpoint, memberId);
             }
         } catch (IllegalArgumentException e) {
-            // an address for others than us
+            // not a URL that this client can use
         }
     }
 
-    /** What a member calls itself need not be what it is called here: an address that we were given goes first. */
+    /** Adds an advertised endpoint, unless the member is already reachable at a configured one. */
     private void add(Endpoint endpoint, long memberId) {
         Known known = find(endpoint);
         if (known != null) {

@@ -33,7 +33,7 @@ final class History {
         return restoreCount;
     }
 
-    /** Whether requests go to this cluster. A watch on another would not match what they read. */
+    /** Whether requests currently go to this cluster. A watch on another would not match their results. */
     synchronized boolean isCurrent(long otherClusterId) {
         return clusterId == otherClusterId;
     }

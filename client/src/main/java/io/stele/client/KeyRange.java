@@ -1,13 +1,13 @@
 package io.stele.client;
 
-/** Which keys are meant, seen from the one that is given. */
+/** Which keys a request selects, relative to its key. */
 enum KeyRange {
     ONE,
-    /** All that start with the key; all keys if it is empty. */
+    /** All keys that start with the key; all keys if it is empty. */
     PREFIX,
-    /** The key and all behind it; all keys if it is empty. */
+    /** The key and all greater keys; all keys if it is empty. */
     FROM,
-    /** From the key up to, and without, an end. */
+    /** From the key up to an exclusive end. */
     UNTIL;
 
     Bytes start(Bytes key) {

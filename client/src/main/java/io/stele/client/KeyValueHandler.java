@@ -8,12 +8,12 @@ import org.agrona.DirectBuffer;
  */
 public interface KeyValueHandler {
 
-    /** One pair. The view is valid during the call only. */
+    /** Receives one pair. The view is valid only during the call. */
     void onPair(KeyValueView pair);
 
     /** A pair that is read directly from the receive buffer. */
     interface KeyValueView {
-        /** The buffer that key and value are in. */
+        /** The buffer that holds the key and the value. */
         DirectBuffer buffer();
 
         int keyOffset();

@@ -41,7 +41,7 @@ public sealed class KvClient permits NamespacedKv {
         return request;
     }
 
-    /** Another view of the same. */
+    /** Creates a view that shares the other's connections. */
     KvClient(KvClient other) {
         this(other.client, other.timed);
     }

@@ -14,7 +14,7 @@ public sealed class LeaseClient permits NamespacedLease {
         renewals = new LeaseRenewals(this);
     }
 
-    /** Another view of the same leases. */
+    /** Creates a view that shares the other's connections. */
     LeaseClient(LeaseClient other) {
         client = other.client;
         renewals = other.renewals;
@@ -74,7 +74,7 @@ public sealed class LeaseClient permits NamespacedLease {
 
     /** Renews a lease every third of its TTL until the result is closed. The listener is told if the lease is lost. */
     public LeaseKeeping keepAlive(long leaseId, LeaseListener listener) {
-        return renewals.keep(leaseId, System.nanoTime() + LeaseKeeping.FIRST_ANSWER_NS, listener);
+        return renewals.keep(leaseId, System.nanoTime() + LeaseKeeping.FIRST_REPLY_NS, listener);
     }
 
     /**
@@ -104,7 +104,7 @@ public sealed class LeaseClient permits NamespacedLease {
         renewals.loseAll(History.RESTORED);
     }
 
-    /** Ends with the client. */
+    /** Stops all keep-alives when the client closes. */
     void close() {
         renewals.close();
     }

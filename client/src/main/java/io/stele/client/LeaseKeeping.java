@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * lost on resuming.
  */
 public final class LeaseKeeping implements AutoCloseable {
-    /** How long a lease of unknown time counts as live before the first answer. */
-    static final long FIRST_ANSWER_NS = TimeUnit.SECONDS.toNanos(10);
+    /** How long a lease with an unknown TTL counts as live before the first reply. */
+    static final long FIRST_REPLY_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long PERIOD_NS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int RENEWALS_PER_TTL = 3;
@@ -42,7 +42,7 @@ public final class LeaseKeeping implements AutoCloseable {
 
     void start() {
         renew();
-        check(); // often until there is an answer, which may say that it has little time
+        check(); // frequently until the first reply, since the TTL may be short
     }
 
     public long leaseId() {
@@ -71,8 +71,8 @@ public final class LeaseKeeping implements AutoCloseable {
         renewals.forget(this);
     }
 
-    /** Sends at a fixed pace, whether answers come or not. */
-    @SuppressWarnings("FutureReturnValueIgnored") // a failure is no answer
+    /** Sends renewals at a fixed interval, without waiting for replies. */
+    @SuppressWarnings("FutureReturnValueIgnored") // a failed renewal counts as a missing one
     private void renew() {
         if (isOver.get()) {
             return;

@@ -7,7 +7,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** The clock of all leases that a client keeps alive: one thread, started when there is the first one. */
+/** The timer for all leases that a client keeps alive. Its thread starts with the first lease. */
 final class LeaseRenewals implements AutoCloseable {
     private final LeaseClient leases;
     private final Set<LeaseKeeping> kept = ConcurrentHashMap.newKeySet();
@@ -18,7 +18,7 @@ final class LeaseRenewals implements AutoCloseable {
         this.leases = leases;
     }
 
-    /** It counts as live until the deadline, or for longer as soon as the server says so. */
+    /** Starts renewing a lease. It counts as live until the deadline, which each renewal extends. */
     LeaseKeeping keep(long leaseId, long deadlineNs, LeaseListener listener) {
         LeaseKeeping keeping = new LeaseKeeping(this, leaseId, deadlineNs, listener, leases.callbacks());
         begin(keeping);
@@ -26,7 +26,7 @@ final class LeaseRenewals implements AutoCloseable {
         return keeping;
     }
 
-    /** In one step with the question whether it is closed: what is kept then hears of the end. */
+    /** Registers the lease atomically with the check for closure, so that {@link #close} cannot miss it. */
     private synchronized void begin(LeaseKeeping keeping) {
         if (isClosed) {
             throw new IllegalStateException("the client was closed");
@@ -49,7 +49,7 @@ final class LeaseRenewals implements AutoCloseable {
         return leases.renew(leaseId);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // tasks do not fail, and nobody waits for them
+    @SuppressWarnings("FutureReturnValueIgnored") // the tasks do not throw
     void schedule(Runnable task, long delayNs) {
         try {
             executor.schedule(task, delayNs, TimeUnit.NANOSECONDS);

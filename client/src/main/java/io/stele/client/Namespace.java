@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Puts a prefix before keys on their way out and takes it off on their way back. A range without an end ends with the
- * prefix, so that nothing outside is ever meant.
+ * Adds a prefix to the keys of requests and strips it from results. An open-ended range ends with the prefix, so no key
+ * outside the namespace is ever selected.
  */
 record Namespace(Bytes prefix) {
-    /** An empty key is refused where the server would see the prefix and take it for the key. */
+    /** Refuses an empty single key, which the server would see as the bare prefix. */
     Bytes key(Bytes key, KeyRange range) {
         if (key.isEmpty() && (range == KeyRange.ONE || range == KeyRange.UNTIL)) {
             throw new IllegalArgumentException("a key must not be empty");
@@ -16,14 +16,14 @@ record Namespace(Bytes prefix) {
         return prefix.plus(key);
     }
 
-    /** The end of a range; one zero byte, which means no end, is that of all keys with the prefix. */
+    /** The prefixed range end. An open end, one zero byte, becomes the end of the namespace. */
     private Bytes end(Bytes end) {
         return end.equals(Bytes.ZERO) ? prefix.prefixEnd() : prefix.plus(end);
     }
 
     GetOptions options(GetOptions options) {
         return switch (options.range()) {
-            case ONE, PREFIX -> options; // a prefix's end follows from the key
+            case ONE, PREFIX -> options; // a prefix range derives its end from the key
             case FROM -> options.withRange(prefix.prefixEnd());
             case UNTIL -> options.withRange(end(options.end(Bytes.EMPTY)));
         };
@@ -81,7 +81,7 @@ record Namespace(Bytes prefix) {
         return txn((Op.Txn) op);
     }
 
-    /** Null for null. */
+    /** Strips the prefix from a pair, which may be null. */
     KeyValue without(KeyValue pair) {
         return pair == null
                 ? null

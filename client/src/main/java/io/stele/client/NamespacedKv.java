@@ -5,7 +5,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.agrona.DirectBuffer;
 
-/** The key space of one prefix. Whatever is not here is made of what is. */
+/** The key-value calls within a namespace. The inherited methods all delegate to the ones overridden here. */
 final class NamespacedKv extends KvClient {
     private final KvClient whole;
     private final Namespace namespace;

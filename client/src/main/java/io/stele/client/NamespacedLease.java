@@ -3,7 +3,7 @@ package io.stele.client;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Leases, which are common to all, and of their keys those with a prefix. */
+/** The lease calls within a namespace. Leases are shared, but only their keys inside the namespace are listed. */
 final class NamespacedLease extends LeaseClient {
     private final LeaseClient whole;
     private final Namespace namespace;

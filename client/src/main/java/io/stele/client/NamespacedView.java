@@ -3,7 +3,7 @@ package io.stele.client;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The keys with a prefix, of another view. */
+/** A view of the keys under a prefix of another view. */
 final class NamespacedView implements ClientView {
     private final ClientView whole;
     private final Namespace namespace;

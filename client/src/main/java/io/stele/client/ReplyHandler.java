@@ -7,8 +7,8 @@ import org.agrona.DirectBuffer;
 public interface ReplyHandler {
 
     /**
-     * One reply frame, its first SBE header at {@code offset}; never an ErrorReply. Valid during the call only. When
-     * {@link io.stele.transport.ReplySplitter#isPartial} says so, more frames follow.
+     * Receives one reply frame, never an ErrorReply, with its first SBE header at {@code offset}. It is valid only
+     * during the call. More frames follow if {@link io.stele.transport.ReplySplitter#isPartial} is true.
      */
     void onReply(long token, DirectBuffer buffer, int offset, int length);
 

@@ -41,12 +41,14 @@ import java.util.List;
 import java.util.Optional;
 import org.agrona.DirectBuffer;
 
-/** Makes results of replies. Each method expects the sequence on the reply's message and leaves it behind its parts. */
+/**
+ * Decodes replies into results. Each method expects the sequence at the reply's message, and leaves it after its parts.
+ */
 final class ReplyReader implements KeyValueView {
     private static final int TIMINGS_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH + TimingsDecoder.BLOCK_LENGTH;
     private static final int LENGTH_LENGTH = KeyValueDecoder.keyHeaderLength();
 
-    /** A session for writes exactly once, as the server has opened it. */
+    /** A deduplication session that the server has opened. */
     record OpenedSession(long id, int slotCount) {}
 
     private final ServerIdentity identity;
@@ -62,7 +64,7 @@ final class ReplyReader implements KeyValueView {
         this.identity = identity;
     }
 
-    /** Finds the times that end a reply whose request asked for them; an error has none. */
+    /** Reads the stage timings at the end of a reply whose request asked for them. Errors have none. */
     void timings(DirectBuffer reply, int offset, int length) {
         int at = offset + length - TIMINGS_LENGTH;
         if (at < offset || RequestFrame.templateId(reply, at) != TimingsDecoder.TEMPLATE_ID) {
@@ -85,7 +87,7 @@ final class ReplyReader implements KeyValueView {
         return new PutResult(header, previous);
     }
 
-    /** The last chunk, or the only one; {@code earlier} holds the pairs of those before, or is null. */
+    /** Decodes the last or only chunk. {@code earlier} holds the pairs of the earlier chunks, or is null. */
     GetResult get(MessageSequence reply, List<KeyValue> earlier) {
         RangeReplyDecoder decoder = range(reply);
         Header header = header(decoder.revision(), decoder.raftTerm());
@@ -97,12 +99,12 @@ final class ReplyReader implements KeyValueView {
         return new GetResult(header, Collections.unmodifiableList(pairs), count, more);
     }
 
-    /** A chunk that is not the last. */
+    /** Decodes a chunk other than the last. */
     void chunk(MessageSequence reply, List<KeyValue> into) {
         pairs(reply, range(reply).kvCount(), into);
     }
 
-    /** A chunk, pair by pair; the result counts if it was the last. */
+    /** Passes a chunk's pairs to the handler. The result is meaningful only for the last chunk. */
     StreamResult stream(MessageSequence reply, KeyValueHandler handler) {
         RangeReplyDecoder decoder = range(reply);
         for (long remaining = decoder.kvCount(); remaining > 0; remaining--) {
@@ -244,7 +246,7 @@ final class ReplyReader implements KeyValueView {
                 decoder.hashRevision());
     }
 
-    /** Hands on one piece of a snapshot; returns its length. */
+    /** Passes one chunk of a snapshot to the handler, and returns its length. */
     int snapshotPiece(MessageSequence reply, SnapshotHandler handler) {
         SnapshotReplyDecoder decoder = snapshotReply(reply);
         int length = decoder.dataLength();
@@ -264,7 +266,7 @@ final class ReplyReader implements KeyValueView {
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
     }
 
-    /** Who leads, as a list of members says; the sequence stays where it is. */
+    /** Reads the leader's ID from a member list, without advancing the sequence. */
     long leaderId(MessageSequence reply) {
         expect(reply, MemberListReplyDecoder.TEMPLATE_ID);
         return new MemberListReplyDecoder()
@@ -272,7 +274,6 @@ final class ReplyReader implements KeyValueView {
                 .leaderId();
     }
 
-    /** A session's id and how many slots it has. */
     OpenedSession openSession(MessageSequence reply) {
         expect(reply, OpenSessionReplyDecoder.TEMPLATE_ID);
         OpenSessionReplyDecoder decoder = new OpenSessionReplyDecoder()

@@ -25,21 +25,21 @@ import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
 /**
- * One connection's life, and the requests that wait for its replies.
+ * One connection to a server, and the requests that await its replies.
  *
  * <pre>
- *   correlationId:  | use of the slot | slot |     a reply that comes after its request was given up finds a later use
+ *   correlationId:  | generation | slot |     a late reply to an abandoned request has an old generation and is dropped
  * </pre>
  *
- * <p>A slot is taken by the caller; from the moment the network thread has seen the request, the slot is that
- * thread's alone: reply, timeout and loss of the connection cannot race.
+ * <p>The caller takes a slot. Once the network thread has seen the request, only that thread touches the slot, so a
+ * reply, a timeout and a lost connection cannot race.
  */
 final class Session implements ServerHandler {
     private static final int RENEWALS_MAX = 64;
     private static final int RAW_PUT_LENGTH_MAX = 64 * 1024;
     private static final long SWEEP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
-    /** All replies have their term at one place. */
+    /** All replies have the Raft term at the same offset. */
     private static final int TERM_OFFSET =
             MessageHeaderDecoder.ENCODED_LENGTH + PutReplyDecoder.raftTermEncodingOffset();
 
@@ -76,12 +76,12 @@ final class Session implements ServerHandler {
     private final List<Pending> usedSlots = new ArrayList<>();
 
     /**
-     * Only for renewals of leases, when nothing else is free: requests that follow one another in callbacks take each
-     * place again at once, and a lease has its time.
+     * Reserved for lease renewals when no other slot is free. Requests chained in callbacks retake each freed slot at
+     * once, and would otherwise let a lease expire.
      */
     private final ArrayDeque<Pending> renewalSlots;
 
-    /** The lane's: to ask a server that has been given all it takes whether it lives. */
+    /** Reserved for the leader lookup, so that a saturated server can still be probed. */
     private final Pending reserved;
 
     /** For raw puts, whose fixed fields stay zero. Guards the two encoders. */
@@ -92,7 +92,7 @@ final class Session implements ServerHandler {
     private final MessageHeaderDecoder headerDecoder = new MessageHeaderDecoder();
     private final ErrorReplyDecoder errorDecoder = new ErrorReplyDecoder();
 
-    /** Both set before the lane offers the session to callers. */
+    /** The connection and the identity are set before callers can see the session. */
     private ServerConnection connection;
 
     private ServerIdentity identity;
@@ -102,25 +102,25 @@ final class Session implements ServerHandler {
     private int sentCount;
     private boolean isSweeping;
 
-    /** When something was last heard, or was not being waited for. */
+    /** When the server last replied, or when the first of the pending requests was sent. */
     private long heardNs;
 
     private long sendingNs;
     private long sweptNs;
 
-    /** From when on silence counts: nobody could be heard while this process stood still. */
+    /** Silence is counted only from this time, because no reply could be read while this process was paused. */
     private long awakeNs = System.nanoTime();
 
     private boolean hasHeard;
     private boolean hasWaited;
-    private long patienceNs;
+    private long silenceLimitNs;
     private boolean isRetired;
     private boolean isTlsFailure;
 
     Session(ConnectionSlot connectionSlot, Endpoint endpoint, int inFlightMax, long timeoutNs) {
         this.connectionSlot = connectionSlot;
         this.endpoint = endpoint;
-        patienceNs = connectionSlot.patienceNs();
+        silenceLimitNs = connectionSlot.silenceLimitNs();
         this.timeoutNs = timeoutNs;
         this.inFlightMax = inFlightMax;
         pendings = new Pending[BitUtil.findNextPositivePowerOfTwo(inFlightMax + 1 + RENEWALS_MAX)];
@@ -163,7 +163,7 @@ final class Session implements ServerHandler {
 
     // ---- any thread
 
-    /** Sends a request that is encoded but for its correlation id. Returns a SendResult. */
+    /** Sends an encoded request under a new correlation ID. Returns a {@link SendResult}. */
     int send(DirectBuffer request, int offset, int length, boolean isWrite, ReplyHandler handler, long token) {
         if (length > identity.frameLengthMax()) {
             throw new IllegalArgumentException("a request of " + length + " bytes exceeds the server's limit");
@@ -176,8 +176,8 @@ final class Session implements ServerHandler {
         return pending == null ? SendResult.BACK_PRESSURED : send(request, offset, length, pending);
     }
 
-    /** Sends what the lane wants to know, one thing at a time. */
-    int ask(DirectBuffer request, ReplyHandler handler) {
+    /** Sends the leader lookup in the reserved slot. Only one may be pending. */
+    int sendProbe(DirectBuffer request, ReplyHandler handler) {
         reserved.handler = handler;
         return send(request, 0, request.capacity(), reserved);
     }
@@ -188,11 +188,11 @@ final class Session implements ServerHandler {
             if (result == SendResult.QUEUED) {
                 result = connection.send(request, offset, length, pending.correlationId);
             }
-        } catch (OutOfMemoryError e) { // for a long one; there is some when others have left
+        } catch (OutOfMemoryError e) { // no buffer for a long request until others have been sent
             result = SendResult.BACK_PRESSURED;
         }
         if (result != SendResult.QUEUED) {
-            giveBack(pending);
+            releaseSlot(pending);
         }
         return result;
     }
@@ -250,7 +250,7 @@ final class Session implements ServerHandler {
         return pending;
     }
 
-    private void giveBack(Pending pending) {
+    private void releaseSlot(Pending pending) {
         pending.handler = null;
         pending.isSent = false;
         pending.correlationId += pendings.length;
@@ -277,7 +277,7 @@ final class Session implements ServerHandler {
         connection.schedule(task, delayNs);
     }
 
-    /** Takes nothing new any more and ends with the last reply that is waited for. */
+    /** Stops taking requests, and closes the connection after the last pending reply. */
     void retire() {
         connection.schedule(this::retireNow, 0);
     }
@@ -291,7 +291,7 @@ final class Session implements ServerHandler {
         }
     }
 
-    /** Gives up what can safely be asked elsewhere, and goes on waiting for the rest. */
+    /** Fails the requests that can safely be retried elsewhere, and keeps waiting for the rest. */
     void abandon() {
         for (int i = 0; i < usedSlots.size(); i++) {
             Pending pending = usedSlots.get(i);
@@ -304,7 +304,7 @@ final class Session implements ServerHandler {
 
     @Override
     public boolean onGoodbye(String text) {
-        connectionSlot.left(this);
+        connectionSlot.onServerStopping(this);
         return true;
     }
 
@@ -350,7 +350,7 @@ final class Session implements ServerHandler {
         Pending pending = pendings[(int) correlationId & slotMask];
         hasHeard |= pending != reserved;
         if (pending.correlationId != correlationId || !pending.isSent) {
-            return; // given up meanwhile
+            return; // the request has timed out or was abandoned
         }
         ReplyHandler handler = pending.handler;
         long token = pending.token;
@@ -360,7 +360,7 @@ final class Session implements ServerHandler {
             Outcome outcome = pending.isWrite ? outcomeOfWrite(code) : Outcome.NOT_APPLIED;
             String text = errorDecoder.text();
             if (code == ErrorCode.UNAVAILABLE) {
-                connectionSlot.doubted(this);
+                connectionSlot.probe(this);
             } else if (!(handler instanceof Call)
                     && connectionSlot.authenticator().canRecover(pending.authToken, text)) {
                 // Raw requests are not retried, but later ones need a valid token.
@@ -377,7 +377,7 @@ final class Session implements ServerHandler {
         }
         handler.onReply(token, buffer, offset, length);
         if (isPartial && pending.correlationId == correlationId) {
-            pending.deadlineNs = System.nanoTime() + timeoutNs; // the server's time, not the handler's
+            pending.deadlineNs = System.nanoTime() + timeoutNs; // the handler's time does not count against the server
         }
     }
 
@@ -392,12 +392,12 @@ final class Session implements ServerHandler {
         connectionSlot.onRepliesRead(this, revision);
     }
 
-    /** The server lives, and is of use. */
+    /** Records that the server is responsive. */
     void heard() {
         heardNs = System.nanoTime();
     }
 
-    /** What the error that was read last says of the write that it answers. */
+    /** The outcome of a write, judging by the error reply just decoded. */
     private Outcome outcomeOfWrite(ErrorCode code) {
         if (errorDecoder.flags().applied()) {
             return Outcome.APPLIED;
@@ -405,7 +405,7 @@ final class Session implements ServerHandler {
         return errorDecoder.flags().notApplied() || isDefinite(code) ? Outcome.NOT_APPLIED : Outcome.UNKNOWN;
     }
 
-    /** Whether a server that says so has not done anything, and will not. */
+    /** Whether this error proves that the write was not applied and never will be. */
     private static boolean isDefinite(ErrorCode code) {
         return switch (code) {
             case INVALID_ARGUMENT,
@@ -421,7 +421,7 @@ final class Session implements ServerHandler {
                     UNKNOWN,
                     DEADLINE_EXCEEDED,
                     ABORTED,
-                    RESOURCE_EXHAUSTED, // also said when only the reply was too long
+                    RESOURCE_EXHAUSTED, // also returned when only the reply was too long
                     INTERNAL,
                     UNAVAILABLE,
                     DATA_LOSS,
@@ -432,7 +432,7 @@ final class Session implements ServerHandler {
 
     private void done(Pending pending) {
         sentCount--;
-        giveBack(pending);
+        releaseSlot(pending);
         if (isRetired && sentCount == 0) {
             connection.close();
         }
@@ -443,7 +443,7 @@ final class Session implements ServerHandler {
         Pending pending = pendings[(int) correlationId & slotMask];
         ReplyHandler handler = pending.handler;
         long token = pending.token;
-        giveBack(pending);
+        releaseSlot(pending);
         if (handler instanceof Call<?> call) {
             call.isLost = true;
         }
@@ -462,7 +462,7 @@ final class Session implements ServerHandler {
 
     @Override
     public void onClosed(String text) {
-        // The lane first: what is tried again now must not find this session.
+        // Detach the session first, so that the retries below do not pick it again.
         connectionSlot.closed(this, text);
         for (int i = 0; i < usedSlots.size(); i++) {
             Pending pending = usedSlots.get(i);
@@ -477,9 +477,9 @@ final class Session implements ServerHandler {
         boolean wasPaused = nowNs - sweptNs > 4 * SWEEP_INTERVAL_NS;
         sweptNs = nowNs;
         if (wasPaused) {
-            awakeNs = nowNs - patienceNs / 2; // whoever is silent still is asked first
+            awakeNs = nowNs - silenceLimitNs / 2; // a server that stays silent is probed before any failover
         }
-        if (wasPaused && !hasWaited) { // what has come is not read yet
+        if (wasPaused && !hasWaited) { // replies may be waiting unread in the socket
             hasWaited = true;
             connection.schedule(this::sweep, SWEEP_INTERVAL_NS);
             return;
@@ -493,30 +493,29 @@ final class Session implements ServerHandler {
                 fail(pending, ErrorCode.DEADLINE_EXCEEDED, "context deadline exceeded");
             }
         }
-        if (connectionSlot.isOfCluster() && sentCount > 0) {
-            judge(Math.min(nowNs - heardNs, nowNs - awakeNs));
-        } else if (!connectionSlot.isOfCluster() && !isRetired && isDead) {
-            connectionSlot.leave(
-                    this); // its host may have vanished, and TCP would try to reach it for a quarter of an hour
+        if (connectionSlot.isClusterMode() && sentCount > 0) {
+            checkSilence(Math.min(nowNs - heardNs, nowNs - awakeNs));
+        } else if (!connectionSlot.isClusterMode() && !isRetired && isDead) {
+            connectionSlot.leave(this); // the host may be gone, and TCP would retransmit for 15 minutes
         }
         isSweeping = sentCount > 0;
         if (isSweeping) {
             connection.schedule(this::sweep, SWEEP_INTERVAL_NS);
         } else if (!connection.isWritable()) {
-            connection.close(); // what timed out last has not even left: nothing behind it ever would
+            connection.close(); // the expired request is still unsent, and blocks all later ones
         }
     }
 
-    private void judge(long silentNs) {
-        if (silentNs > patienceNs) {
-            patienceNs *= 2; // should there be no other to go to
+    private void checkSilence(long silentNs) {
+        if (silentNs > silenceLimitNs) {
+            silenceLimitNs *= 2; // in case there is no other server to fail over to
             if (isRetired) {
-                abandon(); // it has nobody any more who could answer it
+                abandon(); // a retired session cannot be probed
             } else {
-                connectionSlot.suspected(this);
+                connectionSlot.onSilent(this);
             }
-        } else if (silentNs > patienceNs / 2) {
-            connectionSlot.doubted(this); // it may be at work on what takes long: then it answers this
+        } else if (silentNs > silenceLimitNs / 2) {
+            connectionSlot.probe(this); // a server that is busy with a long request still answers the probe
         }
     }
 

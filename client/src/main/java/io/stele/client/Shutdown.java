@@ -2,7 +2,7 @@ package io.stele.client;
 
 import java.util.concurrent.TimeUnit;
 
-/** Stops network threads from a thread of its own, so that {@code close()} returns even if a handler never does. */
+/** Stops the network threads from a separate thread, so that {@code close()} returns even if a handler never does. */
 final class Shutdown {
     /** How long {@code close()} waits for application code. */
     static final long WAIT_NS = TimeUnit.SECONDS.toNanos(3);

@@ -45,7 +45,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private static final long EXPIRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(30);
 
-    /** For requests whose replies nobody needs. */
+    /** For requests whose replies are not needed. */
     static final ReplyHandler IGNORE_REPLY = new ReplyHandler() {
         @Override
         public void onReply(long token, DirectBuffer buffer, int offset, int length) {}
@@ -65,16 +65,16 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private final ConnectionSlot[] connectionSlots;
     private final CompletableFuture<Void> firstOpen = new CompletableFuture<>();
     private final Endpoints endpoints;
-    private final OnceSessions once;
+    private final DedupSessions dedupSessions;
     private final Backlog backlog;
     private final History history;
     private final LeaderMonitor leaderMonitor;
     private final ThreadLocal<RequestWriter> writers = ThreadLocal.withInitial(RequestWriter::new);
 
-    /** Those that no connection knows of at the moment, for whatever reason. */
+    /** Requests that are on no connection at the moment: they wait for one, for a session slot or for a retry. */
     private final Set<Call<?>> waiting = ConcurrentHashMap.newKeySet();
 
-    /** Those of them that wait for a connection. */
+    /** The waiting requests that need a connection. */
     private final ConcurrentLinkedQueue<Call<?>> parked = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean isWatching = new AtomicBoolean();
@@ -146,7 +146,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
                 .useEpoll(context.useEpoll)
                 .connectTimeoutNs(context.connectTimeoutNs));
         networkThreadTest = dialer::inNetworkThread;
-        once = context.isExactlyOnce() ? new OnceSessions(this, context) : null;
+        dedupSessions = context.isExactlyOnce() ? new DedupSessions(this, context) : null;
         connectionSlots = new ConnectionSlot[context.connectionCount];
         for (int i = 0; i < connectionSlots.length; i++) {
             connectionSlots[i] = new ConnectionSlot(this, context, dialer, endpoints, i);
@@ -169,7 +169,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         lease.onRestore();
     }
 
-    /** Asks now and then who the members are, for addresses come and go. */
+    /** Refreshes the member list periodically, because members and addresses change. */
     private void refresh() {
         if (!isClosed) {
             findLeader();
@@ -187,7 +187,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         try {
             int waitCount = 0;
             while (!isFirstOpen(context.connectTimeoutNs)) {
-                if (++waitCount >= endpoints.count()) { // which grows as names are resolved
+                if (++waitCount >= endpoints.count()) { // the count grows as names are resolved
                     throw new SteleException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, cannotConnect());
                 }
             }
@@ -265,7 +265,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
      */
     @Override
     public void close() {
-        forgetSessions();
+        closeSessions();
         synchronized (streamsLock) {
             isClosed = true;
         }
@@ -338,7 +338,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         }
     }
 
-    /** None of these is on a connection. {@link Call#fail} knows whether an earlier attempt was. */
+    /** Fails the requests that are on no connection. {@link Call#fail} accounts for their earlier attempts. */
     private void failWaiting() {
         for (Call<?> call : new ArrayList<>(waiting)) {
             if (waiting.remove(call)) {
@@ -348,19 +348,19 @@ public final class SteleClient implements ClientView, AutoCloseable {
         backlog.drain();
     }
 
-    /** A courtesy: the servers would forget them by themselves. */
-    private void forgetSessions() {
+    /** Closes the deduplication sessions, as a best effort: the cluster evicts unused ones anyway. */
+    private void closeSessions() {
         Session session = connectionSlots[0] == null ? null : connectionSlots[0].session();
-        if (once == null || session == null || isClosed) {
+        if (dedupSessions == null || session == null || isClosed) {
             return;
         }
-        for (long id : once.ids()) {
+        for (long id : dedupSessions.ids()) {
             HeapBuffer request = new HeapBuffer(writer().closeSession(id));
             session.send(request, 0, request.capacity(), true, IGNORE_REPLY, 0);
         }
     }
 
-    // ---- for lanes
+    // ---- for connection slots
 
     void onConnectionChange() {
         if (!isForStreams) {
@@ -488,14 +488,14 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     /** Numbers a write if necessary and sends the request. Returns false if there is no capacity. */
     private boolean dispatch(Call<?> call) {
-        if (once == null || isClosed || call.once != null || !OnceSessions.concerns(call)) {
+        if (dedupSessions == null || isClosed || call.dedupSession != null || !DedupSessions.appliesTo(call)) {
             return send(call, false);
         }
-        if (!once.hasRoom()) {
+        if (!dedupSessions.hasRoom()) {
             return false;
         }
-        waiting.add(call); // first: once it is numbered, another thread may send it
-        if (once.assign(call)) {
+        waiting.add(call); // before numbering it, since another thread may then send it
+        if (dedupSessions.assign(call)) {
             return !waiting.remove(call) || send(call, true);
         }
         watchDeadlines();
@@ -504,10 +504,10 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     /** Sends a request that was admitted earlier, or queues it ahead of new ones. Never blocks. */
     void submit(Call<?> call) {
-        boolean hadPlace = waiting.remove(call); // not after it is sent: it may have failed by then, and wait again
-        if (call.future.isSettled()) { // given up by its caller, who may have written something else since
+        boolean wasAdmitted = waiting.remove(call); // before sending it, since a failure may add it again
+        if (call.future.isSettled()) { // cancelled: it must not overwrite the caller's later writes
             settled(call, true);
-        } else if (send(call, hadPlace || call.isInternal)) {
+        } else if (send(call, wasAdmitted || call.isInternal)) {
             return;
         } else if (context.failFast && !call.isUncertain() && !call.isInternal) {
             refuse(call);
@@ -519,7 +519,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private CountDownLatch enqueue(Call<?> call, boolean isNew) {
         boolean isFirst = backlog.isEmpty();
         CountDownLatch left = backlog.add(call, isNew);
-        if (isFirst) { // the last reply may have come since the attempt
+        if (isFirst) { // the last reply may have arrived since the failed dispatch
             dialer.execute(backlog::drain);
         }
         watchDeadlines();
@@ -527,7 +527,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     /** Returns false if there is no capacity. Otherwise the request is sent, waits for a connection or has failed. */
-    private boolean send(Call<?> call, boolean hadPlace) {
+    private boolean send(Call<?> call, boolean wasAdmitted) {
         if (isClosed) {
             giveUp(call);
             return true;
@@ -539,14 +539,14 @@ public final class SteleClient implements ClientView, AutoCloseable {
             }
             return true;
         }
-        if (result == SendResult.BACK_PRESSURED || !(hadPlace || mayWait())) {
+        if (result == SendResult.BACK_PRESSURED || !(wasAdmitted || mayWait())) {
             return false;
         }
         park(call);
         return true;
     }
 
-    /** As many as the connections would take may wait for one. */
+    /** While disconnected, as many requests may wait as the connections would carry. */
     private boolean mayWait() {
         return waiting.size() < context.inFlightMax * context.connectionCount;
     }
@@ -626,11 +626,11 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     // ---- waiting
 
-    /** Until there is a connection: then it is sent at once. */
+    /** Holds a request until a connection opens. */
     private void park(Call<?> call) {
         waiting.add(call);
         parked.add(call);
-        if (isConnected()) { // it came between the attempt and the note
+        if (isConnected()) { // a connection opened after the failed attempt
             sendParked();
         }
         watchDeadlines();
@@ -645,7 +645,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return false;
     }
 
-    /** Each of those that are there now is tried once; it may be parked again. */
+    /** Tries each currently parked request once. It may be parked again. */
     private void sendParked() {
         for (int i = parked.size(); i > 0; i--) {
             Call<?> call = parked.poll();
@@ -656,12 +656,12 @@ public final class SteleClient implements ClientView, AutoCloseable {
         }
     }
 
-    /** On a network thread, for whoever is here may be about to close. */
+    /** Submits from a later task on a network thread, because the current connection may be closing. */
     private void submitSoon(Call<?> call) {
         dialer.schedule(() -> submit(call), 0);
     }
 
-    /** After a refusal: a little later, each time later, and not all at once. */
+    /** Retries a refused request with exponential backoff and jitter. */
     private void retryLater(Call<?> call) {
         long ceilingNs = Math.min(RETRY_MAX_NS, RETRY_MIN_NS << Math.min(call.attemptCount, 10));
         call.attemptCount++;
@@ -676,7 +676,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         if (isWatching.compareAndSet(false, true)) {
             dialer.schedule(this::expire, EXPIRY_INTERVAL_NS);
         }
-        if (isClosed) { // since it was looked at: nobody else may come to fail them
+        if (isClosed) { // closed meanwhile, so the timer may never run
             failWaiting();
         }
     }
@@ -684,12 +684,12 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private void expire() {
         isWatching.set(false);
         if (isClosed) {
-            failWaiting(); // the end waits for listeners, and they may wait for these
+            failWaiting(); // closing waits for listeners, which may wait for these requests
             return;
         }
         long nowNs = System.nanoTime();
         List<Call<?>> late = new ArrayList<>();
-        boolean mustWatch = once != null && once.expire(nowNs, late);
+        boolean mustWatch = dedupSessions != null && dedupSessions.expire(nowNs, late);
         for (int i = parked.size(); i > 0; i--) {
             Call<?> call = parked.poll();
             if (call != null && call.isOver(nowNs)) {
@@ -703,7 +703,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
             waiting.remove(call);
             giveUp(call);
         }
-        if (!parked.isEmpty() && isConnected()) { // it came while these were looked at
+        if (!parked.isEmpty() && isConnected()) { // a connection opened during the loop above
             sendParked();
         }
         backlog.drain();
@@ -714,7 +714,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     // ---- the end of an attempt
 
-    /** After a failure: tries again if that is safe and there is time; false if not. */
+    /** Retries a failed attempt if that is safe and the deadline allows it. Returns false otherwise. */
     boolean retry(Call<?> call, ErrorCode code, Outcome outcome, String text) {
         boolean isNew = !call.isUncertain();
         if (outcome == Outcome.UNKNOWN) {
@@ -729,12 +729,12 @@ public final class SteleClient implements ClientView, AutoCloseable {
             retryWithNewToken(call);
             return true;
         }
-        if (code == ErrorCode.ABORTED && call.once != null) {
-            once.lost(call);
+        if (code == ErrorCode.ABORTED && call.dedupSession != null) {
+            dedupSessions.lost(call);
             boolean again = isNew && outcome == Outcome.NOT_APPLIED;
             if (again) {
                 waiting.add(call);
-                if (once.assign(call)) {
+                if (dedupSessions.assign(call)) {
                     submitSoon(call);
                 } else {
                     watchDeadlines();
@@ -742,10 +742,10 @@ public final class SteleClient implements ClientView, AutoCloseable {
             }
             return again;
         }
-        boolean isElsewhere = context.isCluster() && text.equals(ApiError.NOT_FOR_LEARNER.text());
-        boolean isPassing =
-                code == ErrorCode.UNAVAILABLE || isElsewhere || text.equals(ApiError.TOO_MANY_REQUESTS.text());
-        if (!isPassing || !(outcome == Outcome.NOT_APPLIED || call.isRepeatable())) {
+        boolean needsOtherMember = context.isCluster() && text.equals(ApiError.NOT_FOR_LEARNER.text());
+        boolean isTransient =
+                code == ErrorCode.UNAVAILABLE || needsOtherMember || text.equals(ApiError.TOO_MANY_REQUESTS.text());
+        if (!isTransient || !(outcome == Outcome.NOT_APPLIED || call.isRepeatable())) {
             return false;
         }
         if (call.isLost) {
@@ -778,20 +778,20 @@ public final class SteleClient implements ClientView, AutoCloseable {
         });
     }
 
-    /** Nothing will be sent for it any more: another write may have its place. */
+    /** The request will not be sent again, so a waiting write can take its session slot. */
     void settled(Call<?> call, boolean hasFailed) {
         if (!hasFailed && !call.hasPriority) {
             backlog.onProgress();
         }
-        Call<?> next = call.once == null ? null : once.release(call);
+        Call<?> next = call.dedupSession == null ? null : dedupSessions.release(call);
         if (next != null && hasFailed) {
-            submitSoon(next); // it may fail as well, and so may thousands after it: not on one stack
+            submitSoon(next); // thousands may fail in a chain, which must not recurse
         } else if (next != null) {
             submit(next);
         }
     }
 
-    /** On a network thread. */
+    /** Runs the task on a network thread. */
     void schedule(Runnable task, long delayNs) {
         dialer.schedule(task, delayNs);
     }

@@ -8,20 +8,20 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** An open watch. After a lost connection it resumes on any member at the first undelivered revision. */
 public final class Watch implements AutoCloseable {
-    /** Where it stands with the server; of the watch thread. */
+    /** The watch's state on the server. Used only by the watch thread. */
     enum State {
-        /** The server does not know of it. */
+        /** Not registered on the server. */
         ABSENT,
-        /** The server was asked to create it. */
-        ASKED,
-        /** Events come. */
+        /** The create request is pending. */
+        CREATING,
+        /** Events are being delivered. */
         ACTIVE,
-        /** The server was told to forget it, until it is resumed. */
+        /** Cancelled on the server until it is resumed. */
         PAUSED,
         ENDED
     }
 
-    /** Another one after each pause, so that what the server sent before it is not taken for what it sends after. */
+    /** Changes after each pause, so that events sent before the pause are not mistaken for later ones. */
     long watchId;
 
     final Bytes key;
@@ -39,22 +39,22 @@ public final class Watch implements AutoCloseable {
 
     private boolean isDisconnected;
 
-    /** Events of a revision of which more are to come. */
-    private final List<WatchEvent> open = new ArrayList<>();
+    /** The buffered events of an incomplete revision. */
+    private final List<WatchEvent> incomplete = new ArrayList<>();
 
-    /** How many events of the next revision the listener has got already, in fragments. */
-    private int toldCount;
+    /** How many events of the incomplete revision the listener has already received, as fragments. */
+    private int deliveredCount;
 
-    /** How many of these are still to come again, after a loss. */
+    /** How many of those the server will send again after a reconnection. */
     private int repeatedCount;
 
     private final WatchClient client;
     private final CompletableFuture<Long> created;
     private volatile long nextRevision;
 
-    /** How often a pause was asked for, by any thread. */
-    private final AtomicLong pausesAsked = new AtomicLong();
-    /** How many of these the watch thread knows of; of that thread. */
+    /** The number of pause requests, from any thread. */
+    private final AtomicLong pausesRequested = new AtomicLong();
+    /** The number of pause requests that the watch thread has processed. Used only by that thread. */
     private long pausesSeen;
 
     Watch(WatchClient client, long watchId, Bytes key, WatchOptions options, WatchListener listener) {
@@ -129,23 +129,23 @@ public final class Watch implements AutoCloseable {
     /** The connection has ended. */
     void onDisconnected() {
         onLost();
-        if (state == State.ABSENT && !isDisconnected && pausesSeen == pausesAsked.get()) {
+        if (state == State.ABSENT && !isDisconnected && pausesSeen == pausesRequested.get()) {
             isDisconnected = true;
             listener.onDisconnected();
         }
     }
 
-    /** The server knows nothing of it any more. */
+    /** The server no longer has this watch. */
     void onLost() {
-        open.clear();
-        repeatedCount = toldCount;
-        if (state == State.ASKED || state == State.ACTIVE) {
+        incomplete.clear();
+        repeatedCount = deliveredCount;
+        if (state == State.CREATING || state == State.ACTIVE) {
             state = State.ABSENT;
         }
     }
 
-    void askPause() {
-        pausesAsked.incrementAndGet();
+    void requestPause() {
+        pausesRequested.incrementAndGet();
     }
 
     void onPauseSeen() {
@@ -153,20 +153,20 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Whether the listener is to hear of what comes. What it does not hear of while a pause is asked for but not seen
-     * comes again: the pause to be seen makes the watch another one, which begins where the listener is.
+     * Whether events go to the listener. Those dropped during a pending pause are not lost: on resuming, the watch is
+     * created again at the first undelivered revision.
      */
-    private boolean isWanted() {
-        return state == State.ACTIVE && pausesSeen == pausesAsked.get();
+    private boolean isDelivering() {
+        return state == State.ACTIVE && pausesSeen == pausesRequested.get();
     }
 
     void onEvents(WatchEvents batch) {
-        if (!isWanted()) {
-            return; // sent before the server heard that they are not wanted
+        if (!isDelivering()) {
+            return; // sent before the server processed the cancellation
         }
         if (options.fragments()) {
             deliverFragment(batch);
-        } else if (open.isEmpty() && !batch.isFragment()) {
+        } else if (incomplete.isEmpty() && !batch.isFragment()) {
             if (!batch.events().isEmpty()) {
                 deliver(batch.header(), batch.events(), false);
             }
@@ -175,27 +175,27 @@ public final class Watch implements AutoCloseable {
         }
     }
 
-    /** Keeps what belongs to a revision that is not complete, and delivers the rest. */
+    /** Buffers the events of an incomplete revision, and delivers the rest. */
     private void gather(WatchEvents batch) {
-        open.addAll(batch.events());
-        if (open.isEmpty()) {
+        incomplete.addAll(batch.events());
+        if (incomplete.isEmpty()) {
             return;
         }
-        long last = open.get(open.size() - 1).pair().modRevision();
-        int complete = open.size();
+        long last = incomplete.get(incomplete.size() - 1).pair().modRevision();
+        int complete = incomplete.size();
         while (batch.isFragment()
                 && complete > 0
-                && open.get(complete - 1).pair().modRevision() == last) {
+                && incomplete.get(complete - 1).pair().modRevision() == last) {
             complete--;
         }
         if (complete > 0) {
-            List<WatchEvent> whole = List.copyOf(open.subList(0, complete));
-            open.subList(0, complete).clear();
+            List<WatchEvent> whole = List.copyOf(incomplete.subList(0, complete));
+            incomplete.subList(0, complete).clear();
             deliver(batch.header(), whole, false);
         }
     }
 
-    /** Passes on what the listener has not got, and the end of a revision even if nothing comes with it. */
+    /** Delivers the events that the listener has not received yet, and the end of a revision even if it is empty. */
     private void deliverFragment(WatchEvents batch) {
         int repeated = Math.min(repeatedCount, batch.events().size());
         repeatedCount -= repeated;
@@ -203,14 +203,14 @@ public final class Watch implements AutoCloseable {
                 batch.events().subList(repeated, batch.events().size());
         if (!events.isEmpty()) {
             long last = events.get(events.size() - 1).pair().modRevision();
-            int before = last == nextRevision ? toldCount : 0;
-            toldCount = batch.isFragment() ? before + countOf(last, events) : 0;
+            int before = last == nextRevision ? deliveredCount : 0;
+            deliveredCount = batch.isFragment() ? before + countOf(last, events) : 0;
             deliver(batch.header(), events, batch.isFragment());
-        } else if (toldCount > 0 && !batch.isFragment()) {
-            toldCount = 0;
+        } else if (deliveredCount > 0 && !batch.isFragment()) {
+            deliveredCount = 0;
             long ended = nextRevision;
             nextRevision = ended + 1;
-            tell(batch.header(), ended, events, false);
+            notifyListener(batch.header(), ended, events, false);
         }
     }
 
@@ -230,29 +230,29 @@ public final class Watch implements AutoCloseable {
         long last = events.get(events.size() - 1).pair().modRevision();
         assert first >= nextRevision : "revision " + first + " where " + nextRevision + " is next";
         nextRevision = isFragment ? last : last + 1;
-        tell(header, last, events, isFragment);
+        notifyListener(header, last, events, isFragment);
     }
 
-    private void tell(Header header, long revision, List<WatchEvent> events, boolean isFragment) {
+    private void notifyListener(Header header, long revision, List<WatchEvent> events, boolean isFragment) {
         listener.onEvents(new WatchEvents(
                 new Header(header.clusterId(), header.memberId(), revision, header.raftTerm()), events, isFragment));
     }
 
-    /** Whether part of a revision has come, and part has not. */
+    /** Whether only a part of the current revision has arrived. */
     private boolean isWithinRevision() {
-        return !open.isEmpty() || toldCount > 0;
+        return !incomplete.isEmpty() || deliveredCount > 0;
     }
 
     void onProgress(Header upTo) {
-        if (isWanted() && !isWithinRevision() && upTo.revision() + 1 >= nextRevision) {
+        if (isDelivering() && !isWithinRevision() && upTo.revision() + 1 >= nextRevision) {
             onBookmark(upTo.revision());
             listener.onProgress(upTo);
         }
     }
 
-    /** Nothing up to this revision is still to come: where it goes on after a loss, whatever the last event was. */
+    /** No events up to this revision are outstanding, so after a reconnection the watch resumes beyond it. */
     void onBookmark(long revision) {
-        if (isWanted() && !isWithinRevision() && revision >= nextRevision) {
+        if (isDelivering() && !isWithinRevision() && revision >= nextRevision) {
             nextRevision = revision + 1;
         }
     }
@@ -262,7 +262,7 @@ public final class Watch implements AutoCloseable {
             return;
         }
         state = State.ENDED;
-        open.clear();
+        incomplete.clear();
         created.completeExceptionally(WatchClient.failure(end));
         listener.onEnd(end);
     }

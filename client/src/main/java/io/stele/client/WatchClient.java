@@ -36,30 +36,30 @@ public final class WatchClient implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(WatchClient.class.getName());
 
     private final ClientContext context;
-    /** Shared with the requests, which learn of new ones. */
+    /** Shared with the request connections, which discover new endpoints. */
     private final Endpoints endpoints;
 
     private final Authenticator authenticator;
     private final History history;
 
     /** The futures that the watch thread has yet to complete. Closing fails them even if a listener blocks it. */
-    private final Map<Long, CompletableFuture<?>> promised = new ConcurrentHashMap<>();
+    private final Map<Long, CompletableFuture<?>> pendingFutures = new ConcurrentHashMap<>();
 
-    private long promiseCount;
+    private long futureCount;
 
     /** Serves watches with non-blocking listeners; null in that instance itself. */
     private final WatchClient nonBlocking;
 
     private final Shutdown shutdown = new Shutdown("stele-watch-close", this::end);
     private final AtomicLong lastWatchId = new AtomicLong();
-    /** Made when the first watch is. */
+    /** Created with the first watch. */
     private Dialer dialer;
 
     private volatile boolean isClosed;
 
-    // Of the watch thread:
+    // Used only by the watch thread:
     private final Long2ObjectHashMap<Watch> watches = new Long2ObjectHashMap<>();
-    private final List<CompletableFuture<WatchProgress>> unasked = new ArrayList<>();
+    private final List<CompletableFuture<WatchProgress>> unsentProgressRequests = new ArrayList<>();
     private WatchConnection connection;
     private int nextEndpoint;
     private int failureCount;
@@ -118,14 +118,14 @@ public final class WatchClient implements AutoCloseable {
     public CompletableFuture<WatchProgress> requestProgress() {
         CompletableFuture<WatchProgress> result = new GuardedFuture<>(this::inOwnThread);
         run(result, () -> {
-            unasked.removeIf(CompletableFuture::isDone);
+            unsentProgressRequests.removeIf(CompletableFuture::isDone);
             if (connection == null) {
                 dial();
             }
             if (connection != null && connection.isOpen()) {
                 connection.progress(result);
             } else {
-                unasked.add(result);
+                unsentProgressRequests.add(result);
             }
         });
         Background.unlessDone(
@@ -145,7 +145,7 @@ public final class WatchClient implements AutoCloseable {
     }
 
     void pause(Watch watch) {
-        watch.askPause();
+        watch.requestPause();
         runUnlessClosed(() -> {
             watch.onPauseSeen();
             if (watch.state != Watch.State.ENDED && watch.state != Watch.State.PAUSED) {
@@ -171,7 +171,7 @@ public final class WatchClient implements AutoCloseable {
     }
 
     void cancel(Watch watch) {
-        watch.askPause(); // for ever
+        watch.requestPause(); // never resumed
         runUnlessClosed(() -> {
             if (watch.state != Watch.State.ENDED) {
                 forget(watch);
@@ -181,7 +181,7 @@ public final class WatchClient implements AutoCloseable {
     }
 
     private void forget(Watch watch) {
-        boolean isKnown = watch.state == Watch.State.ASKED || watch.state == Watch.State.ACTIVE;
+        boolean isKnown = watch.state == Watch.State.CREATING || watch.state == Watch.State.ACTIVE;
         if (isKnown && connection != null && connection.isOpen()) {
             connection.cancel(watch.watchId);
         }
@@ -201,9 +201,9 @@ public final class WatchClient implements AutoCloseable {
         if (dialer != null) {
             shutdown.start();
         }
-        if (!promised.isEmpty()) {
+        if (!pendingFutures.isEmpty()) {
             Background.EXECUTOR.execute(
-                    () -> promised.values().forEach(future -> future.completeExceptionally(failure(CLOSED))));
+                    () -> pendingFutures.values().forEach(future -> future.completeExceptionally(failure(CLOSED))));
         }
         if (nonBlocking != null) {
             nonBlocking.beginClose();
@@ -227,7 +227,7 @@ public final class WatchClient implements AutoCloseable {
 
     private void end() {
         dialer.close();
-        // The thread has ended: what was its is this one's now.
+        // The watch thread has ended, so this thread may use its state.
         for (Watch watch : new ArrayList<>(watches.values())) {
             end(watch, CLOSED);
         }
@@ -237,9 +237,9 @@ public final class WatchClient implements AutoCloseable {
         if (isClosed) {
             throw new IllegalStateException(SteleClient.CLOSED);
         }
-        long id = promiseCount++;
-        promised.put(id, result);
-        var unused = result.whenComplete((value, failure) -> promised.remove(id));
+        long id = futureCount++;
+        pendingFutures.put(id, result);
+        var unused = result.whenComplete((value, failure) -> pendingFutures.remove(id));
         runUnlessClosed(task);
     }
 
@@ -270,8 +270,8 @@ public final class WatchClient implements AutoCloseable {
     }
 
     /**
-     * On the watch thread, which is started if need be, in turn: a resume must not overtake its pause. False if the
-     * client was closed, and all watches with it.
+     * Runs the task on the watch thread, starting that if necessary. Tasks run in order, so a resume cannot overtake
+     * its pause. Returns false if the client is closed.
      */
     private synchronized boolean runUnlessClosed(Runnable task) {
         if (isClosed) {
@@ -291,7 +291,7 @@ public final class WatchClient implements AutoCloseable {
 
     private void dial() {
         if (isClosed) {
-            return; // the thread does what it was given before it ends
+            return; // the thread still runs its queued tasks while it shuts down
         }
         Endpoint endpoint = endpoints.inTurn(nextEndpoint++);
         connection = new WatchConnection(this, endpoint);
@@ -307,8 +307,8 @@ public final class WatchClient implements AutoCloseable {
                 opened.create(watch);
             }
         }
-        unasked.forEach(opened::progress);
-        unasked.clear();
+        unsentProgressRequests.forEach(opened::progress);
+        unsentProgressRequests.clear();
     }
 
     Authenticator authenticator() {
@@ -349,8 +349,8 @@ public final class WatchClient implements AutoCloseable {
         lastTlsFailure = text;
     }
 
-    /** The member is of use. */
-    void served() {
+    /** The member has answered a create request, so the backoff starts over. */
+    void onServed() {
         failureCount = 0;
     }
 
@@ -374,7 +374,7 @@ public final class WatchClient implements AutoCloseable {
         }
     }
 
-    /** A first failure is answered at once by trying the next endpoint, where there is one. */
+    /** No delay until every endpoint has failed once, then exponential backoff with jitter. */
     private long delayNs() {
         int rounds = failureCount / endpoints.count();
         if (rounds == 0) {
@@ -384,7 +384,7 @@ public final class WatchClient implements AutoCloseable {
         return ThreadLocalRandom.current().nextLong(ceilingNs / 2, ceilingNs + 1);
     }
 
-    /** Goes elsewhere: the member is no use at present. */
+    /** Fails over from a member that cannot serve watches at present. */
     void leave(WatchConnection left, String text) {
         if (left == connection) {
             closed(left, text);
@@ -392,8 +392,8 @@ public final class WatchClient implements AutoCloseable {
         }
     }
 
-    /** Whether requests go to another cluster. They may have missed a restore, so this makes them check. */
-    boolean isStranger(long clusterId) {
+    /** Whether this cluster differs from the one that requests go to. If so, checks whether they missed a restore. */
+    boolean isOtherCluster(long clusterId) {
         if (history.isCurrent(clusterId)) {
             return false;
         }
@@ -427,7 +427,7 @@ public final class WatchClient implements AutoCloseable {
         return !watches.isEmpty();
     }
 
-    /** All that the watches are to get up to this revision they have got. */
+    /** All watches have received their events up to this revision. */
     void onBookmark(long revision) {
         for (Watch watch : watches.values()) {
             watch.onBookmark(revision);
@@ -443,7 +443,7 @@ public final class WatchClient implements AutoCloseable {
     void guarded(Watch watch, Runnable call) {
         try {
             call.run();
-        } catch (RuntimeException | Error e) { // the connection is not to end for it: all watches share it
+        } catch (RuntimeException | Error e) { // all watches share the connection, so it must stay open
             LOG.log(
                     System.Logger.Level.ERROR,
                     "the listener of the watch on " + watch.key + " threw; canceling the watch",

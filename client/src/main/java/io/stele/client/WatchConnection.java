@@ -28,13 +28,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * One life of the connection that all watches of a client share. Everything happens on its network thread.
+ * One connection for all watches of a client. It runs entirely on its network thread.
  *
- * <p>A server that is silent is asked whether it lives; one that does not answer is left. From time to time it is asked
- * how far all watches are: those that have seen no event for long would else go on elsewhere far behind the others.
+ * <p>A silent server is pinged, and left if it does not respond. The watches' progress is requested periodically, or an
+ * idle watch would resume at an old revision after a failover.
  */
 final class WatchConnection implements ServerHandler {
-    /** Requests that may wait for their answer at once; the rest waits here, so that any number can be made. */
+    /** Requests that may await a reply at once. Further ones are queued here, without a limit. */
     private static final int IN_FLIGHT_MAX = 256;
 
     private static final long PING_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1500);
@@ -43,14 +43,14 @@ final class WatchConnection implements ServerHandler {
     private enum Kind {
         CREATE,
         CANCEL,
-        /** For a user who wants to know how far all watches are. */
+        /** A progress request by the application. */
         PROGRESS,
-        /** The same, for the watches themselves. */
+        /** A progress request that advances the watches' resume revisions. */
         BOOKMARK
     }
 
-    /** A request that waits for its turn, or for its answer. The watch may have another id when the answer comes. */
-    private record Question(Kind kind, Watch watch, CompletableFuture<WatchProgress> progress, long watchId) {
+    /** A request that is queued or awaits its reply. The watch's ID may have changed by the time of the reply. */
+    private record Request(Kind kind, Watch watch, CompletableFuture<WatchProgress> progress, long watchId) {
         void onLost(String text) {
             if (kind == Kind.PROGRESS) {
                 progress.completeExceptionally(WatchClient.lost(text));
@@ -61,8 +61,8 @@ final class WatchConnection implements ServerHandler {
     private final WatchClient client;
     private final Endpoint endpoint;
     private final WatchFrames frames = new WatchFrames();
-    private final Long2ObjectHashMap<Question> asked = new Long2ObjectHashMap<>();
-    private final ArrayDeque<Question> wanted = new ArrayDeque<>();
+    private final Long2ObjectHashMap<Request> inFlight = new Long2ObjectHashMap<>();
+    private final ArrayDeque<Request> queued = new ArrayDeque<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final WatchCreatedReplyDecoder created = new WatchCreatedReplyDecoder();
     private final WatchCanceledReplyDecoder canceled = new WatchCanceledReplyDecoder();
@@ -75,7 +75,7 @@ final class WatchConnection implements ServerHandler {
     private long lastCorrelationId;
     private long heardNs;
     private long pingCheckNs;
-    private boolean bookmarkAsked;
+    private boolean isBookmarkPending;
     private boolean isClosed;
 
     WatchConnection(WatchClient client, Endpoint endpoint) {
@@ -108,30 +108,30 @@ final class WatchConnection implements ServerHandler {
     // ---- requests
 
     void create(Watch watch) {
-        watch.state = Watch.State.ASKED;
-        wanted.add(new Question(Kind.CREATE, watch, null, watch.watchId));
+        watch.state = Watch.State.CREATING;
+        queued.add(new Request(Kind.CREATE, watch, null, watch.watchId));
         send();
     }
 
     void cancel(long watchId) {
-        wanted.add(new Question(Kind.CANCEL, null, null, watchId));
+        queued.add(new Request(Kind.CANCEL, null, null, watchId));
         send();
     }
 
     void progress(CompletableFuture<WatchProgress> result) {
-        wanted.add(new Question(Kind.PROGRESS, null, result, 0));
+        queued.add(new Request(Kind.PROGRESS, null, result, 0));
         send();
     }
 
     /** Like the periodic request, but tells this watch's listener. */
     void progress(Watch watch) {
-        wanted.add(new Question(Kind.BOOKMARK, watch, null, 0));
+        queued.add(new Request(Kind.BOOKMARK, watch, null, 0));
         send();
     }
 
     private void send() {
-        while (isOpen() && asked.size() < IN_FLIGHT_MAX && !wanted.isEmpty()) {
-            Question next = wanted.peek();
+        while (isOpen() && inFlight.size() < IN_FLIGHT_MAX && !queued.isEmpty()) {
+            Request next = queued.peek();
             int length = encode(next);
             String refusal = length > 0 && next.kind == Kind.CREATE ? refusal(next.watch, length) : null;
             if (refusal != null) {
@@ -144,20 +144,21 @@ final class WatchConnection implements ServerHandler {
                     result = connection.send(frames.buffer(), 0, length, correlationId);
                 }
                 if (result != SendResult.QUEUED) {
-                    // Full: what is in it leaves when this thread is done here. Closed: onClosed tells all.
+                    // If the buffer is full, it drains when this thread returns. If closed, onClosed fails all
+                    // requests.
                     connection.schedule(this::send, TimeUnit.MILLISECONDS.toNanos(1));
                     return;
                 }
-                asked.put(correlationId, next);
+                inFlight.put(correlationId, next);
                 if (next.kind == Kind.CREATE) {
                     next.watch.authToken = credentials.presented();
                 }
             }
-            wanted.poll();
+            queued.poll();
         }
     }
 
-    /** Why the server would answer this request by closing the connection of all watches; null if it would not. */
+    /** The reason to refuse a watch locally, or null. The server would close the connection that all watches share. */
     private String refusal(Watch watch, int length) {
         if (watch.options.selector() != null && connection.wireVersion() < IndexFrames.SCHEMA_VERSION_MIN) {
             return IndexFrames.unsupported(server);
@@ -165,24 +166,24 @@ final class WatchConnection implements ServerHandler {
         return length > server.frameLengthMax() ? ApiError.REQUEST_TOO_LARGE.text() : null;
     }
 
-    private void refuse(Question create, String text) {
-        if (isAsked(create.watch, create.watchId)) {
+    private void refuse(Request create, String text) {
+        if (isCreating(create.watch, create.watchId)) {
             client.end(create.watch, new WatchEnd(WatchEnd.Cause.REFUSED, text, 0));
         }
     }
 
-    /** Returns 0 if it is not wanted any more. */
-    private int encode(Question next) {
+    /** Returns the encoded length, or 0 if the request is obsolete. */
+    private int encode(Request next) {
         return switch (next.kind) {
-            case CREATE -> isAsked(next.watch, next.watchId) ? frames.create(next.watch) : 0;
+            case CREATE -> isCreating(next.watch, next.watchId) ? frames.create(next.watch) : 0;
             case CANCEL -> frames.cancel(next.watchId);
             case PROGRESS, BOOKMARK -> frames.progress();
         };
     }
 
-    /** Whether the watch still waits for what was asked for it with this id. */
-    private static boolean isAsked(Watch watch, long watchId) {
-        return watch.state == Watch.State.ASKED && watch.watchId == watchId;
+    /** Whether the watch still awaits the reply to its create request with this ID. */
+    private static boolean isCreating(Watch watch, long watchId) {
+        return watch.state == Watch.State.CREATING && watch.watchId == watchId;
     }
 
     void close() {
@@ -192,12 +193,12 @@ final class WatchConnection implements ServerHandler {
         }
     }
 
-    // ---- what happens
+    // ---- connection events
 
     @Override
     public void onConnected(ServerConnection value, ServerIdentity identity) {
         connection = value;
-        if (client.isStranger(identity.clusterId())) {
+        if (client.isOtherCluster(identity.clusterId())) {
             value.close();
             return;
         }
@@ -205,7 +206,7 @@ final class WatchConnection implements ServerHandler {
         credentials = new ConnectionToken(client.authenticator(), value);
         heardNs = System.nanoTime();
         pingCheckNs = heardNs;
-        connection.schedule(this::watchSilence, PING_INTERVAL_NS);
+        connection.schedule(this::checkSilence, PING_INTERVAL_NS);
         client.opened(this);
         send();
     }
@@ -224,8 +225,8 @@ final class WatchConnection implements ServerHandler {
     @Override
     public void onClosed(String text) {
         isClosed = true;
-        asked.values().forEach(question -> question.onLost(text));
-        wanted.forEach(question -> question.onLost(text));
+        inFlight.values().forEach(request -> request.onLost(text));
+        queued.forEach(request -> request.onLost(text));
         client.closed(this, text);
     }
 
@@ -245,13 +246,13 @@ final class WatchConnection implements ServerHandler {
         }
     }
 
-    private Question answered(DirectBuffer buffer, int offset) {
-        Question question = asked.remove(ReplySplitter.correlationId(buffer, offset));
-        if (question != null) {
-            bookmarkAsked &= question.kind != Kind.BOOKMARK || question.watch != null;
+    private Request takeInFlight(DirectBuffer buffer, int offset) {
+        Request request = inFlight.remove(ReplySplitter.correlationId(buffer, offset));
+        if (request != null) {
+            isBookmarkPending &= request.kind != Kind.BOOKMARK || request.watch != null;
             send();
         }
-        return question;
+        return request;
     }
 
     private void onEvents(DirectBuffer buffer, int offset, int length) {
@@ -269,14 +270,14 @@ final class WatchConnection implements ServerHandler {
     private void onCreated(DirectBuffer buffer, int offset) {
         created.wrapAndApplyHeader(buffer, offset, header);
         long revision = created.revision();
-        Question question = answered(buffer, offset);
-        client.served();
+        Request request = takeInFlight(buffer, offset);
+        client.onServed();
         client.history().onRevision(server.clusterId(), revision);
-        if (question != null && question.watch != null && isAsked(question.watch, question.watchId)) {
-            if (question.watch.nextRevision() == 0 && client.history().isCurrent(server.clusterId())) {
-                question.watch.restoreCount = client.history().restoreCount();
+        if (request != null && request.watch != null && isCreating(request.watch, request.watchId)) {
+            if (request.watch.nextRevision() == 0 && client.history().isCurrent(server.clusterId())) {
+                request.watch.restoreCount = client.history().restoreCount();
             }
-            client.guarded(question.watch, () -> question.watch.onCreated(revision));
+            client.guarded(request.watch, () -> request.watch.onCreated(revision));
         }
     }
 
@@ -286,21 +287,21 @@ final class WatchConnection implements ServerHandler {
         long compactRevision = canceled.compactRevision();
         String reason = canceled.reason();
         boolean isPushed = canceled.correlationId() == 0;
-        Question question = isPushed ? null : answered(buffer, offset);
-        if (question != null && question.kind == Kind.CANCEL) {
+        Request request = isPushed ? null : takeInFlight(buffer, offset);
+        if (request != null && request.kind == Kind.CANCEL) {
             return;
         }
-        Watch watch = isPushed ? client.find(watchId) : question == null ? null : question.watch;
-        boolean isMeant =
-                watch != null && (isPushed ? watch.state == Watch.State.ACTIVE : isAsked(watch, question.watchId));
-        if (!isMeant) {
+        Watch watch = isPushed ? client.find(watchId) : request == null ? null : request.watch;
+        boolean isCurrent =
+                watch != null && (isPushed ? watch.state == Watch.State.ACTIVE : isCreating(watch, request.watchId));
+        if (!isCurrent) {
             return;
         }
         if (compactRevision > 0) {
             client.end(watch, new WatchEnd(WatchEnd.Cause.COMPACTED, WatchClient.COMPACTED, compactRevision));
         } else if (isPushed && !Authenticator.isDenial(reason) && !reason.startsWith(ApiError.INDEX_DROPPED.text())) {
             watch.onLost();
-            client.leave(this, reason); // this member cannot serve it any more, another one may
+            client.leave(this, reason); // another member may be able to serve it
         } else {
             client.onRefused(watch, reason);
         }
@@ -319,57 +320,57 @@ final class WatchConnection implements ServerHandler {
             }
             return;
         }
-        Question question = answered(buffer, offset);
-        if (question == null || question.kind != Kind.PROGRESS) {
+        Request request = takeInFlight(buffer, offset);
+        if (request == null || request.kind != Kind.PROGRESS) {
             client.onBookmark(upTo.revision());
-            if (question != null && question.watch != null) {
-                client.guarded(question.watch, () -> question.watch.onProgress(upTo));
+            if (request != null && request.watch != null) {
+                client.guarded(request.watch, () -> request.watch.onProgress(upTo));
             }
             return;
         }
         client.onProgress(upTo);
-        question.progress.complete(reached);
+        request.progress.complete(reached);
     }
 
     private void onError(DirectBuffer buffer, int offset) {
         error.wrapAndApplyHeader(buffer, offset, header);
         String text = error.text();
-        boolean isElsewhere = switch (error.code()) {
+        boolean needsOtherMember = switch (error.code()) {
             case UNAVAILABLE, DATA_LOSS -> true;
             default -> client.hasOtherEndpoints() && text.equals(ApiError.NOT_FOR_LEARNER.text());
         };
-        Question question = answered(buffer, offset);
-        if (question != null) {
-            question.onLost(text);
+        Request request = takeInFlight(buffer, offset);
+        if (request != null) {
+            request.onLost(text);
         }
-        if (isElsewhere) {
+        if (needsOtherMember) {
             client.leave(this, text);
-        } else if (question != null && question.watch != null && isAsked(question.watch, question.watchId)) {
-            client.onRefused(question.watch, text);
+        } else if (request != null && request.watch != null && isCreating(request.watch, request.watchId)) {
+            client.onRefused(request.watch, text);
         }
     }
 
-    private void watchSilence() {
+    private void checkSilence() {
         if (isClosed) {
             return;
         }
         long nowNs = System.nanoTime();
-        // A listener may have kept this thread from hearing anything.
-        boolean wasAway = nowNs - pingCheckNs > 2 * PING_INTERVAL_NS;
+        // A slow listener may have kept this thread from reading the connection.
+        boolean wasBlocked = nowNs - pingCheckNs > 2 * PING_INTERVAL_NS;
         pingCheckNs = nowNs;
-        if (!wasAway && nowNs - heardNs > SILENCE_NS_MAX) {
+        if (!wasBlocked && nowNs - heardNs > SILENCE_NS_MAX) {
             client.leave(this, "the member stopped responding");
             return;
         }
         if (nowNs - heardNs >= PING_INTERVAL_NS) {
             ping();
         }
-        if (!bookmarkAsked && client.hasWatches()) {
-            bookmarkAsked = true;
-            wanted.add(new Question(Kind.BOOKMARK, null, null, 0));
+        if (!isBookmarkPending && client.hasWatches()) {
+            isBookmarkPending = true;
+            queued.add(new Request(Kind.BOOKMARK, null, null, 0));
             send();
         }
-        connection.schedule(this::watchSilence, PING_INTERVAL_NS);
+        connection.schedule(this::checkSilence, PING_INTERVAL_NS);
     }
 
     private void ping() {

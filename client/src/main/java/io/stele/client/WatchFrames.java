@@ -40,7 +40,7 @@ final class WatchFrames {
     private int idsOffset;
     private int idCount;
 
-    /** What was written last. */
+    /** The last encoded request. */
     DirectBuffer buffer() {
         return buffer;
     }
@@ -91,7 +91,7 @@ final class WatchFrames {
         return progress.limit();
     }
 
-    /** Reads a frame of events; who they are for, {@link #watchId} says. */
+    /** Decodes a frame of events. {@link #watchId} then gives the watches that they are for. */
     WatchEvents read(DirectBuffer frame, int offset, int length, ServerIdentity server) {
         sequence.wrap(frame, offset, length);
         sequence.next(WatchEventsDecoder.TEMPLATE_ID);

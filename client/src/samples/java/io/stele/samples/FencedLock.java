@@ -8,13 +8,13 @@ import io.stele.client.recipes.Mutex;
 import java.util.concurrent.CompletionException;
 
 /**
- * Why a lock needs a token. A holder that sleeps for longer than its lease (a collection, a frozen machine) does not
- * know when it wakes that somebody else holds the lock now. So what the lock protects has to look at the token that
- * comes with each write, and refuse a smaller one than it has seen.
+ * Shows why a lock needs a fencing token. A holder that is paused for longer than its lease, by a garbage collection or
+ * a frozen VM, does not know that it has lost the lock. The protected resource must therefore check the token of each
+ * write, and refuse one that is lower than the highest it has seen.
  *
  * <pre>
- *   FencedLock [endpoint]             each of two workers takes the lock, sleeps for too long, and writes
- *   FencedLock [endpoint] --unfenced  the same without looking at tokens: the late write does harm
+ *   FencedLock [endpoint]             one worker outlives its lease, another takes the lock, and both write
+ *   FencedLock [endpoint] --unfenced  the same without the token check: the late write is accepted
  * </pre>
  */
 public final class FencedLock {
@@ -22,7 +22,7 @@ public final class FencedLock {
 
     private FencedLock() {}
 
-    /** Something outside of the store: a disk, a device, another service. It remembers one number. */
+    /** A resource outside the store, such as a disk or another service. It remembers the highest token. */
     private static final class Resource {
         private final boolean isFenced;
         private long highestToken;
@@ -57,12 +57,12 @@ public final class FencedLock {
         }
     }
 
-    /** The second worker gets the lock because the first one sleeps; then the first one wakes and writes. */
+    /** The second worker gets the lock while the first is paused. Then the first resumes and writes. */
     private static String run(SteleClient client, Resource resource) {
         LeaseSession sleeper = LeaseSession.open(client, TTL_SECONDS).join();
         Mutex.Held first = new Mutex(sleeper, "fenced").lock().join();
         System.out.println("first holds the lock, token " + first.revision() + ", and falls asleep");
-        sleeper.orphan(); // it renews no more, like one whose process stands still
+        sleeper.orphan(); // stops renewing, like a paused process
 
         try (LeaseSession session = LeaseSession.open(client, TTL_SECONDS).join()) {
             Mutex.Held second = new Mutex(session, "fenced").lock().join();
@@ -79,7 +79,7 @@ public final class FencedLock {
         return resource.content();
     }
 
-    /** Where the resource is the store itself, the token is a condition of the write. */
+    /** If the resource is the store itself, the write is made conditional on the lock. */
     private static void reportInStore(SteleClient client, Mutex.Held held) {
         boolean done = client.kv()
                 .txn()

@@ -27,21 +27,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Stores every regular file of at most 1 MiB below some directories, key = absolute path, value = content; with
- * {@code --verify}, reads all of them back instead and compares byte for byte.
+ * Stores every regular file of at most 1 MiB under some directories, with its absolute path as the key. With
+ * {@code --verify}, reads them back instead and compares the bytes.
  *
  * <pre>
  *   LoadTree [--endpoints host:port,...] [--acknowledged FILE] [--patience SECONDS] [--verify] DIR...
  * </pre>
  *
- * <p>A put that failed, of whatever outcome, is sent again until it is acknowledged: it puts the same value. So the
- * server may be killed and started again meanwhile. {@code --acknowledged} keeps the paths acknowledged so far in a
- * file; verifying with it looks at those alone. Exit code 0: all is well; 1: something is missing, differs or could
- * not be stored; 2: not understood.
+ * <p>A failed put is retried until it is acknowledged, which is safe because it writes the same value. The server may
+ * therefore be killed and restarted meanwhile. {@code --acknowledged} records the acknowledged paths in a file, and
+ * limits verification to them. Exit codes: 0 for success, 1 if a file is missing, differs or could not be stored, 2 for
+ * a usage error.
  */
 public final class LoadTree {
     private static final long FILE_LENGTH_MAX = 1 << 20;
-    /** Bounds what is read and not yet answered: KiB, of 16 MiB. */
+    /** Limits the file contents in flight to 16 MiB. */
     private static final int IN_FLIGHT_KIB = 16 * 1024;
 
     private static final long PROGRESS_NS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -57,24 +57,24 @@ public final class LoadTree {
     private final AtomicLong badFiles = new AtomicLong();
     private final AtomicLong retries = new AtomicLong();
     private final PrintStream acknowledged;
-    private final long patienceNs;
+    private final long silenceLimitNs;
     private final long startedNs = System.nanoTime();
     private long skippedFiles;
     private long progressNs = startedNs;
     private volatile long lastDoneNs = startedNs;
 
-    private LoadTree(SteleClient client, PrintStream out, PrintStream acknowledged, long patienceNs) {
+    private LoadTree(SteleClient client, PrintStream out, PrintStream acknowledged, long silenceLimitNs) {
         this.client = client;
         this.out = out;
         this.acknowledged = acknowledged;
-        this.patienceNs = patienceNs;
+        this.silenceLimitNs = silenceLimitNs;
     }
 
     public static void main(String[] args) throws Exception {
         System.exit(run(System.out, args));
     }
 
-    /** As {@code main}, but returns the exit code. */
+    /** Like {@code main}, but returns the exit code. */
     public static int run(PrintStream out, String... args) throws IOException, InterruptedException {
         String endpoints = "127.0.0.1:2379";
         Path record = null;
@@ -139,7 +139,7 @@ public final class LoadTree {
         return finish("verified");
     }
 
-    /** What to do with a file. */
+    /** Stores or verifies one file. */
     private interface FileAction {
         void accept(Path file) throws IOException, InterruptedException;
     }
@@ -172,7 +172,7 @@ public final class LoadTree {
         });
     }
 
-    /** The path's own bytes, whatever the encoding they are in; percent-encoded, as a URI has them. */
+    /** The path's raw bytes, percent-encoded as in a URI, so that any file name encoding works. */
     private static String encodedPath(Path file) {
         return file.toUri().getRawPath();
     }
@@ -243,10 +243,10 @@ public final class LoadTree {
         });
     }
 
-    /** Whether another attempt may succeed; over when nothing at all has succeeded for too long. */
+    /** Whether a retry may succeed. False once no request has succeeded for longer than {@code --patience}. */
     private boolean isWorthRetrying(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        if (!(cause instanceof SteleException e) || System.nanoTime() - lastDoneNs > patienceNs) {
+        if (!(cause instanceof SteleException e) || System.nanoTime() - lastDoneNs > silenceLimitNs) {
             return false;
         }
         return switch (e.code()) {
@@ -282,7 +282,7 @@ public final class LoadTree {
         room.release(permits);
     }
 
-    /** Java's own answer changed its meaning with 22. */
+    /** From Java 22 on, {@code System.console()} no longer implies a terminal. */
     private static boolean isTerminal() {
         try {
             String target = Files.readSymbolicLink(Path.of("/proc/self/fd/1")).toString();

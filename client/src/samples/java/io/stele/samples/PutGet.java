@@ -7,7 +7,10 @@ import io.stele.client.KeyValue;
 import io.stele.client.PutResult;
 import io.stele.client.SteleClient;
 
-/** The first steps: put, get, list a prefix, read the past. Takes the endpoint, 127.0.0.1:2379 if none is given. */
+/**
+ * The basics: put, get, list a prefix and read an old revision. The argument is the endpoint, by default
+ * 127.0.0.1:2379.
+ */
 public final class PutGet {
     private PutGet() {}
 

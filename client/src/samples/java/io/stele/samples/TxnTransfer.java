@@ -11,8 +11,8 @@ import io.stele.client.TxnResult;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Moves money between two accounts, from several threads at once, without locks: read both, compute, and write both if
- * neither has changed meanwhile; otherwise start again. The sum stays what it was.
+ * Moves money between two accounts from several threads, without locks. Each reads both balances, and writes both only
+ * if neither has changed; otherwise it retries. The total never changes.
  */
 public final class TxnTransfer {
     private static final Bytes ALICE = Bytes.of("account/alice");

@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A copy of everything under a prefix that is kept up to date: read once, and watched from the next revision on, so
- * that nothing is missed between. The watch survives the loss of its connection and of the member at its other end;
- * if it was away for so long that what it has missed is compacted, the copy is read anew.
+ * Keeps a local copy of a prefix: it reads the keys once and watches from the next revision, so that no change is
+ * missed. The watch survives lost connections and members. If the revisions that it missed have been compacted, the
+ * keys are read again.
  *
  * <pre>
  *   WatchPrefix [endpoint[,endpoint...]] [prefix]     prints the copy's changes until it is interrupted
@@ -43,11 +43,11 @@ public final class WatchPrefix implements WatchListener, AutoCloseable {
         Bytes prefix = Bytes.of(args.length > 1 ? args[1] : "");
         try (SteleClient client = SteleClient.connect(endpoints)) {
             new WatchPrefix(client, prefix, System.out).follow();
-            new CompletableFuture<Void>().join(); // until the process is ended
+            new CompletableFuture<Void>().join(); // run until the process is killed
         }
     }
 
-    /** Reads, and from there on watches. */
+    /** Reads the keys and watches from the following revision. */
     public synchronized void follow() {
         GetResult found =
                 client.kv().get(prefix, GetOptions.DEFAULT.withPrefix()).join();
@@ -80,11 +80,11 @@ public final class WatchPrefix implements WatchListener, AutoCloseable {
     @Override
     public void onEnd(WatchEnd end) {
         if (end.cause() == WatchEnd.Cause.COMPACTED) {
-            var unused = CompletableFuture.runAsync(this::follow); // this is the watch thread: it must not wait
+            var unused = CompletableFuture.runAsync(this::follow); // the watch thread must not block
         }
     }
 
-    /** As it is now. */
+    /** Returns the current contents. */
     public synchronized Map<String, String> copy() {
         return new TreeMap<>(copy);
     }

@@ -12,14 +12,14 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
-/** The arrows that a POM cannot draw. */
+/** The dependency rules between packages, which a POM cannot express. */
 class ArchitectureTest {
     private final JavaClasses classes = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("io.stele.client");
 
     @Test
-    void shouldSeeTheNetworkThroughTransportAlone() {
+    void shouldUseTheNetworkOnlyThroughTransport() {
         noClasses()
                 .should()
                 .dependOnClassesThat()

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class ClientContextTest {
     @Test
-    void shouldTakeEndpointsAsPeopleWriteThem() {
+    void shouldAcceptTheUsualEndpointForms() {
         ClientContext context = new ClientContext().endpoints("a:1, http://stele_node_1:2, [::1]:3,under_score");
         context.conclude();
         assertEquals(
@@ -25,7 +25,7 @@ final class ClientContextTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNoEndpoint() {
+    void shouldRefuseInvalidEndpoints() {
         for (String wrong :
                 new String[] {"", "ftp://a:1", "unix://", ":1", "a:b", "u@a_b:1", "a_b:99999999999", "1.2.3.400:1"}) {
             assertThrows(IllegalArgumentException.class, () -> new ClientContext().endpoints(wrong), wrong);

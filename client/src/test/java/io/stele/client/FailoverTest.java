@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a client does when members come, go, lead no more, or say nothing. */
+/** The client's behaviour when members start, stop, lose leadership or stop responding. */
 @Timeout(60)
 class FailoverTest {
     private final FakeCluster cluster = new FakeCluster();
@@ -54,7 +54,7 @@ class FailoverTest {
         return first.puts.get() + second.puts.get();
     }
 
-    /** Puts until it is so. */
+    /** Sends puts until the condition holds. */
     private static void until(SteleClient client, BooleanSupplier condition) {
         while (!condition.getAsBoolean()) {
             client.kv().put("until", "it is so").join();
@@ -62,7 +62,7 @@ class FailoverTest {
     }
 
     @Test
-    void shouldDoAWriteOnceThoughItsReplyWasLost() {
+    void shouldApplyAWriteOnceThoughItsReplyWasLost() {
         try (SteleClient client = SteleClient.connect(both())) {
             for (int i = 1; i <= 20; i++) {
                 FakeServer server = i % 2 == 0 ? first : second;
@@ -74,7 +74,7 @@ class FailoverTest {
     }
 
     @Test
-    void shouldDoEachOfManyWritesOnce() {
+    void shouldApplyEachOfManyWritesOnce() {
         try (SteleClient client = SteleClient.connect(both().connectionCount(2).threadCount(2))) {
             List<CompletableFuture<?>> futures = new ArrayList<>();
             for (int i = 0; i < 3000; i++) {
@@ -104,7 +104,7 @@ class FailoverTest {
     }
 
     @Test
-    void shouldGoWhereTheLeaderIs() {
+    void shouldFollowTheLeader() {
         cluster.leader(2);
         try (SteleClient client = SteleClient.connect(both())) {
             until(client, () -> second.puts.get() > 0);
@@ -119,7 +119,7 @@ class FailoverTest {
     }
 
     @Test
-    void shouldLearnOfMembersThatItWasNotToldOf() {
+    void shouldDiscoverMembersThatAreNotConfigured() {
         cluster.leader(2);
         try (SteleClient client = SteleClient.connect(
                 new ClientContext().endpoints(first.endpoint()).cluster(true))) {
@@ -134,28 +134,28 @@ class FailoverTest {
         }
     }
 
-    /** A member advertises what is somebody else's address from here. */
+    /** A member advertises an address that leads to another cluster from here. */
     @Test
-    void shouldNotWriteToAnotherClusterWhereAMemberIsSaidToBe() throws Exception {
+    void shouldNotWriteToAnotherClusterAtAnAdvertisedAddress() throws Exception {
         FakeCluster others = new FakeCluster(78);
-        try (FakeServer stranger = new FakeServer(0, new TreeMap<>(), others, 3)) {
-            cluster.add(2, stranger.endpoint());
+        try (FakeServer otherCluster = new FakeServer(0, new TreeMap<>(), others, 3)) {
+            cluster.add(2, otherCluster.endpoint());
             cluster.leader(2);
             try (SteleClient client = SteleClient.connect(
                     new ClientContext().endpoints(first.endpoint()).cluster(true))) {
                 Watch watch = client.watch().watch("a", events -> {});
-                until(client, () -> stranger.connectionCount() >= 2 && first.watches.get() > 0);
+                until(client, () -> otherCluster.connectionCount() >= 2 && first.watches.get() > 0);
                 client.kv().put("a", "1").join();
                 watch.close();
             }
-            assertEquals(0, stranger.puts.get());
-            assertEquals(0, stranger.watches.get());
+            assertEquals(0, otherCluster.puts.get());
+            assertEquals(0, otherCluster.watches.get());
             assertEquals(0, others.sessionCount());
         }
     }
 
     @Test
-    void shouldWatchWhereMembersAreThatItWasNotToldOf() {
+    void shouldWatchOnDiscoveredMembers() {
         cluster.leader(2);
         try (SteleClient client = SteleClient.connect(
                 new ClientContext().endpoints(first.endpoint()).cluster(true))) {
@@ -167,12 +167,12 @@ class FailoverTest {
     }
 
     @Test
-    void shouldLeaveAMemberThatSaysNothing() {
+    void shouldFailOverFromASilentMember() {
         cluster.leader(1);
         try (SteleClient client = SteleClient.connect(both().answerTimeout(Duration.ofMillis(100)))) {
             client.kv().put("a", "1").join();
             first.isMute = true;
-            long before = second.puts.get(); // it may have got that one, too
+            long before = second.puts.get(); // it may have received that put too
             List<CompletableFuture<?>> futures = new ArrayList<>();
             for (int i = 0; i < 50; i++) {
                 futures.add(client.kv().put("k" + i, "v"));
@@ -184,7 +184,7 @@ class FailoverTest {
     }
 
     @Test
-    void shouldLeaveAMemberThatKnowsOfNoLeader() {
+    void shouldFailOverFromAMemberWithoutALeader() {
         cluster.leader(1);
         try (SteleClient client = SteleClient.connect(both().answerTimeout(Duration.ofMillis(100)))) {
             until(client, () -> first.puts.get() > 0);
@@ -196,7 +196,7 @@ class FailoverTest {
     }
 
     @Test
-    void shouldLeaveAMemberThatRefusesEverything() {
+    void shouldFailOverFromAMemberThatRefusesEverything() {
         cluster.leader(1);
         try (SteleClient client = SteleClient.connect(both().answerTimeout(Duration.ofMillis(100)))) {
             until(client, () -> first.puts.get() > 0);
@@ -216,7 +216,7 @@ class FailoverTest {
             first.readSlowly();
             int before = first.lists.get();
             CompletableFuture<GetResult> read = client.kv().get("a");
-            while (first.lists.get() < before + 3 && second.reads.get() == 0) { // asked in vain every second
+            while (first.lists.get() < before + 3 && second.reads.get() == 0) { // the lookup is repeated every second
                 Thread.onSpinWait();
             }
             first.endReads();
@@ -248,7 +248,7 @@ class FailoverTest {
     }
 
     @Test
-    void shouldAskElsewhereWhatAMemberThatItHasLeftNeverAnswers() {
+    void shouldRetryRequestsThatAFormerMemberNeverAnswers() {
         cluster.leader(1);
         try (SteleClient client = SteleClient.connect(
                 both().answerTimeout(Duration.ofMillis(100)).requestTimeout(Duration.ofSeconds(10)))) {
@@ -262,28 +262,28 @@ class FailoverTest {
     }
 
     @Test
-    void shouldLeaveAMemberThatSaysGoodbye() {
+    void shouldFailOverFromAStoppingMember() {
         cluster.leader(1);
         try (SteleClient client = SteleClient.connect(both().exactlyOnce(false))) {
             until(client, () -> first.puts.get() > 0);
             first.announceEnd();
-            until(client, () -> second.puts.get() > 0); // none of them fails
+            until(client, () -> second.puts.get() > 0); // no put fails
             first.close();
             client.kv().put("a", "1").join();
         }
     }
 
     @Test
-    void shouldGoOnWithAMemberThatSaysGoodbyeUntilThereIsAnother() throws IOException {
+    void shouldUseAStoppingMemberUntilAnotherIsConnected() throws IOException {
         cluster.leader(1);
         try (ServerSocket slow = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 SteleClient client = SteleClient.connect(new ClientContext()
                         .endpoints(first.endpoint() + ",127.0.0.1:" + slow.getLocalPort())
                         .requestTimeout(Duration.ofSeconds(5)))) {
             until(client, () -> first.puts.get() > 0);
-            second.close(); // known from the list of members, but gone
+            second.close(); // still in the member list, but stopped
             first.announceEnd();
-            try (Socket dialled = slow.accept()) { // which will never say anything
+            try (Socket dialled = slow.accept()) { // accepted, but never answered
                 assertTrue(dialled.isConnected());
                 int before = first.puts.get();
                 for (int i = 0; i < 100; i++) {
@@ -295,7 +295,7 @@ class FailoverTest {
     }
 
     @Test
-    void shouldSayThatTheOutcomeIsUnknownWhenTheSessionIsForgotten() {
+    void shouldReportAnUnknownOutcomeAfterASessionEviction() {
         try (SteleClient client = SteleClient.connect(both())) {
             client.kv().put("a", "1").join();
             first.isMute = true;
@@ -316,18 +316,18 @@ class FailoverTest {
     }
 
     @Test
-    void shouldOpenAnotherSessionWhenItsOwnWasForgotten() {
+    void shouldOpenANewSessionAfterAnEviction() {
         try (SteleClient client = SteleClient.connect(both())) {
             client.kv().put("a", "1").join();
             cluster.forgetSessions();
-            client.kv().put("a", "2").join(); // never sent before: it is known that it was not done
+            client.kv().put("a", "2").join(); // not sent before, so it is known not to have been applied
             assertEquals("2", store.get(Bytes.of("a")).utf8());
             assertEquals(1, cluster.sessionCount());
         }
     }
 
     @Test
-    void shouldSayThatAWriteWasDoneThoughNobodyKnowsItsReply() {
+    void shouldReportAWriteAsAppliedWhenItsReplyIsLost() {
         try (SteleClient client = SteleClient.connect(both())) {
             client.kv().put("a", "1").join();
             cluster.loseReplies();
@@ -342,7 +342,7 @@ class FailoverTest {
 
     @Test
     @Tag("slow")
-    void shouldGiveUpInTimeWhenNobodyIsThere() {
+    void shouldTimeOutWhenNoMemberIsReachable() {
         try (SteleClient client = SteleClient.connect(both().requestTimeout(Duration.ofSeconds(2)))) {
             client.kv().put("a", "1").join();
             first.close();
@@ -354,7 +354,7 @@ class FailoverTest {
     }
 
     @Test
-    void shouldStayWithOneServerUnlessToldThatItIsACluster() {
+    void shouldStayWithOneServerOutsideClusterMode() {
         cluster.leader(2);
         try (SteleClient client = SteleClient.connect(first.endpoint())) {
             for (int i = 0; i < 100; i++) {

@@ -30,7 +30,7 @@ final class OldServerTest {
 
     private final List<Socket> accepted = new CopyOnWriteArrayList<>();
 
-    /** Says hello with schema version 1 and answers nothing. */
+    /** Completes the handshake with schema version 1, and answers no request. */
     private void greet(ServerSocket listener) {
         HeapBuffer buffer = new HeapBuffer();
         int end = new ServerHelloEncoder()

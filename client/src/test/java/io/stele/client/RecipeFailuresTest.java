@@ -15,11 +15,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Recipes on a server or a machine that is not as they would like it; perf's RecipesTest has them on a whole node. */
+/** Recipes under server faults and unusual JVM settings. {@code RecipesTest} runs them on a real node. */
 @Timeout(60)
 class RecipeFailuresTest {
     @Test
-    void shouldTellOfTheLossOfALeaseThatWasNeverRenewedWhenItsTimeIsOver() throws Exception {
+    void shouldReportAnUnrenewedLeaseLostAtItsDeadline() throws Exception {
         try (FakeServer server = new FakeServer();
                 SteleClient client = SteleClient.connect(server.endpoint())) {
             server.swallows.set(Integer.MAX_VALUE);

@@ -96,7 +96,7 @@ class SteleClientTest {
     }
 
     @Test
-    void shouldGatherLongRepliesThatAreNoRanges() {
+    void shouldAssembleLongRepliesOtherThanRanges() {
         try (FakeServer server = new FakeServer();
                 SteleClient client = SteleClient.connect(server.endpoint())) {
             for (int i = 0; i < 500; i++) {
@@ -114,7 +114,7 @@ class SteleClientTest {
     }
 
     @Test
-    void shouldSayNestedTransactions() {
+    void shouldSendNestedTransactions() {
         try (FakeServer server = new FakeServer();
                 SteleClient client = SteleClient.connect(server.endpoint())) {
             Bytes a = Bytes.of("a");
@@ -146,7 +146,7 @@ class SteleClientTest {
     }
 
     @Test
-    void shouldSayThatAWriteWasDoneWhoseReplyIsTooLong() {
+    void shouldReportAWriteAsAppliedWhenItsReplyIsTooLong() {
         try (FakeServer server = new FakeServer();
                 SteleClient client = SteleClient.connect(server.endpoint())) {
             server.overflows.set(1);
@@ -158,7 +158,7 @@ class SteleClientTest {
     }
 
     @Test
-    void shouldTellStatus() {
+    void shouldReturnTheStatus() {
         try (FakeServer server = new FakeServer();
                 SteleClient client = SteleClient.connect(server.endpoint())) {
             StatusResult status = client.maintenance().status().join();
@@ -204,7 +204,7 @@ class SteleClientTest {
     }
 
     @Test
-    void shouldLetRequestsFromNetworkThreadsWaitForRoom() {
+    void shouldQueueRequestsFromNetworkThreads() {
         try (FakeServer server = new FakeServer();
                 SteleClient client = SteleClient.connect(
                         new ClientContext().endpoints(server.endpoint()).inFlightMax(4))) {
@@ -224,7 +224,7 @@ class SteleClientTest {
     }
 
     @Test
-    void shouldHoldBackCallersWhileThereIsNoConnection() {
+    void shouldBlockCallersWhileDisconnected() {
         FakeServer server = new FakeServer();
         try (SteleClient client = SteleClient.connect(new ClientContext()
                 .endpoints(server.endpoint())
@@ -238,12 +238,12 @@ class SteleClientTest {
                 var unused = client.kv().put("a", "1").whenComplete((result, e) -> unfinished.decrementAndGet());
                 most = Math.max(most, unfinished.get());
             }
-            assertTrue(most <= 12, "unfinished at once: " + most); // 4 wait, and as many may have been under way
+            assertTrue(most <= 12, "unfinished at once: " + most); // 4 are queued, and as many may be in flight
         }
     }
 
     @Test
-    void shouldFailAtOnceWithoutRoomWhereThatIsWanted() {
+    void shouldFailFastAtTheInFlightLimit() {
         try (FakeServer server = new FakeServer();
                 SteleClient client = SteleClient.connect(new ClientContext()
                         .endpoints(server.endpoint())
@@ -307,7 +307,7 @@ class SteleClientTest {
     }
 
     @Test
-    void shouldSayInOneLineThatNobodyListens() throws Exception {
+    void shouldReportARefusedConnectionInOneLine() throws Exception {
         int port;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();
@@ -319,14 +319,14 @@ class SteleClientTest {
     }
 
     @Test
-    void shouldSayWhenTheOtherSideIsNoSteleServer() throws Exception {
+    void shouldReportAServerThatIsNotStele() throws Exception {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread web = new Thread(() -> {
                 try (var connection = socket.accept()) {
                     connection.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(US_ASCII));
                     connection.getInputStream().readAllBytes();
                 } catch (java.io.IOException ignored) {
-                    // the client hung up
+                    // the client disconnected
                 }
             });
             web.start();
@@ -361,10 +361,10 @@ class SteleClientTest {
             assertTrue(e.isOutcomeUnknown());
             assertEquals(ErrorCode.UNAVAILABLE, e.code());
             assertEquals(2, server.puts.get());
-            // Reconnected by itself, nothing sent twice.
+            // The client has reconnected, and sent nothing twice.
             assertEquals("2", client.kv().get("a").join().first().value().utf8());
             server.close();
-            // Never sent while nobody listens: waits for the server, and is done once.
+            // The write is not sent while the server is down. It waits, and is applied once.
             CompletableFuture<PutResult> waiting = client.kv().put("a", "3");
             CompletableFuture<GetResult> reading = client.kv().get("a");
             server = new FakeServer(port, store);
@@ -378,7 +378,7 @@ class SteleClientTest {
     }
 
     @Test
-    void shouldNotSendAWriteThatItsCallerGaveUpBefore() {
+    void shouldNotSendACancelledWrite() {
         TreeMap<Bytes, Bytes> store = new TreeMap<>();
         FakeServer server = new FakeServer(0, store);
         int port = server.port();
@@ -408,7 +408,7 @@ class SteleClientTest {
     }
 
     @Test
-    void shouldGiveUpWhenTheTimeIsOver() {
+    void shouldFailAtTheRequestTimeout() {
         try (FakeServer server = new FakeServer();
                 SteleClient client = SteleClient.connect(
                         new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofSeconds(1)))) {
@@ -428,7 +428,7 @@ class SteleClientTest {
     }
 
     @Test
-    void shouldRefuseRequestsThatTheServerWouldNotTake() {
+    void shouldRefuseRequestsBeyondTheServersLimit() {
         try (FakeServer server = new FakeServer();
                 SteleClient client = SteleClient.connect(server.endpoint())) {
             SteleException e = failure(client.kv().put(Bytes.of("a"), Bytes.of(new byte[3 << 20])));
@@ -440,7 +440,7 @@ class SteleClientTest {
     }
 
     @Test
-    void shouldGiveUpInTimeWhatTheSocketDoesNotTake() throws Exception {
+    void shouldTimeOutRequestsBehindAFullSocket() throws Exception {
         try (FakeServer server = new FakeServer();
                 SteleClient client = SteleClient.connect(
                         new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofSeconds(1)))) {
@@ -458,7 +458,7 @@ class SteleClientTest {
     }
 
     @Test
-    void shouldOpenASessionWhenThereIsRoomAgain() {
+    void shouldOpenASessionWhenThereIsCapacityAgain() {
         try (FakeServer server = new FakeServer();
                 SteleClient client = SteleClient.connect(new ClientContext()
                         .endpoints(server.endpoint())
@@ -470,18 +470,18 @@ class SteleClientTest {
             CompletableFuture<GetResult> blocking = client.kv().get("a");
             CompletableFuture<Boolean> first = client.kv().put("a", "1").handle((result, e) -> result != null);
             assertEquals(ErrorCode.DEADLINE_EXCEEDED, failure(blocking).code());
-            first.join(); // it may just have been in time
+            first.join(); // it may have completed just in time
             client.kv().put("a", "2").join();
             assertEquals("2", server.store().get(Bytes.of("a")).utf8());
         }
     }
 
-    /** What a member refuses for being what it is, or set up as it is, says nothing of what another one did. */
+    /** An error that depends on one member's role or settings says nothing about an attempt on another member. */
     @ParameterizedTest
     @EnumSource(
             value = ApiError.class,
             names = {"NOT_FOR_LEARNER", "TOO_MANY_OPERATIONS", "REQUEST_TOO_LARGE"})
-    void shouldNotTakeAMembersRefusalForWhatBecameOfAnEarlierAttempt(ApiError refusal) {
+    void shouldKeepAnEarlierAttemptUnknownAfterAMemberSpecificError(ApiError refusal) {
         try (FakeServer server = new FakeServer();
                 SteleClient client = SteleClient.connect(
                         new ClientContext().endpoints(server.endpoint()).exactlyOnce(true))) {
@@ -496,7 +496,7 @@ class SteleClientTest {
         }
     }
 
-    /** Requests that follow one another in callbacks leave no place free. */
+    /** Requests chained in callbacks keep every slot occupied. */
     @Test
     void shouldKeepALeaseAliveBesideRequestsThatNeverEnd() throws Exception {
         try (FakeServer server = new FakeServer();
@@ -531,12 +531,12 @@ class SteleClientTest {
     }
 
     @Test
-    void shouldTellOfTheLossOfAShortLeaseBeforeThatOfALongOne() throws Exception {
+    void shouldReportAShortLeaseLostBeforeALongOne() throws Exception {
         try (FakeServer server = new FakeServer();
                 SteleClient client = SteleClient.connect(server.endpoint())) {
             BlockingQueue<Long> renewed = new LinkedBlockingQueue<>();
             BlockingQueue<Long> lost = new LinkedBlockingQueue<>();
-            for (long leaseId : new long[] {5, 1}) { // which are their seconds, too
+            for (long leaseId : new long[] {5, 1}) { // the IDs are also the TTLs
                 client.lease().keepAlive(leaseId, new LeaseListener() {
                     @Override
                     public void onRenewed(long ttl) {
@@ -549,14 +549,14 @@ class SteleClientTest {
                     }
                 });
             }
-            while (renewed.take() != 1) {} // the other one has been answered before
+            while (renewed.take() != 1) {} // the other lease was renewed first
             server.isMute = true;
             assertEquals(1, lost.take());
         }
     }
 
     @Test
-    void shouldTellOfTheLossOfALeaseWhileThereIsRoomForNoRequest() throws Exception {
+    void shouldReportALostLeaseWhileTheConnectionIsFull() throws Exception {
         FakeServer server = new FakeServer();
         try (SteleClient client = SteleClient.connect(new ClientContext()
                 .endpoints(server.endpoint())
@@ -638,15 +638,14 @@ class SteleClientTest {
             SteleClient client = SteleClient.connect(
                     new ClientContext().endpoints(server.endpoint()).exactlyOnce(true));
             client.kv().put("a", "1").join();
-            server.readSlowly(); // were the answer there before the callback, this thread would run it, and be held
-            // back
+            server.readSlowly(); // or this thread might run the callback, and block
             CompletableFuture<List<CompletableFuture<?>>> puts = client.kv()
                     .get("a")
                     .thenApply(got -> {
                         server.isMute = true;
                         List<CompletableFuture<?>> started = new ArrayList<>();
                         for (int i = 0; i < 20_000; i++) {
-                            started.add(client.kv().put("a", "2")); // nothing holds a callback back
+                            started.add(client.kv().put("a", "2")); // back pressure never blocks a callback
                         }
                         return started;
                     });
@@ -669,13 +668,13 @@ class SteleClientTest {
         }
     }
 
-    /** TCP alone would try for a quarter of an hour, and every request with it. */
+    /** TCP would retransmit for 15 minutes, and every request on the connection would time out. */
     @Test
     void shouldLeaveAConnectionOnWhichARequestWasLost() {
         try (FakeServer server = new FakeServer();
                 SteleClient client = SteleClient.connect(
                         new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofSeconds(2)))) {
-            client.kv().get("a").join(); // now the server knows the connection, too
+            client.kv().get("a").join(); // now the server has registered the connection too
             server.loseConnections();
             assertEquals(
                     ErrorCode.DEADLINE_EXCEEDED, failure(client.kv().get("a")).code());
@@ -688,14 +687,14 @@ class SteleClientTest {
         try (FakeServer server = new FakeServer();
                 SteleClient client = SteleClient.connect(server.endpoint())) {
             UnsafeBuffer five = new UnsafeBuffer(new byte[5]);
-            ReplyHandler nobody = new ReplyHandler() {
+            ReplyHandler ignoring = new ReplyHandler() {
                 @Override
                 public void onReply(long token, DirectBuffer buffer, int offset, int length) {}
 
                 @Override
                 public void onFailure(long token, ErrorCode code, Outcome outcome, String text) {}
             };
-            assertThrows(IndexOutOfBoundsException.class, () -> client.raw().put(five, 0, 10, five, 0, 5, nobody, 0));
+            assertThrows(IndexOutOfBoundsException.class, () -> client.raw().put(five, 0, 10, five, 0, 5, ignoring, 0));
             client.kv().put("a", "1").get(30, TimeUnit.SECONDS);
         }
     }
@@ -713,7 +712,7 @@ class SteleClientTest {
                 calls.incrementAndGet();
                 throw new IllegalStateException("the disk is full");
             }));
-            client.kv().get("a").join(); // behind the rest of the list
+            client.kv().get("a").join(); // ordered after the rest of the list
             assertEquals(1, calls.get());
         }
     }
@@ -732,9 +731,9 @@ class SteleClientTest {
         }
     }
 
-    /** The time that a request has is the server's. */
+    /** The request timeout does not include the handler's time. */
     @Test
-    void shouldLetAHandlerTakeItsTime() {
+    void shouldNotCountAHandlersTimeAgainstTheTimeout() {
         TreeMap<Bytes, Bytes> store = new TreeMap<>();
         for (int i = 0; i < 2 * FakeServer.RANGE_CHUNK; i++) {
             store.put(key(i), Bytes.EMPTY);
@@ -780,7 +779,7 @@ class SteleClientTest {
     }
 
     @Test
-    void shouldFailWhatIsUnderWayWhenClosed() {
+    void shouldFailPendingRequestsWhenClosed() {
         try (FakeServer server = new FakeServer()) {
             server.isMute = true;
             List<CompletableFuture<?>> futures = new ArrayList<>();

@@ -11,11 +11,11 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 
-/** What a watch makes of the frames of a server. */
+/** How a watch turns a server's frames into listener calls. */
 final class WatchTest {
-    private final List<WatchEvents> heard = new ArrayList<>();
+    private final List<WatchEvents> batches = new ArrayList<>();
     private final Watch watch =
-            new Watch(null, 1, Bytes.of("a"), WatchOptions.DEFAULT.withPrefix().withFragments(), heard::add);
+            new Watch(null, 1, Bytes.of("a"), WatchOptions.DEFAULT.withPrefix().withFragments(), batches::add);
 
     private void receive(boolean isFragment, WatchEvent... events) {
         watch.onEvents(new WatchEvents(new Header(1, 1, 0, 1), List.of(events), isFragment));
@@ -26,9 +26,9 @@ final class WatchTest {
         return new WatchEvent(false, pair, null);
     }
 
-    /** The keys of each batch, with a + where more of the last revision is to come. */
-    private List<String> told() {
-        return heard.stream()
+    /** The keys of each batch, with a + if more events of its last revision follow. */
+    private List<String> delivered() {
+        return batches.stream()
                 .map(batch -> String.join(
                                 ",",
                                 batch.events().stream()
@@ -39,21 +39,21 @@ final class WatchTest {
     }
 
     @Test
-    void shouldSayThatARevisionInFragmentsIsOver() {
+    void shouldReportTheEndOfAFragmentedRevision() {
         watch.onCreated(1);
         receive(true, event("a1", 2));
         assertEquals(2, watch.nextRevision());
-        receive(false); // what else the revision has is for others
-        assertEquals(Arrays.asList("a1+", ""), told());
-        assertFalse(heard.get(1).isFragment());
-        assertEquals(2, heard.get(1).header().revision());
+        receive(false); // the revision's other events are for other watches
+        assertEquals(Arrays.asList("a1+", ""), delivered());
+        assertFalse(batches.get(1).isFragment());
+        assertEquals(2, batches.get(1).header().revision());
         assertEquals(3, watch.nextRevision());
-        receive(false); // ends nothing
-        assertEquals(2, heard.size());
+        receive(false); // no revision is incomplete
+        assertEquals(2, batches.size());
     }
 
     @Test
-    void shouldGoOnWithinARevisionAfterALoss() {
+    void shouldResumeWithinARevisionAfterADisconnect() {
         watch.onCreated(1);
         receive(true, event("a1", 2), event("a1", 3), event("a2", 3));
         receive(true, event("a3", 3));
@@ -62,23 +62,23 @@ final class WatchTest {
             watch.onCreated(3);
             receive(true, event("a1", 3), event("a2", 3));
         }
-        assertEquals(2, heard.size());
-        watch.onBookmark(3); // of the revision not all has come
+        assertEquals(2, batches.size());
+        watch.onBookmark(3); // the revision is incomplete
         assertEquals(3, watch.nextRevision());
         receive(false, event("a3", 3), event("a4", 3), event("a1", 4));
-        assertEquals(List.of("a1,a1,a2+", "a3+", "a4,a1"), told());
+        assertEquals(List.of("a1,a1,a2+", "a3+", "a4,a1"), delivered());
         assertEquals(5, watch.nextRevision());
     }
 
     @Test
-    void shouldSayThatARevisionIsOverWhoseEndWasLost() {
+    void shouldReportTheEndOfARevisionWhoseLastFragmentWasLost() {
         watch.onCreated(1);
         receive(true, event("a1", 2));
         watch.onLost();
         watch.onCreated(2);
         receive(false, event("a1", 2));
-        assertEquals(List.of("a1+", ""), told());
-        assertTrue(heard.get(1).events().isEmpty());
+        assertEquals(List.of("a1+", ""), delivered());
+        assertTrue(batches.get(1).events().isEmpty());
         assertEquals(3, watch.nextRevision());
     }
 

@@ -62,8 +62,8 @@ public final class Barrier {
     }
 
     private void awaitRelease(long revision, CompletableFuture<Void> result) {
-        CompletableFuture<Void> released = Queueing.awaitDeletion(client, key, revision);
-        var unusedEnd = result.whenComplete((done, failure) -> released.cancel(false)); // and its watch
+        CompletableFuture<Void> released = WaitQueue.awaitDeletion(client, key, revision);
+        var unusedEnd = result.whenComplete((done, failure) -> released.cancel(false)); // which also closes its watch
         var unused = released.whenComplete((done, failure) -> {
             if (failure == null) {
                 await(result);

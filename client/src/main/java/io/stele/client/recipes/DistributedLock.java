@@ -66,13 +66,13 @@ public final class DistributedLock implements Lock {
     @SuppressWarnings("LockNotBeforeTry") // acquire unlocks on failure
     public void lock() {
         local.lock();
-        acquire(Queueing.FOREVER, DistributedLock::join);
+        acquire(WaitQueue.FOREVER, DistributedLock::join);
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
         local.lockInterruptibly();
-        acquire(Queueing.FOREVER, DistributedLock::get);
+        acquire(WaitQueue.FOREVER, DistributedLock::get);
     }
 
     @Override

@@ -50,7 +50,7 @@ public final class DistributedSemaphore {
         /** Releases the permit, if it is still held. If this fails, the permit is freed after the TTL. */
         public CompletableFuture<Void> release() {
             return session.revoke()
-                    .exceptionallyCompose(failure -> Queueing.isLeaseGone(failure)
+                    .exceptionallyCompose(failure -> WaitQueue.isLeaseGone(failure)
                             ? CompletableFuture.completedFuture(null)
                             : CompletableFuture.failedFuture(failure));
         }
@@ -76,7 +76,7 @@ public final class DistributedSemaphore {
     /** Completes when a permit is acquired, also after outages. Cancel the future to stop waiting. */
     public CompletableFuture<Permit> acquire() {
         CompletableFuture<Permit> result = new CompletableFuture<>();
-        CompletableFuture<Optional<Permit>> attempt = tryAcquire(Queueing.FOREVER);
+        CompletableFuture<Optional<Permit>> attempt = tryAcquire(WaitQueue.FOREVER);
         var unusedEnd = result.whenComplete((permit, failure) -> attempt.cancel(false));
         var unused = attempt.thenApply(Optional::orElseThrow).whenComplete((permit, failure) -> {
             if (failure != null) {
@@ -101,17 +101,17 @@ public final class DistributedSemaphore {
     private final class Acquisition {
         final CompletableFuture<Optional<Permit>> result = new CompletableFuture<>();
         private volatile boolean isLate;
-        private volatile Queueing queue;
+        private volatile WaitQueue queue;
         private volatile LeaseSession unrevoked;
 
         Acquisition(Duration timeout) {
-            Queueing.onTimeout(timeout, result, this::stopWaiting);
+            WaitQueue.onTimeout(timeout, result, this::stopWaiting);
             var unused = result.whenComplete((permit, failure) -> stopWaiting());
         }
 
         private void stopWaiting() {
             isLate = true;
-            Queueing current = queue;
+            WaitQueue current = queue;
             if (current != null) {
                 current.stopWaiting();
             }
@@ -128,7 +128,7 @@ public final class DistributedSemaphore {
                     }
                 } else if (client.isClosed()) {
                     result.completeExceptionally(Failures.clientClosed());
-                } else if (Failures.isPassing(failure) && !isLate) {
+                } else if (Failures.isTransient(failure) && !isLate) {
                     Background.after(RETRY_NS, this::attempt);
                 } else {
                     result.completeExceptionally(Failures.cause(failure));
@@ -141,7 +141,7 @@ public final class DistributedSemaphore {
                 unrevoked.close();
                 unrevoked = null;
             }
-            Queueing own = new Queueing(client, prefix, permits);
+            WaitQueue own = new WaitQueue(client, prefix, permits);
             queue = own;
             if (isLate) {
                 own.stopWaiting();

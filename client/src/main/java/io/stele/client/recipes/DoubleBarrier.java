@@ -26,7 +26,7 @@ public final class DoubleBarrier {
 
     private final ClientView client;
     private final LeaseSession session;
-    private final Queueing queue;
+    private final WaitQueue queue;
     private final Bytes ready;
     private final int count;
 
@@ -38,7 +38,7 @@ public final class DoubleBarrier {
         this.client = session.client();
         this.session = session;
         this.count = count;
-        queue = new Queueing(client, Bytes.of(name + "/waiters/"));
+        queue = new WaitQueue(client, Bytes.of(name + "/waiters/"));
         ready = Bytes.of(name + "/ready");
     }
 
@@ -48,13 +48,13 @@ public final class DoubleBarrier {
      * withdraw.
      */
     public CompletableFuture<Void> enter() {
-        Queueing own = new Queueing(client, queue.prefix());
+        WaitQueue own = new WaitQueue(client, queue.prefix());
         Bytes key = queue.keyOf(session);
-        CompletableFuture<Queueing.Place> entered = own.enter(session, key, Bytes.EMPTY);
+        CompletableFuture<WaitQueue.Place> entered = own.enter(session, key, Bytes.EMPTY);
         return own.orLeave(session, key, entered, entered.thenCompose(place -> awaitAll(own, place)));
     }
 
-    private CompletableFuture<Void> awaitAll(Queueing own, Queueing.Place place) {
+    private CompletableFuture<Void> awaitAll(WaitQueue own, WaitQueue.Place place) {
         return waiters(0).thenCompose(found -> {
             int before = (int) found.pairs().stream()
                     .filter(pair -> pair.createRevision() < place.revision())
@@ -68,9 +68,9 @@ public final class DoubleBarrier {
         });
     }
 
-    /** An event does not say it, for a watch also ends with one when its revisions are compacted. */
-    private CompletableFuture<Void> awaitOpening(Queueing own, Queueing.Place place, long revision) {
-        return own.untilStopped(Queueing.awaitEvent(client, ready, PUTS.withStartRevision(revision)))
+    /** Reads the key after each wake-up, because a compaction also ends the wait. */
+    private CompletableFuture<Void> awaitOpening(WaitQueue own, WaitQueue.Place place, long revision) {
+        return own.untilStopped(WaitQueue.awaitEvent(client, ready, PUTS.withStartRevision(revision)))
                 .thenCompose(woken -> queue.verify(place))
                 .thenCompose(there -> client.kv().get(ready))
                 .thenCompose(found -> {
@@ -81,7 +81,7 @@ public final class DoubleBarrier {
                 });
     }
 
-    private CompletableFuture<Void> open(Queueing.Place place) {
+    private CompletableFuture<Void> open(WaitQueue.Place place) {
         return client.kv()
                 .txn()
                 .when(Compare.createRevision(place.key(), CompareResult.EQUAL, place.revision()))
@@ -96,20 +96,20 @@ public final class DoubleBarrier {
 
     /** Completes when every participant has called this method or lost its session. */
     public CompletableFuture<Void> leave() {
-        Queueing waits = new Queueing(client, queue.prefix());
+        WaitQueue waits = new WaitQueue(client, queue.prefix());
         return session.whileLive(waits, client.kv().get(ready).thenCompose(found -> {
             KeyValue opened = found.first();
             return opened == null
-                    ? client.kv().delete(queue.keyOf(session)).thenAccept(left -> {}) // it was never entered
+                    ? client.kv().delete(queue.keyOf(session)).thenAccept(left -> {}) // the barrier never opened
                     : leave(waits, opened.modRevision());
         }));
     }
 
-    private CompletableFuture<Void> leave(Queueing waits, long round) {
+    private CompletableFuture<Void> leave(WaitQueue waits, long round) {
         return waiters(round - 1).thenCompose(found -> {
             List<KeyValue> waiters = found.pairs();
             Bytes own = queue.keyOf(session);
-            if (waiters.isEmpty()) { // that round is over; this session may wait for the next one already
+            if (waiters.isEmpty()) { // that round is over; this session may already wait for the next
                 return client.kv().delete(own).thenCompose(left -> close(round));
             }
             Bytes oldest = waiters.get(0).key();
@@ -118,17 +118,17 @@ public final class DoubleBarrier {
             if (!oldest.equals(own)) {
                 return client.kv()
                         .delete(own)
-                        .thenCompose(left -> waits.untilStopped(Queueing.awaitDeletion(client, oldest, next)))
+                        .thenCompose(left -> waits.untilStopped(WaitQueue.awaitDeletion(client, oldest, next)))
                         .thenCompose(gone -> leave(waits, round));
             }
             return waiters.size() == 1
                     ? client.kv().delete(own).thenCompose(left -> close(round))
-                    : waits.untilStopped(Queueing.awaitDeletion(client, youngest, next))
+                    : waits.untilStopped(WaitQueue.awaitDeletion(client, youngest, next))
                             .thenCompose(gone -> leave(waits, round));
         });
     }
 
-    /** Nothing stays behind; a later round's key does. */
+    /** Deletes this round's ready key, but not a later round's. */
     private CompletableFuture<Void> close(long round) {
         return client.kv()
                 .txn()
@@ -138,7 +138,7 @@ public final class DoubleBarrier {
                 .thenAccept(closed -> {});
     }
 
-    /** Those created up to a revision, the oldest first; 0: all. */
+    /** The waiters created up to this revision, or all for 0, oldest first. */
     private CompletableFuture<GetResult> waiters(long createdMax) {
         GetOptions options = GetOptions.DEFAULT
                 .withPrefix()

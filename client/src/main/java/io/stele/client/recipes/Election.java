@@ -27,9 +27,9 @@ public final class Election {
     /** One term as leader. It lasts until it is resigned or the session ends. */
     public final class Leadership {
         private final LeaseSession session;
-        private final Queueing.Place place;
+        private final WaitQueue.Place place;
 
-        private Leadership(LeaseSession session, Queueing.Place place) {
+        private Leadership(LeaseSession session, WaitQueue.Place place) {
             this.session = session;
             this.place = place;
         }
@@ -64,7 +64,7 @@ public final class Election {
 
         /** Ends this term. Has no effect if it has already ended. */
         public CompletableFuture<Void> resign() {
-            return Queueing.leave(client, place.key(), place.revision());
+            return WaitQueue.leave(client, place.key(), place.revision());
         }
     }
 
@@ -73,9 +73,9 @@ public final class Election {
      * to withdraw.
      */
     public CompletableFuture<Leadership> campaign(LeaseSession session, Bytes value) {
-        Queueing queue = new Queueing(client, prefix);
+        WaitQueue queue = new WaitQueue(client, prefix);
         Bytes key = queue.keyOf(session);
-        CompletableFuture<Queueing.Place> entered = queue.enter(session, key, value);
+        CompletableFuture<WaitQueue.Place> entered = queue.enter(session, key, value);
         return queue.orLeave(session, key, entered, entered.thenCompose(place -> {
             Leadership leadership = new Leadership(session, place);
             boolean saysOtherwise =
@@ -88,7 +88,7 @@ public final class Election {
 
     /** Returns the leader's key and value. Fails with {@link RecipeException.Reason#NO_LEADER} if there is none. */
     public CompletableFuture<KeyValue> leader() {
-        return new Queueing(client, prefix).first().thenApply(first -> {
+        return new WaitQueue(client, prefix).first().thenApply(first -> {
             if (first == null) {
                 throw new RecipeException(RecipeException.Reason.NO_LEADER);
             }

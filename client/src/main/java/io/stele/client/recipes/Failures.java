@@ -19,7 +19,7 @@ final class Failures {
     }
 
     /** Whether a new attempt on a new session may succeed without anything being reconfigured. */
-    static boolean isPassing(Throwable failure) {
+    static boolean isTransient(Throwable failure) {
         Throwable cause = cause(failure);
         if (cause instanceof SteleException e) {
             return e.code() == ErrorCode.UNAVAILABLE

@@ -185,13 +185,15 @@ public final class LeaderLatch implements AutoCloseable {
         });
     }
 
-    /** An operator may delete the key or revoke its lease. A compaction ends the watch too, so the key is read. */
+    /**
+     * An operator may delete the key or revoke its lease. A compaction also ends the wait, so the key is read again.
+     */
     private void watchKey(Term granted, long revision) {
         if (granted.end.isDone()) {
             return;
         }
         Bytes key = granted.leadership.key();
-        CompletableFuture<Void> deleted = Queueing.awaitDeletion(client, key, revision);
+        CompletableFuture<Void> deleted = WaitQueue.awaitDeletion(client, key, revision);
         var unusedEnd = granted.end.thenRun(() -> deleted.cancel(false));
         var unused = deleted.thenCompose(woken -> client.kv().get(key)).whenComplete((found, failure) -> {
             if (failure != null) {

@@ -22,7 +22,7 @@ public final class LeaseSession implements AutoCloseable {
 
     private record Attempt(Bytes key, CompletableFuture<?> result, CompletableFuture<Void> over) {}
 
-    /** Who takes a key again before the last attempt has given it up would lose it with what is on its way. */
+    /** Pending acquisitions. A new one waits for an abandoned one on the same key, whose delete would remove it. */
     private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
 
     /** One for each pending wait; run when the session ends. */
@@ -61,7 +61,7 @@ public final class LeaseSession implements AutoCloseable {
     }
 
     /** Completes like the wait, or fails when the session ends. However it ends, the queue's watches end too. */
-    <T> CompletableFuture<T> whileLive(Queueing queue, CompletableFuture<T> wait) {
+    <T> CompletableFuture<T> whileLive(WaitQueue queue, CompletableFuture<T> wait) {
         CompletableFuture<T> result = wait.copy();
         failOnEnd(result);
         var unused = result.whenComplete((value, failure) -> queue.stopWaiting());
@@ -112,10 +112,10 @@ public final class LeaseSession implements AutoCloseable {
     }
 
     /**
-     * An attempt to get a turn has begun.
+     * Registers an acquisition.
      *
-     * @param result what its caller has: if that fails, or is cancelled, the key goes
-     * @param over completes when the turn was got or the key has gone
+     * @param result the caller's future; if it fails or is cancelled, the key is deleted
+     * @param over completes when the acquisition has succeeded or its key was deleted
      */
     void attempts(Bytes key, CompletableFuture<?> result, CompletableFuture<Void> over) {
         Attempt attempt = new Attempt(key, result, over);
@@ -124,7 +124,7 @@ public final class LeaseSession implements AutoCloseable {
         var unused = over.whenComplete((done, failure) -> attempts.remove(attempt));
     }
 
-    /** Completes when no attempt that was given up can still delete this key. */
+    /** Completes when no abandoned acquisition can still delete this key. */
     CompletableFuture<Void> hasLeft(Bytes key) {
         CompletableFuture<?>[] leaving = attempts.stream()
                 .filter(attempt -> attempt.key.equals(key) && attempt.result.isCompletedExceptionally())
@@ -164,7 +164,7 @@ public final class LeaseSession implements AutoCloseable {
 
     /** Revokes the lease without waiting for the result. */
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // if it fails, the lease ends by itself
+    @SuppressWarnings("FutureReturnValueIgnored") // if this fails, the lease expires
     public void close() {
         revoke();
     }

@@ -22,13 +22,13 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class Mutex {
     private final LeaseSession session;
-    private final Queueing queue;
+    private final WaitQueue queue;
     private final Bytes key;
 
-    /** One for each {@link #lock} that is not over. */
-    private final Set<Queueing> waiting = ConcurrentHashMap.newKeySet();
+    /** One for each pending {@link #lock}. */
+    private final Set<WaitQueue> waiting = ConcurrentHashMap.newKeySet();
 
-    private volatile CompletableFuture<Queueing.Place> entering = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<WaitQueue.Place> entering = CompletableFuture.completedFuture(null);
 
     /** Creates this session's handle on the named lock. */
     public Mutex(LeaseSession session, String name) {
@@ -42,7 +42,7 @@ public final class Mutex {
     /** Mutexes of one session exclude each other if their key suffixes differ. */
     Mutex(LeaseSession session, Bytes name, String keySuffix) {
         this.session = session;
-        queue = new Queueing(session.client(), name.plus("/"));
+        queue = new WaitQueue(session.client(), name.plus("/"));
         key = queue.keyOf(session).plus(keySuffix);
     }
 
@@ -60,7 +60,7 @@ public final class Mutex {
 
         /** Releases this acquisition. Has no effect if it has ended, even if the session has locked again. */
         public CompletableFuture<Void> unlock() {
-            return Queueing.leave(client, key, revision);
+            return WaitQueue.leave(client, key, revision);
         }
     }
 
@@ -70,9 +70,9 @@ public final class Mutex {
      * queue.
      */
     public CompletableFuture<Held> lock() {
-        Queueing own = new Queueing(session.client(), queue.prefix());
+        WaitQueue own = new WaitQueue(session.client(), queue.prefix());
         waiting.add(own);
-        CompletableFuture<Queueing.Place> entered = enter();
+        CompletableFuture<WaitQueue.Place> entered = enter();
         CompletableFuture<Held> locked = own.orLeave(
                 session,
                 key,
@@ -84,8 +84,8 @@ public final class Mutex {
 
     /** Acquires the lock if it is free, and otherwise returns empty. Cancelling the future undoes the attempt. */
     public CompletableFuture<Optional<Held>> tryLock() {
-        Queueing own = new Queueing(session.client(), queue.prefix());
-        CompletableFuture<Queueing.Place> entered = enter();
+        WaitQueue own = new WaitQueue(session.client(), queue.prefix());
+        CompletableFuture<WaitQueue.Place> entered = enter();
         CompletableFuture<Optional<Held>> tried = entered.thenCompose(place -> queue.first()
                 .thenCompose(first -> isOf(first, place)
                         ? CompletableFuture.completedFuture(Optional.of(held(place)))
@@ -99,17 +99,17 @@ public final class Mutex {
      */
     public CompletableFuture<Optional<Held>> tryLock(Duration timeout) {
         Objects.requireNonNull(timeout);
-        Queueing own = new Queueing(session.client(), queue.prefix());
+        WaitQueue own = new WaitQueue(session.client(), queue.prefix());
         waiting.add(own);
-        CompletableFuture<Queueing.Place> entered = enter();
+        CompletableFuture<WaitQueue.Place> entered = enter();
         CompletableFuture<Optional<Held>> result =
                 own.orLeave(session, key, entered, entered.thenCompose(place -> turnOrEmpty(own, place)));
-        Queueing.onTimeout(timeout, result, own::stopWaiting);
+        WaitQueue.onTimeout(timeout, result, own::stopWaiting);
         var unused = result.whenComplete((held, failure) -> waiting.remove(own));
         return result;
     }
 
-    private CompletableFuture<Optional<Held>> turnOrEmpty(Queueing own, Queueing.Place place) {
+    private CompletableFuture<Optional<Held>> turnOrEmpty(WaitQueue own, WaitQueue.Place place) {
         return own.awaitTurn(place)
                 .thenApply(turn -> Optional.of(held(place)))
                 .exceptionallyCompose(failure -> Failures.isCancellation(failure)
@@ -117,26 +117,26 @@ public final class Mutex {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    private CompletableFuture<Queueing.Place> enter() {
-        CompletableFuture<Queueing.Place> entered = queue.enter(session, key, Bytes.EMPTY);
+    private CompletableFuture<WaitQueue.Place> enter() {
+        CompletableFuture<WaitQueue.Place> entered = queue.enter(session, key, Bytes.EMPTY);
         entering = entered;
         return entered;
     }
 
-    private static boolean isOf(KeyValue first, Queueing.Place place) {
+    private static boolean isOf(KeyValue first, WaitQueue.Place place) {
         return first != null && first.createRevision() == place.revision();
     }
 
     /** Releases the lock or leaves its queue. A pending {@link #lock} fails. */
     public CompletableFuture<Void> abandon() {
-        waiting.forEach(Queueing::stopWaiting);
-        // Not before it is known what became of the entry: it may be on its way still, and would come after this.
+        waiting.forEach(WaitQueue::stopWaiting);
+        // Wait for the outcome of the put first: it may still be in flight, and would then follow the delete.
         return entering.handle((place, failure) -> place)
                 .thenCompose(known -> session.client().kv().delete(key))
                 .thenAccept(deleted -> {});
     }
 
-    private Held held(Queueing.Place place) {
+    private Held held(WaitQueue.Place place) {
         return new Held(place.key(), place.revision(), session.client());
     }
 }

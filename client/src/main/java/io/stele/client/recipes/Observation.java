@@ -27,7 +27,7 @@ public final class Observation implements AutoCloseable, WatchListener {
     private final Bytes prefix;
     private final Consumer<KeyValue> listener;
 
-    /** Candidates by the revision that created them: the first one leads. */
+    /** The candidates by create revision. The first is the leader. */
     private final TreeMap<Long, KeyValue> candidates = new TreeMap<>();
 
     private KeyValue seen;
@@ -42,7 +42,7 @@ public final class Observation implements AutoCloseable, WatchListener {
         read();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a failure is answered by reading again
+    @SuppressWarnings("FutureReturnValueIgnored") // a failed read is retried
     private void read() {
         if (isClosed()) {
             return;
@@ -50,7 +50,7 @@ public final class Observation implements AutoCloseable, WatchListener {
         long restoreCount = client.restoreCount();
         client.kv().get(prefix, GetOptions.DEFAULT.withPrefix()).whenComplete((found, failure) -> {
             if (found != null) {
-                // The listener may block, as on the watch's thread: here it would wait for its own thread.
+                // Not on this thread: the listener may block, and would then wait for its own thread.
                 Background.EXECUTOR.execute(() -> begin(found, restoreCount));
             } else if (!isEnd(failure)) {
                 readLater(failure.getMessage());
@@ -91,7 +91,7 @@ public final class Observation implements AutoCloseable, WatchListener {
             isClosed = true;
             return;
         }
-        if (restoreCount != client.restoreCount()) { // the candidates may be from before it
+        if (restoreCount != client.restoreCount()) { // the candidates may predate the restore
             watch.close();
             Background.EXECUTOR.execute(this::read);
         }
@@ -135,7 +135,7 @@ public final class Observation implements AutoCloseable, WatchListener {
                 LOG.log(
                         System.Logger.Level.ERROR,
                         "an election listener threw an exception",
-                        e); // it hears of the next leader
+                        e); // the listener is still called for the next leader
             }
         }
     }

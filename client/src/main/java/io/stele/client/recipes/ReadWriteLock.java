@@ -27,9 +27,9 @@ public final class ReadWriteLock {
     }
 
     private CompletableFuture<Mutex.Held> lock(Bytes own, Bytes awaited) {
-        Queueing queue = new Queueing(session.client(), awaited);
+        WaitQueue queue = new WaitQueue(session.client(), awaited);
         Bytes key = own.plus(Long.toHexString(session.leaseId()));
-        CompletableFuture<Queueing.Place> entered = queue.enter(session, key, Bytes.EMPTY);
+        CompletableFuture<WaitQueue.Place> entered = queue.enter(session, key, Bytes.EMPTY);
         return queue.orLeave(
                 session,
                 key,

@@ -134,7 +134,7 @@ public final class Registration implements AutoCloseable {
                         (due, failure) -> {
                             if (failure == null) {
                                 write(session, end);
-                            } else if (Failures.isPassing(failure)) { // the lease may well outlive this
+                            } else if (Failures.isTransient(failure)) { // the lease may still be alive
                                 Background.after(REWRITE_PAUSE_NS, () -> write(session, end));
                             } else {
                                 end.complete(
@@ -146,7 +146,7 @@ public final class Registration implements AutoCloseable {
 
     private void awaitChange(long revision, CompletableFuture<Void> again) {
         CompletableFuture<Void> changed =
-                Queueing.awaitEvent(client, key, WatchOptions.DEFAULT.withStartRevision(revision));
+                WaitQueue.awaitEvent(client, key, WatchOptions.DEFAULT.withStartRevision(revision));
         var unusedEnd = again.whenComplete((due, failure) -> changed.cancel(false));
         var unused = changed.whenComplete((seen, failure) -> {
             if (failure != null) {

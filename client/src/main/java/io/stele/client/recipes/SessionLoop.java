@@ -89,7 +89,7 @@ final class SessionLoop {
     }
 
     private CompletableFuture<String> run(LeaseSession session) {
-        if (unrevoked != null) { // a new leader gave its lease a full TTL again, and its key is in the way
+        if (unrevoked != null) { // a new leader has renewed the old lease, whose key would block the next round
             unrevoked.close();
             unrevoked = null;
         }

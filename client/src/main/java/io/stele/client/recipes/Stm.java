@@ -60,7 +60,7 @@ public final class Stm {
                     return result;
                 }
             } catch (SteleException e) {
-                if (e.code() != ErrorCode.OUT_OF_RANGE) { // the moment that it looked at is compacted
+                if (e.code() != ErrorCode.OUT_OF_RANGE) { // retry only if the revision being read was compacted
                     throw e;
                 }
             }
@@ -72,7 +72,7 @@ public final class Stm {
         return run(client, Isolation.SERIALIZABLE_SNAPSHOT, function);
     }
 
-    /** The value of a key, null if there is none. */
+    /** Returns the value of a key, or null if it does not exist. */
     public Bytes get(Bytes key) {
         if (written.containsKey(key)) {
             return values.get(key);
@@ -117,7 +117,7 @@ public final class Stm {
             }
         }
         if (written.isEmpty() && (compares.size() <= 1 || isolation != Isolation.REPEATABLE_READS)) {
-            return true; // what was read was so at one moment
+            return true; // the reads came from one revision
         }
         TxnResult result = await(client.kv().commit(new Op.Txn(compares, List.copyOf(written.values()), List.of())));
         return result.succeeded();

@@ -67,7 +67,7 @@ public final class WorkQueue {
      */
     public CompletableFuture<Bytes> take() {
         Taker<Bytes> taker = new Taker<>(item -> item);
-        var unused = serve(taker).whenComplete((served, failure) -> {
+        var unused = serve(taker).whenComplete((onServed, failure) -> {
             if (failure != null) {
                 taker.item.completeExceptionally(failure);
             }
@@ -81,8 +81,8 @@ public final class WorkQueue {
      */
     public CompletableFuture<Optional<Bytes>> poll(Duration timeout) {
         Taker<Optional<Bytes>> taker = new Taker<>(Optional::of);
-        Queueing.onTimeout(timeout, taker.item, taker::stopWaiting);
-        var unused = serve(taker).whenComplete((served, failure) -> {
+        WaitQueue.onTimeout(timeout, taker.item, taker::stopWaiting);
+        var unused = serve(taker).whenComplete((onServed, failure) -> {
             if (Failures.isCancellation(failure)) {
                 taker.item.complete(Optional.empty());
             } else if (failure != null) {
@@ -135,10 +135,10 @@ public final class WorkQueue {
 
     private CompletableFuture<Void> nextPut(long revision) {
         WatchOptions options = WatchOptions.DEFAULT.withPrefix().withStartRevision(revision);
-        return Queueing.awaitEvent(client, prefix, options.withoutDeletions());
+        return WaitQueue.awaitEvent(client, prefix, options.withoutDeletions());
     }
 
-    /** Of the priority of a key. */
+    /** Takes the oldest item that has the same priority as this key. */
     private CompletableFuture<Void> serveOldest(Taker<?> taker, Bytes key) {
         Bytes priority = Bytes.of(key.utf8().substring(0, key.utf8().lastIndexOf('/') + 1));
         return client.kv().get(priority, OLDEST).thenCompose(found -> {
@@ -155,7 +155,7 @@ public final class WorkQueue {
         });
     }
 
-    /** Who has given up while the item was being taken out gets none: it goes back, behind others of its priority. */
+    /** If the taker gave up while the item was being removed, the item is put back, last within its priority. */
     private CompletableFuture<Void> handOver(Taker<?> taker, KeyValue item) {
         return taker.accept(item.value())
                 ? CompletableFuture.completedFuture(null)

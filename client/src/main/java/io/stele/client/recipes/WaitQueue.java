@@ -28,13 +28,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What locks and elections have in common: each who wants something puts a key of its own under a prefix, on its lease;
- * the order in which the keys were created is the order of turns.
+ * The queue behind locks and elections. Each contender puts a key under a prefix, attached to its lease, and the keys'
+ * create revisions give the order.
  *
- * <p>It waits for the one key before its own only, so that one release wakes one waiter. And when that is gone it looks
- * whether its <em>own</em> key is still there: while it waited its lease may have ended, and its turn with it.
+ * <p>A waiter watches only its predecessor, so one release wakes one waiter. It then checks that its <em>own</em> key
+ * still exists, because its lease may have expired during the wait.
  */
-final class Queueing {
+final class WaitQueue {
     static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
     private static final long LEAVE_AGAIN_NS = TimeUnit.SECONDS.toNanos(1);
@@ -42,21 +42,21 @@ final class Queueing {
     private final ClientView client;
     private final Bytes prefix;
 
-    /** How many of the oldest keys have their turn at once. */
+    /** How many of the oldest keys are holders at once. */
     private final int permits;
 
-    /** Those that are under way. */
+    /** The pending waits, for {@link #stopWaiting}. */
     private final Map<Long, CompletableFuture<Void>> waits = new ConcurrentHashMap<>();
 
     private final AtomicLong waitCount = new AtomicLong();
 
     private volatile boolean isStopped;
 
-    Queueing(ClientView client, Bytes prefix) {
+    WaitQueue(ClientView client, Bytes prefix) {
         this(client, prefix, 1);
     }
 
-    Queueing(ClientView client, Bytes prefix, int permits) {
+    WaitQueue(ClientView client, Bytes prefix, int permits) {
         this.permits = permits;
         this.client = client;
         this.prefix = prefix;
@@ -66,12 +66,12 @@ final class Queueing {
         return prefix;
     }
 
-    /** The key of a session: its lease, in the digits that etcd writes. */
+    /** A session's key: the prefix and its lease ID in hexadecimal, as in etcd. */
     Bytes keyOf(LeaseSession session) {
         return prefix.plus(Long.toHexString(session.leaseId()));
     }
 
-    /** Puts the key if it is not there; the place in the queue is the revision that created it. */
+    /** Puts the key if it is absent. Its create revision is its position in the queue. */
     CompletableFuture<Place> enter(LeaseSession session, Bytes key, Bytes value) {
         return session.hasLeft(key)
                 .thenCompose(gone -> client.kv()
@@ -95,10 +95,10 @@ final class Queueing {
         return Failures.cause(failure) instanceof SteleException e && e.code() == ErrorCode.NOT_FOUND;
     }
 
-    /** A key under the prefix, and the one that was there already, if any. */
+    /** A key in the queue. {@code before} is its pair if it already existed, else null. */
     record Place(Bytes key, long revision, KeyValue before) {}
 
-    /** The key that was created first; null if there is none. */
+    /** The oldest key, or null if the queue is empty. */
     CompletableFuture<KeyValue> first() {
         GetOptions options = GetOptions.DEFAULT
                 .withPrefix()
@@ -107,21 +107,21 @@ final class Queueing {
         return client.kv().get(prefix, options).thenApply(GetResult::first);
     }
 
-    /** Completes when fewer keys than there are permits are older than a place, and the place is still there. */
+    /** Completes when fewer than {@code permits} keys are older than this one, and fails if the key has gone. */
     CompletableFuture<Void> awaitTurn(Place place) {
         return awaitNoneBefore(place).thenCompose(none -> verify(place));
     }
 
-    /** Ends every wait for a turn, and its watch, for good: it fails. */
+    /** Fails all present and future waits, and closes their watches. */
     void stopWaiting() {
         isStopped = true;
         waits.values().forEach(wait -> wait.cancel(false));
     }
 
     /**
-     * The same turn, of the only one who waits by this object. If it is cancelled or fails, he leaves the queue: else
-     * the turn would come all the same, and hold up everybody. A failure is told after that, so that the next attempt
-     * finds nothing of this one.
+     * Wraps the wait of this object's only waiter. If the result is cancelled or fails, the waiter's key is deleted, or
+     * it would reach the front and block all others. A failure is reported only after that, so that the next attempt
+     * does not find the key.
      */
     <T> CompletableFuture<T> orLeave(
             LeaseSession session, Bytes key, CompletableFuture<Place> entered, CompletableFuture<T> turn) {
@@ -139,7 +139,7 @@ final class Queueing {
         return result;
     }
 
-    /** Whoever cannot be reached now may be later, and the lease keeps the place until then. */
+    /** Retries the deletion for as long as the lease, and with it the key, lives. */
     private CompletableFuture<Void> leaveLater(
             LeaseSession session, CompletableFuture<Place> entered, Throwable notLeft) {
         if (entered.isCompletedExceptionally() || !session.isLive()) {
@@ -150,14 +150,14 @@ final class Queueing {
                 .exceptionallyCompose(again -> leaveLater(session, entered, again));
     }
 
-    /** A place that was there before stays: a leader who campaigns again goes on leading. */
+    /** Deletes the key unless it existed before this attempt, so a leader that campaigns again stays the leader. */
     CompletableFuture<Void> leave(Place place) {
         return place.before() == null
                 ? leave(client, place.key(), place.revision())
                 : CompletableFuture.completedFuture(null);
     }
 
-    /** Deletes a key that was created at a revision, and no later one: a session's key is the same each time. */
+    /** Deletes the key only if it has this create revision, because a session uses the same key for each attempt. */
     static CompletableFuture<Void> leave(ClientView client, Bytes key, long revision) {
         return client.kv()
                 .txn()
@@ -206,15 +206,15 @@ final class Queueing {
         return wait.whenComplete((gone, failure) -> waits.remove(id));
     }
 
-    /** Completes when a key is deleted, at or after a revision, or if it may have been: whoever waits looks again. */
+    /** Completes when the key is or may have been deleted, from this revision on. The caller must check again. */
     static CompletableFuture<Void> awaitDeletion(ClientView client, Bytes key, long revision) {
         return awaitEvent(
                 client, key, WatchOptions.DEFAULT.withStartRevision(revision).withoutPuts());
     }
 
     /**
-     * Likewise, when any event comes that the options ask for. The watch ends with the future, also where that is
-     * cancelled.
+     * Completes on the first event that the options select, or on a compaction. Completing or cancelling the future
+     * closes the watch.
      */
     static CompletableFuture<Void> awaitEvent(ClientView client, Bytes key, WatchOptions options) {
         CompletableFuture<Void> happened = new CompletableFuture<>();
@@ -222,7 +222,7 @@ final class Queueing {
             @Override
             public void onEvents(WatchEvents events) {
                 if (!happened.isDone()) {
-                    Background.complete(happened, null); // what follows may block; this is the watch thread
+                    Background.complete(happened, null); // stages may block, and this is the watch thread
                 }
             }
 

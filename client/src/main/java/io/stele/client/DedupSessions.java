@@ -24,35 +24,34 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.collections.IntArrayList;
 
 /**
- * The sessions in which this client's writes are numbered, so that the servers do each of them once however often it is
- * sent.
+ * The sessions that number this client's writes, so that the cluster applies each once however often it is retried.
  *
- * <p>A write takes a free slot of a session and with it the slot's next sequence, and keeps both until its fate is
- * known or it is given up for good. When all slots are taken another session is opened, and the write waits. The first
- * one is opened for the first write.
+ * <p>A write takes a free slot of a session and that slot's next sequence number, and keeps both until its outcome is
+ * known or it is abandoned. When all slots are taken, another session is opened while the write waits. The first write
+ * opens the first session.
  */
-final class OnceSessions {
+final class DedupSessions {
     private static final int SESSION_OFFSET = ENCODED_LENGTH + PutRequestDecoder.sessionIdEncodingOffset();
     private static final int SEQUENCE_OFFSET = ENCODED_LENGTH + PutRequestDecoder.sequenceEncodingOffset();
 
-    /** Writes that may wait for a slot; who has more waits itself. */
+    /** Writes that may wait for a slot. Further ones meet the client's back pressure. */
     private static final int WAITING_MAX = 1024;
 
-    /** How soon it is tried again to open a session. */
+    /** The delay before another attempt to open a session. */
     private static final long REOPEN_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** One session. Guarded by the lock of the whole. */
-    static final class Once {
+    /** One session. Guarded by the enclosing object's lock. */
+    static final class DedupSession {
         private final long id;
         private final long[] nextSequences;
         private final IntArrayList free = new IntArrayList();
         private boolean isLost;
 
-        Once(OpenedSession opened) {
+        DedupSession(OpenedSession opened) {
             id = opened.id();
             nextSequences = new long[opened.slotCount()];
             for (int slot = nextSequences.length - 1; slot >= 0; slot--) {
-                nextSequences[slot] = slot == 0 ? nextSequences.length : slot; // 0 is no sequence
+                nextSequences[slot] = slot == 0 ? nextSequences.length : slot; // sequence 0 is reserved
                 free.addInt(slot);
             }
         }
@@ -61,20 +60,20 @@ final class OnceSessions {
     private final SteleClient client;
     private final int sessionsMax;
     private final SecureRandom random = new SecureRandom();
-    private final List<Once> sessions = new ArrayList<>();
+    private final List<DedupSession> sessions = new ArrayList<>();
     private final ArrayDeque<Call<?>> waiting = new ArrayDeque<>();
     private boolean isOpening;
 
-    /** Whether the server knows nothing of sessions. */
-    private boolean isUnknown;
+    /** Whether the server does not support sessions. */
+    private boolean isUnsupported;
 
-    OnceSessions(SteleClient client, ClientContext context) {
+    DedupSessions(SteleClient client, ClientContext context) {
         this.client = client;
         sessionsMax = 1 + context.inFlightMax * context.connectionCount / 64;
     }
 
-    /** Whether a request is one that can be numbered. */
-    static boolean concerns(Call<?> call) {
+    /** Whether a request is a write that can be deduplicated. */
+    static boolean appliesTo(Call<?> call) {
         return switch (RequestFrame.templateId(call.request, 0)) {
             case PutRequestDecoder.TEMPLATE_ID,
                     DeleteRangeRequestDecoder.TEMPLATE_ID,
@@ -89,11 +88,11 @@ final class OnceSessions {
         };
     }
 
-    /** Numbers a write: true when it may be sent now; it will be, by itself, when not. */
+    /** Numbers a write. Returns false if it must wait for a slot; it is then sent when it gets one. */
     boolean assign(Call<?> call) {
         boolean mustOpen;
         synchronized (this) {
-            if (isUnknown || take(call)) {
+            if (isUnsupported || take(call)) {
                 return true;
             }
             waiting.add(call);
@@ -105,7 +104,7 @@ final class OnceSessions {
         return false;
     }
 
-    /** Whether another write would find room to wait. */
+    /** Whether another write may wait for a slot. */
     synchronized boolean hasRoom() {
         return waiting.size() < WAITING_MAX;
     }
@@ -118,11 +117,11 @@ final class OnceSessions {
 
     private boolean take(Call<?> call) {
         for (int i = sessions.size() - 1; i >= 0; i--) {
-            Once session = sessions.get(i);
+            DedupSession session = sessions.get(i);
             if (!session.free.isEmpty()) {
                 int slot = session.free.popInt();
-                call.once = session;
-                call.onceSlot = slot;
+                call.dedupSession = session;
+                call.dedupSlot = slot;
                 call.request.putLong(SESSION_OFFSET, session.id, LITTLE_ENDIAN);
                 call.request.putLong(SEQUENCE_OFFSET, session.nextSequences[slot], LITTLE_ENDIAN);
                 session.nextSequences[slot] += session.nextSequences.length;
@@ -132,14 +131,14 @@ final class OnceSessions {
         return false;
     }
 
-    /** A write's fate is known, or it will never be sent again. Returns the write that has its slot now, or null. */
+    /** Frees the slot of a write that will not be sent again. Returns the waiting write that got the slot, or null. */
     synchronized Call<?> release(Call<?> call) {
-        Once session = call.once;
-        call.once = null;
+        DedupSession session = call.dedupSession;
+        call.dedupSession = null;
         if (session == null || session.isLost) {
             return null;
         }
-        session.free.addInt(call.onceSlot);
+        session.free.addInt(call.dedupSlot);
         Call<?> next = waiting.poll();
         if (next != null) {
             take(next);
@@ -147,13 +146,13 @@ final class OnceSessions {
         return next;
     }
 
-    /** The servers do not know the session of a write any more. */
+    /** The cluster has evicted this write's session. */
     void lost(Call<?> call) {
         boolean mustOpen;
         synchronized (this) {
-            call.once.isLost = true;
-            sessions.remove(call.once);
-            call.once = null;
+            call.dedupSession.isLost = true;
+            sessions.remove(call.dedupSession);
+            call.dedupSession = null;
             mustOpen = !waiting.isEmpty() && mustOpen();
         }
         if (mustOpen) {
@@ -161,12 +160,12 @@ final class OnceSessions {
         }
     }
 
-    /** Ids of the sessions there are; nothing is to be sent in them afterwards. */
+    /** The IDs of the open sessions, for closing them. */
     synchronized List<Long> ids() {
         return sessions.stream().map(session -> session.id).toList();
     }
 
-    /** Takes out the writes that have waited for longer than they may, or that nobody waits for any more. */
+    /** Moves waiting writes that timed out or were cancelled to {@code late}. Returns whether any still wait. */
     synchronized boolean expire(long nowNs, List<Call<?>> late) {
         waiting.removeIf(call -> {
             boolean isOver = call.isOver(nowNs);
@@ -180,12 +179,13 @@ final class OnceSessions {
 
     private void open() {
         byte[] request = client.writer().openSession(random.nextLong());
-        Call<OpenedSession> call = new Call<>(client, request, false) { // done twice it does no harm
-                    @Override
-                    OpenedSession decode(ReplyReader reader, MessageSequence reply) {
-                        return reader.openSession(reply);
-                    }
-                };
+        Call<OpenedSession> call = new Call<>(client, request, false) {
+            // Not a write, so it is retried: a duplicate session is harmless.
+            @Override
+            OpenedSession decode(ReplyReader reader, MessageSequence reply) {
+                return reader.openSession(reply);
+            }
+        };
         var unused = client.startInternal(call).whenComplete(this::opened);
     }
 
@@ -199,11 +199,11 @@ final class OnceSessions {
         synchronized (this) {
             isOpening = false;
             if (failure == null) {
-                sessions.add(new Once(opened));
+                sessions.add(new DedupSession(opened));
             } else {
-                isUnknown |= failure instanceof SteleException e && e.code() == ErrorCode.UNIMPLEMENTED;
+                isUnsupported |= failure instanceof SteleException e && e.code() == ErrorCode.UNIMPLEMENTED;
             }
-            while (!waiting.isEmpty() && (isUnknown || take(waiting.peek()))) {
+            while (!waiting.isEmpty() && (isUnsupported || take(waiting.peek()))) {
                 ready.add(waiting.poll());
             }
             mustOpen = !waiting.isEmpty() && !client.isClosed() && mustOpen();
@@ -212,7 +212,7 @@ final class OnceSessions {
         if (mustOpen && failure == null) {
             open();
         } else if (mustOpen) {
-            client.schedule(this::open, REOPEN_NS); // at once it might fail at once, again and again
+            client.schedule(this::open, REOPEN_NS); // a delay avoids a tight loop of failures
         }
     }
 

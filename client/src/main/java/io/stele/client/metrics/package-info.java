@@ -1,0 +1,2 @@
+/** Publishes a client's metrics to Micrometer. */
+package io.stele.client.metrics;

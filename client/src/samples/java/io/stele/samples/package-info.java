@@ -1,0 +1,2 @@
+/** Complete example programs for the Java client. */
+package io.stele.samples;
