@@ -1,6 +1,6 @@
 package io.stele.client.cli;
 
-/** auth enable, disable, status. */
+/** The commands auth enable, disable and status. */
 final class AuthCommands {
     private static final String NO_ROOT_ROLE = "etcdserver: root user does not have root role";
     private static final String ROLE_EXISTS = "etcdserver: role name already exists";
@@ -8,7 +8,7 @@ final class AuthCommands {
 
     private AuthCommands() {}
 
-    /** Gives the user root the role root where only that is missing. */
+    /** Like etcdctl, creates and grants the role root if only that is missing. */
     static int enable(Invocation invocation) {
         noArguments(invocation, "enable");
         Users users = invocation.store().users();

@@ -8,13 +8,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** A program of the user's: what {@code lock} and {@code watch} run. It reads nothing, and prints where we print. */
+/** Runs the user's program for {@code lock} and {@code watch}. It gets no input, and shares stelectl's output. */
 final class ChildProgram {
     private static final int BUFFER_LENGTH = 8192;
 
     private ChildProgram() {}
 
-    /** Runs it to its end and returns its exit code; what it has started may go on. */
+    /** Runs the program and returns its exit code. Processes that it has started may keep running. */
     static int run(List<String> words, Map<String, String> variables, Console console) {
         List<String> command = new ArrayList<>();
         words.forEach(word -> command.add(Octets.text(word)));
@@ -25,7 +25,7 @@ final class ChildProgram {
         console.flush();
         try {
             if (console.isStandard()) {
-                // Not through us: a pipe would only end with the last of those that the program leaves behind.
+                // Inherit the output: a pipe would stay open until the program's last background process has ended.
                 return builder.redirectOutput(ProcessBuilder.Redirect.INHERIT)
                         .start()
                         .waitFor();

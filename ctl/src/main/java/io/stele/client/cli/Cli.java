@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * stelectl: etcdctl's commands, options, output and exit codes, over Stele's native protocol, and a shell.
+ * stelectl: a command-line client with etcdctl's grammar, output and exit codes, over Stele's native protocol.
  *
- * <p>A command is started often and ends at once, so what it loads is what it needs: no library parses its arguments or
- * writes its JSON, and the terminal's is loaded by the shell alone.
+ * <p>A command runs for milliseconds, so class loading dominates its time. No library parses its arguments or writes
+ * its JSON, and only the shell loads JLine.
  */
 public final class Cli {
     private Cli() {}
@@ -26,7 +26,7 @@ public final class Cli {
         Runtime.getRuntime().halt(exitCode);
     }
 
-    /** The whole of a run: words in, exit code out. */
+    /** Runs one command line and returns its exit code. */
     static int run(List<String> words, CliContext context) {
         try {
             CommandLine line = CommandLine.parse(CommandTable.ROOT, words);

@@ -2,9 +2,9 @@ package io.stele.client.cli;
 
 import java.util.Map;
 
-/** What surrounds a run of the command line; tests put other things here. */
+/** The environment, console, connections and clock of a run. Tests substitute fakes. */
 record CliContext(Map<String, String> environment, Console console, Store.Connector connector, Pause pause) {
-    /** Waits. */
+    /** Sleeps. Tests substitute one that returns at once. */
     @FunctionalInterface
     interface Pause {
         void forNs(long ns);

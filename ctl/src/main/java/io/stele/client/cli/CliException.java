@@ -11,25 +11,25 @@ final class CliException extends RuntimeException {
     static final int INTERRUPTED = 5;
     static final int IO = 6;
     static final int BAD_ARGUMENTS = 128;
-    /** What a shell reports of a process that SIGPIPE ended. */
+    /** The exit code that a shell reports for a process killed by SIGPIPE. */
     static final int BROKEN_PIPE = 141;
 
     private final int exitCode;
-    private final boolean isPassing;
+    private final boolean isTransient;
 
     CliException(int exitCode, String octets) {
         this(exitCode, octets, false);
     }
 
-    CliException(int exitCode, String octets, boolean isPassing) {
+    CliException(int exitCode, String octets, boolean isTransient) {
         super(octets, null, false, false);
         this.exitCode = exitCode;
-        this.isPassing = isPassing;
+        this.isTransient = isTransient;
     }
 
-    /** Whether it may go well the next time: nobody was there, has answered in time, or remembers. */
-    boolean isPassing() {
-        return isPassing;
+    /** Whether a retry may succeed: the server was unreachable, timed out, or had evicted the session. */
+    boolean isTransient() {
+        return isTransient;
     }
 
     int exitCode() {

@@ -8,18 +8,16 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/*
- * A claim over the Java client: its session is its own, and ends with it, so that nothing of it stays behind.
- */
+/* A claim on the Java client. It has its own session, which ends with it, so that no key stays behind. */
 final class ClientClaim implements Claim {
     private final LeaseSession session;
     private final Supplier<CompletableFuture<Bytes>> queue;
     private final Function<Bytes, Reply.Range> reader;
 
     /**
-     * Nothing is claimed before {@link #await}, so that whoever is to release it can be there before.
+     * Nothing is claimed before {@link #await}, so that the caller can install its signal handler first.
      *
-     * @param queue joins it for the session, and completes with the key that stands for it when its turn has come
+     * @param queue joins the queue with the session, and completes with the claim's key when it is held
      */
     ClientClaim(LeaseSession session, Supplier<CompletableFuture<Bytes>> queue, Function<Bytes, Reply.Range> reader) {
         this.session = session;
@@ -56,7 +54,7 @@ final class ClientClaim implements Claim {
         try {
             session.revoke().join();
         } catch (CompletionException e) {
-            // It ends by itself.
+            // The lease expires by itself.
         }
     }
 }

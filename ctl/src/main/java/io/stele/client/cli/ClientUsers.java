@@ -13,7 +13,7 @@ final class ClientUsers implements Users {
     private final AuthClient auth;
     private final Function<CompletableFuture<AuthResult>, AuthResult> await;
 
-    /** Await waits for an answer, and words a failure. */
+    /** {@code await} waits for a result and turns a failure into a message. */
     ClientUsers(AuthClient auth, Function<CompletableFuture<AuthResult>, AuthResult> await) {
         this.auth = auth;
         this.await = await;

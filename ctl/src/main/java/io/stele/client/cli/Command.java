@@ -3,12 +3,9 @@ package io.stele.client.cli;
 import java.util.ArrayList;
 import java.util.List;
 
-/*
- * One node of the tree of commands: how it is called, what help says, its flags, and what it does. A node with children
- * does nothing by itself.
- */
+/* One node of the command tree: its name, help text, flags and action. A node with children has no action. */
 final class Command {
-    /** What a command does; what it returns is the exit code. */
+    /** A command's implementation, which returns the exit code. */
     @FunctionalInterface
     interface Action {
         int run(Invocation invocation);
@@ -90,12 +87,12 @@ final class Command {
         return parent;
     }
 
-    /** "stelectl lease grant". */
+    /** The full command name, such as "stelectl lease grant". */
     String path() {
         return isRoot() ? name : parent.path() + " " + name;
     }
 
-    /** The child of that name or, as in etcdctl, of that unambiguous beginning of a name; null if there is none. */
+    /** The child with this name or, as in etcdctl, with this unambiguous prefix; null if there is none. */
     Command child(String word) {
         Command found = null;
         for (Command child : children) {
@@ -109,7 +106,7 @@ final class Command {
         return found == this ? null : found;
     }
 
-    /** The flag of that name here or on the way to the root, null if there is none. */
+    /** The flag with this name, of this command or an ancestor; null if there is none. */
     Flag flag(String flagName) {
         for (Command command = this; command != null; command = command.parent) {
             for (Flag flag : command.flags) {

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 
 /*
- * What the words of a command line say: the command, its flags' values, its arguments.
+ * A parsed command line: the command, its flag values and its arguments.
  *
  *     stelectl [flags] command [sub-command] [flags and arguments, in any order] [-- arguments]
  *     --name value   --name=value   -n value   -nvalue   -n=value   --switch   --switch=false   -ab (both switches)
  *
- * The grammar and the words of its errors are etcdctl's.
+ * The grammar and the error texts are etcdctl's.
  */
 final class CommandLine {
     static final String HELP = "help";
@@ -47,8 +47,8 @@ final class CommandLine {
         return line;
     }
 
-    /** The command that words seem to mean, also where they are wrong; null if none comes to mind. */
-    static Command meant(Command root, List<String> words) {
+    /** The command that the words name, even if they are otherwise invalid; null if there is none. */
+    static Command guessCommand(Command root, List<String> words) {
         int at = firstArgument(root, words);
         return at < 0 ? null : nearest(root, words.get(at));
     }
@@ -75,9 +75,9 @@ final class CommandLine {
                 .append(GoQuote.quote(word))
                 .append(" for ")
                 .append(GoQuote.quote(command.path()));
-        Command meant = nearest(command, word);
-        if (meant != null) {
-            text.append("; did you mean ").append(meant.name()).append('?');
+        Command guessCommand = nearest(command, word);
+        if (guessCommand != null) {
+            text.append("; did you mean ").append(guessCommand.name()).append('?');
         }
         return new CliException(CliException.ERROR, text + hint(command));
     }
@@ -216,7 +216,7 @@ final class CommandLine {
         return arguments;
     }
 
-    /** How many of the arguments stand before a "--", or NO_SEPARATOR where there is none. */
+    /** The number of arguments before a "--", or NO_SEPARATOR if there is none. */
     int separator() {
         return separator;
     }

@@ -93,7 +93,7 @@ record Comparison(Target target, String key, Relation relation, String operand, 
         return new CliException(CliException.INVALID_INPUT, "malformed comparison: " + line + detail);
     }
 
-    /** Reads the parts one after the other; after the last one, the rest of the line is of no concern. */
+    /** Reads the parts in order, and ignores the rest of the line after the last. */
     private static final class Scanner {
         private final String line;
         private int at;

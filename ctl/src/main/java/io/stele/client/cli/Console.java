@@ -9,11 +9,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/*
- * Standard input, output and error as streams of bytes. What is printed is an octet string (see Octets).
+/**
+ * Standard input, output and error as byte streams. All printed text is an octet string: see {@link Octets}.
  *
- * Output is collected in a buffer: flushed when a command ends, and before anything goes to standard error, so that the
- * two keep their order on a terminal.
+ * <p>Output is buffered. It is flushed when a command ends, and before any write to standard error, so that the two
+ * keep their order on a terminal.
  */
 final class Console {
     private static final int BUFFER_LENGTH = 64 * 1024;
@@ -36,7 +36,7 @@ final class Console {
         this.err = err;
     }
 
-    /** Those of the process. */
+    /** The process's own standard streams. */
     static Console standard() {
         return new Console(
                 new FileInputStream(FileDescriptor.in),
@@ -45,7 +45,7 @@ final class Console {
                 true);
     }
 
-    /** Whether a child process that inherits the standard output prints where this does. */
+    /** Whether this console prints to the process's standard output, which a child process can inherit. */
     boolean isStandard() {
         return isStandard;
     }
@@ -99,7 +99,7 @@ final class Console {
         }
     }
 
-    /** The next line without its end, or null where the input is over. */
+    /** The next line without its terminator, or null at the end of the input. */
     String readLine() {
         ByteArrayOutputStream line = new ByteArrayOutputStream(80);
         try {
@@ -116,8 +116,8 @@ final class Console {
         return Octets.of(line.toByteArray());
     }
 
-    /** A line that a terminal does not show. */
-    @SuppressWarnings("SystemConsoleNull") // where there is a console without a terminal, it reads the same input
+    /** Reads a line without echoing it. */
+    @SuppressWarnings("SystemConsoleNull") // a console without a terminal reads the same input
     String readPassword(String prompt) {
         java.io.Console terminal = System.console();
         if (terminal == null) {

@@ -6,7 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** endpoint health, status and hashkv: each endpoint is asked by a connection of its own, all at the same time. */
+/**
+ * The commands endpoint health, status and hashkv. They query all endpoints concurrently, each on its own connection.
+ */
 final class EndpointCommands {
     private static final Operation.Range ANY_KEY = new Operation.Range(
             "health",
@@ -24,15 +26,15 @@ final class EndpointCommands {
 
     static int health(Invocation invocation) {
         OutputFormat format = invocation.anyFormat(false);
-        List<CompletableFuture<OutputFormat.Health>> asked = new ArrayList<>();
+        List<CompletableFuture<OutputFormat.Health>> queries = new ArrayList<>();
         for (String endpoint : endpoints(invocation)) {
             Store store = invocation.store(List.of(endpoint));
-            asked.add(CompletableFuture.supplyAsync(() -> health(store, endpoint), EndpointCommands::onThread));
+            queries.add(CompletableFuture.supplyAsync(() -> health(store, endpoint), EndpointCommands::onThread));
         }
         List<OutputFormat.Health> list = new ArrayList<>();
         boolean healthy = true;
-        for (CompletableFuture<OutputFormat.Health> answer : asked) {
-            OutputFormat.Health health = answer.join();
+        for (CompletableFuture<OutputFormat.Health> result : queries) {
+            OutputFormat.Health health = result.join();
             healthy &= health.healthy();
             list.add(health);
         }
@@ -47,7 +49,7 @@ final class EndpointCommands {
         return invocation.flag("cluster") ? MemberCommands.clusterEndpoints(invocation) : invocation.endpoints();
     }
 
-    /** A linearizable read says that the member and a quorum work. */
+    /** A linearizable read shows that the member and a quorum work. */
     private static OutputFormat.Health health(Store store, String endpoint) {
         long startNs = System.nanoTime();
         String error = "";
@@ -63,7 +65,7 @@ final class EndpointCommands {
         return new OutputFormat.Health(endpoint, error.isEmpty(), took, error);
     }
 
-    /** A member that answers may still refuse all writes. Returns what is wrong, or nothing. */
+    /** A responsive member may still refuse all writes. Returns the error for its alarms, or an empty text. */
     private static String alarms(Store store) {
         try {
             StringBuilder active = new StringBuilder();
@@ -79,7 +81,7 @@ final class EndpointCommands {
         List<OutputFormat.EndpointStatus> list = new ArrayList<>();
         boolean withLevels = invocation.flag("feature-level");
         record Report(Reply.Status status, Reply.FeatureLevels levels) {}
-        int exitCode = ask(
+        int exitCode = queryAll(
                 invocation,
                 store -> new Report(store.status(), withLevels ? store.featureLevels() : null),
                 "Failed to get the status of endpoint ",
@@ -93,7 +95,7 @@ final class EndpointCommands {
         OutputFormat format = invocation.anyFormat(false);
         long revision = invocation.number("rev");
         List<OutputFormat.EndpointHash> list = new ArrayList<>();
-        int exitCode = ask(
+        int exitCode = queryAll(
                 invocation,
                 store -> store.hashKv(revision),
                 "Failed to get the hash of endpoint ",
@@ -102,29 +104,29 @@ final class EndpointCommands {
         return exitCode;
     }
 
-    /** The same of all endpoints; those that fail are complained of, and are the exit code. */
-    private static <T> int ask(
-            Invocation invocation, Function<Store, T> question, String complaint, BiConsumer<String, T> taker) {
+    /** Runs one query on all endpoints. Failures are printed, and determine the exit code. */
+    private static <T> int queryAll(
+            Invocation invocation, Function<Store, T> question, String complaint, BiConsumer<String, T> printer) {
         List<String> endpoints = endpoints(invocation);
-        List<CompletableFuture<Answer<T>>> asked = new ArrayList<>();
+        List<CompletableFuture<Answer<T>>> queries = new ArrayList<>();
         for (String endpoint : endpoints) {
             Store store = invocation.store(List.of(endpoint));
-            asked.add(CompletableFuture.supplyAsync(() -> answer(store, question), EndpointCommands::onThread));
+            queries.add(CompletableFuture.supplyAsync(() -> result(store, question), EndpointCommands::onThread));
         }
         int exitCode = 0;
-        for (int i = 0; i < asked.size(); i++) {
-            Answer<T> answer = asked.get(i).join();
-            if (answer.value() != null) {
-                taker.accept(endpoints.get(i), answer.value());
+        for (int i = 0; i < queries.size(); i++) {
+            Answer<T> result = queries.get(i).join();
+            if (result.value() != null) {
+                printer.accept(endpoints.get(i), result.value());
             } else {
                 exitCode = CliException.ERROR;
-                invocation.console().complain(complaint + endpoints.get(i) + " (" + answer.error() + ")");
+                invocation.console().complain(complaint + endpoints.get(i) + " (" + result.error() + ")");
             }
         }
         return exitCode;
     }
 
-    private static <T> Answer<T> answer(Store store, Function<Store, T> question) {
+    private static <T> Answer<T> result(Store store, Function<Store, T> question) {
         try {
             return new Answer<>(question.apply(store), "");
         } catch (CliException e) {

@@ -8,7 +8,8 @@ import java.util.TreeMap;
 
 /*
  * Global flags from the environment: --dial-timeout is STELECTL_DIAL_TIMEOUT. As in etcdctl, a flag and its variable
- * must not both be set; an unknown variable of ours is reported and ignored. Unlike there, a bad value is an error.
+ * must not both be set, and an unknown STELECTL_ variable is reported and ignored. Unlike in etcdctl, a bad value is an
+ * error.
  */
 final class Environment {
     private static final String PREFIX = "STELECTL_";

@@ -1,14 +1,14 @@
 package io.stele.client.cli;
 
-/** One option of a command: its name, the kind of its value, and what help says of it. */
+/** One flag of a command: its name, value type and help text. */
 record Flag(String name, char shorthand, Kind kind, String defaultValue, String usage) {
-    /** What a flag's value may be; the word is what help shows for it. */
+    /** A flag's value type, with the word that help shows for it. */
     enum Kind {
         BOOL(""),
         INT("int"),
         DURATION("duration"),
         STRING("string"),
-        /** Comma separated; given again, it adds. */
+        /** Comma-separated. Repeating the flag adds values. */
         STRINGS("strings");
 
         private final String word;
@@ -52,7 +52,7 @@ record Flag(String name, char shorthand, Kind kind, String defaultValue, String 
         return kind != Kind.BOOL;
     }
 
-    /** Throws IllegalArgumentException with Go's words if the text is no value of this flag. */
+    /** Throws IllegalArgumentException with Go's error text if the value is invalid for this flag. */
     void check(String value) {
         switch (kind) {
             case BOOL -> GoNumber.parseBoolean(value);
@@ -62,7 +62,7 @@ record Flag(String name, char shorthand, Kind kind, String defaultValue, String 
         }
     }
 
-    /** How error messages name it. */
+    /** The flag's name in error messages. */
     String display() {
         return shorthand == NO_SHORTHAND ? "--" + name : "-" + shorthand + ", --" + name;
     }

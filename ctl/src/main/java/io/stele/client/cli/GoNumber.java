@@ -4,8 +4,8 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 
 /*
- * Numbers, truth values and durations read and written as Go does, with the words of its errors: what etcdctl's users
- * and their scripts know. A wrong text throws IllegalArgumentException with that error.
+ * Parses and formats numbers, booleans and durations as Go does, because etcdctl's users and their scripts rely on
+ * that. Invalid text throws IllegalArgumentException with Go's error text.
  */
 final class GoNumber {
     private static final String[] UNITS = {"ns", "us", "\u00c2\u00b5s", "ms", "s", "m", "h"};
@@ -16,7 +16,7 @@ final class GoNumber {
 
     private GoNumber() {}
 
-    /** A 64 bit integer of that radix; of radix 0, the text says it itself: 0x, 0o, 0b, with _ between digits. */
+    /** Parses a 64-bit integer. With radix 0, a prefix 0x, 0o or 0b selects it, and _ may separate digits. */
     static long parseLong(String text, int radix) {
         boolean negative = text.startsWith("-");
         String digits = negative || text.startsWith("+") ? text.substring(1) : text;
@@ -180,7 +180,7 @@ final class GoNumber {
         return end == 0 ? String.valueOf(value / scale) : value / scale + "." + fraction.substring(0, end);
     }
 
-    /** "25 kB": bytes in steps of a thousand, one decimal below ten. */
+    /** Formats a size in powers of 1,000, such as "25 kB", with one decimal below ten. */
     static String formatBytes(long bytes) {
         if (bytes < 10) {
             return bytes + " B";

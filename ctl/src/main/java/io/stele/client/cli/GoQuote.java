@@ -1,9 +1,8 @@
 package io.stele.client.cli;
 
 /*
- * Quoted strings as Go writes and reads them (%q): etcdctl's `fields` format prints them, its transactions read them.
- *
- * Bytes that are valid UTF-8 of a printable character stay as they are; all others are written as escapes.
+ * Go's quoted strings (%q), which etcdctl prints in the fields format and reads in transactions. Printable characters
+ * in valid UTF-8 stay as they are, and all other bytes are escaped.
  */
 final class GoQuote {
     private static final String SIMPLE = "abfnrtv";
@@ -63,7 +62,7 @@ final class GoQuote {
         };
     }
 
-    /** Bytes of the UTF-8 sequence that starts here, by its first byte; 0 if none does. */
+    /** The length of the UTF-8 sequence that starts here, judging by its first byte; 0 if none does. */
     private static int sequenceLength(String octets, int at) {
         int first = octets.charAt(at);
         int length = first >= 0xc2 && first <= 0xdf ? 2 : first >= 0xe0 && first <= 0xef ? 3 : 0;
@@ -93,7 +92,7 @@ final class GoQuote {
         }
     }
 
-    /** Index behind the quoted string that starts at `at`, escapes not looked into; -1 if it does not end. */
+    /** The index after the quoted string at {@code at}, or -1 if it is unterminated. Escapes are not validated. */
     static int end(String octets, int at) {
         char quote = octets.charAt(at);
         for (int i = at + 1; i < octets.length(); i++) {
@@ -108,7 +107,7 @@ final class GoQuote {
         return -1;
     }
 
-    /** What a string in double quotes or back quotes stands for, or null if an escape is wrong. */
+    /** The value of a string in double quotes or back quotes, or null if an escape is invalid. */
     static String unquote(String quoted) {
         String body = quoted.substring(1, quoted.length() - 1);
         if (quoted.charAt(0) == '`' || body.indexOf('\\') < 0) {
@@ -131,7 +130,7 @@ final class GoQuote {
         return out.toString();
     }
 
-    /** Appends what the escape at `at` (behind the backslash) stands for; returns the index behind it, -1 if wrong. */
+    /** Appends the value of the escape whose letter is at {@code at}. Returns the index after it, or -1 if invalid. */
     private static int escape(String body, int at, StringBuilder out) {
         if (at >= body.length()) {
             return -1;

@@ -2,7 +2,7 @@ package io.stele.client.cli;
 
 import io.stele.transport.codec.LabelFormat;
 
-/** index create, list and drop. */
+/** The commands index create, list and drop. */
 final class IndexCommands {
     private IndexCommands() {}
 

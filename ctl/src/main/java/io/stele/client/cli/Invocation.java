@@ -3,7 +3,7 @@ package io.stele.client.cli;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One command under way: its arguments, its flags' values, and what it works with. */
+/** One running command: its arguments, its flag values and its session. */
 final class Invocation {
     private final Session session;
     private final CommandLine line;
@@ -52,7 +52,7 @@ final class Invocation {
         return GoNumber.parseDurationNs(text(name));
     }
 
-    /** For answers about keys and leases, which a table cannot show: refused before anything is sent. */
+    /** The format for key and lease replies. A table cannot show those, and is refused before anything is sent. */
     OutputFormat format() {
         OutputFormat format = anyFormat(false);
         if (format instanceof TableFormat) {

@@ -6,7 +6,7 @@ import java.util.List;
 final class JsonFormat implements OutputFormat {
     private final Console console;
 
-    /** Whether replies about members have their ids in hexadecimal, as texts; others never have. */
+    /** Whether member replies show IDs as hexadecimal strings. Other replies never do. */
     private final boolean hex;
 
     JsonFormat(Console console, boolean hex) {

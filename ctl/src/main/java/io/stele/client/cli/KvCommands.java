@@ -3,7 +3,7 @@ package io.stele.client.cli;
 import java.util.List;
 import java.util.Locale;
 
-/** put, get, del and compaction; the first three also within a transaction. */
+/** The commands put, get, del and compaction. The first three also serve as transaction operations. */
 final class KvCommands {
     private static final long DELETE_WARNING_NS = 2_000_000_000L;
     private static final String BOTH_PREFIX_AND_FROM_KEY =
@@ -165,7 +165,7 @@ final class KvCommands {
         }
     }
 
-    /** The first key and the end: of one key, of the range given, of a prefix, or without an end. */
+    /** The key and range end for a single key, an explicit range, a prefix, or an open end. */
     private static String[] span(Invocation invocation) {
         List<String> arguments = invocation.arguments();
         String key = arguments.get(0);

@@ -2,7 +2,7 @@ package io.stele.client.cli;
 
 import java.util.List;
 
-/** lease grant, revoke, timetolive, list, keep-alive. */
+/** The commands lease grant, revoke, timetolive, list and keep-alive. */
 final class LeaseCommands {
     private static final long SECOND_NS = 1_000_000_000L;
 
@@ -55,21 +55,21 @@ final class LeaseCommands {
         return 0;
     }
 
-    /** Renews once, or every third of the lease's time until it is gone. */
+    /** Renews once, or every third of the TTL until the lease is gone. */
     static int keepAlive(Invocation invocation) {
         long id = lease(invocation, "lease keep-alive command needs lease ID as argument");
         boolean once = invocation.flag("once");
         OutputFormat format = invocation.format();
         Store store = invocation.store();
         CliContext.Pause pause = invocation.session().context().pause();
-        long endNs = System.nanoTime(); // of the lease, as far as is known here
+        long endNs = System.nanoTime(); // the lease's expiry, as far as it is known here
         while (true) {
             long sentNs = System.nanoTime();
             Reply.Lease reply;
             try {
                 reply = store.leaseKeepAlive(id);
             } catch (CliException e) {
-                if (e.isPassing() && sentNs - endNs < 0) {
+                if (e.isTransient() && sentNs - endNs < 0) {
                     pause.forNs(SECOND_NS / 2);
                     continue;
                 }

@@ -1,8 +1,8 @@
 package io.stele.client.cli;
 
-/** Where lines of commands and transactions come from: standard input, or a person at a terminal. */
+/** The source of command and transaction lines: standard input or an interactive terminal. */
 @FunctionalInterface
 interface LineSource {
-    /** The next line as an octet string, null where the input is over. Only a terminal shows the prompt. */
+    /** The next line as an octet string, or null at the end of the input. Only a terminal shows the prompt. */
     String next(String prompt);
 }

@@ -6,16 +6,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 
 /*
- * lock, elect: take part, say so, and hold on until a signal comes, which gives up what is held, or the session is
- * lost. A lock may also be held just as long as a command runs.
+ * The commands lock and elect. They acquire, print the key, and hold on until a signal arrives or the session is lost.
+ * A lock can also be held just while a program runs.
  */
 final class LockCommands {
     private static final long TTL_OF_ELECTION = 60;
 
-    /** Gives up at once what is held when a signal comes, as etcdctl does; but not while a command relies on it. */
+    /** A shutdown hook that releases the claim, as etcdctl does. It waits for a program that runs under the lock. */
     private static final class Release extends Thread {
         private final Claim claim;
-        /** Until something is held. */
+        /** An error until the claim is held. */
         private int exitCode = CliException.ERROR;
 
         Release(Claim claim) {
@@ -29,12 +29,12 @@ final class LockCommands {
             Runtime.getRuntime().halt(exitCode);
         }
 
-        /** To hold on until a signal comes was all that was wanted. */
+        /** The claim is held, so a signal is now the normal way to end. */
         synchronized void hold() {
             exitCode = 0;
         }
 
-        /** Runs a command, for whose end a signal waits. */
+        /** Runs a program. The hook waits for its end, because both are synchronized. */
         synchronized int after(IntSupplier command) {
             exitCode = command.getAsInt();
             return exitCode;
@@ -44,7 +44,7 @@ final class LockCommands {
             try {
                 Runtime.getRuntime().removeShutdownHook(this);
             } catch (IllegalStateException e) {
-                new CompletableFuture<Void>().join(); // a signal has come: this ends the process
+                new CompletableFuture<Void>().join(); // the hook is already running, and will end the process
             }
         }
     }

@@ -19,12 +19,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** alarm list and disarm, snapshot save and status, defrag, downgrade. */
+/** The commands alarm list and disarm, snapshot save and status, defrag and downgrade. */
 final class MaintenanceCommands {
     private static final String UNFINISHED = ".part";
 
-    /** A snapshot holds every key, and the passwords' hashes. */
-    private static final FileAttribute<Set<PosixFilePermission>> FOR_ITS_OWNER =
+    /** A snapshot holds all keys and the password hashes. */
+    private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
     private static final int OPERATION_VALIDATE = 0;
@@ -40,7 +40,7 @@ final class MaintenanceCommands {
         return 0;
     }
 
-    /** All of them. */
+    /** Disarms all alarms. */
     static int alarmDisarm(Invocation invocation) {
         noArguments(invocation, "alarm disarm");
         OutputFormat format = invocation.format();
@@ -61,7 +61,7 @@ final class MaintenanceCommands {
         }
     }
 
-    /** Appears under its name when it is whole, verified and forced. */
+    /** The file gets its name only when it is complete, verified and synced. */
     static int snapshotSave(Invocation invocation) {
         Path file = file(invocation, "snapshot save");
         if (invocation.endpoints().size() != 1) {
@@ -78,13 +78,13 @@ final class MaintenanceCommands {
         } catch (SnapshotException e) {
             throw new CliException(CliException.ERROR, Octets.utf8(e.getMessage()));
         } finally {
-            unfinished.toFile().delete(); // it is gone already, or worth nothing
+            unfinished.toFile().delete(); // already renamed, or incomplete
         }
         invocation.console().println("Snapshot saved at " + Octets.utf8(file.toString()));
         return 0;
     }
 
-    /** Java's own words for the two commonest are the file's name alone. */
+    /** For the two most common failures, Java's message is only the file's name. */
     private static String reason(Exception e) {
         if (e instanceof NoSuchFileException) {
             return "No such file or directory";
@@ -98,8 +98,8 @@ final class MaintenanceCommands {
     }
 
     private static void save(Invocation invocation, Path unfinished) throws IOException {
-        Files.deleteIfExists(unfinished); // of an earlier attempt: others may be able to read it
-        Files.createFile(unfinished, FOR_ITS_OWNER);
+        Files.deleteIfExists(unfinished); // a leftover file may have wider permissions
+        Files.createFile(unfinished, OWNER_ONLY);
         try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
             long[] shown = new long[1];
             invocation.store().snapshot((bytes, written, remaining) -> {
@@ -122,7 +122,7 @@ final class MaintenanceCommands {
     static int snapshotStatus(Invocation invocation) {
         String format = invocation.text(CommandTable.WRITE_OUT);
         if (!SnapshotSummary.FORMATS.contains(format)) {
-            invocation.anyFormat(false); // says what there is
+            invocation.anyFormat(false); // throws an error that lists the valid formats
         }
         try {
             for (String line :

@@ -8,25 +8,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
 /*
- * make-mirror: copies all pairs under a prefix to another cluster, then every change as it comes, until something goes
- * wrong. With --rev it copies no pairs, but all changes from that revision on: so a mirror goes on where it stopped.
- *
- * What a revision has changed at the source changes at the destination in one transaction, unless it has more
- * operations than --max-txn-ops. Lost connections are made anew, here and there, and nothing is missed by that; what is
- * copied twice is the same afterwards.
+ * make-mirror: copies all pairs under a prefix to another cluster, then follows every change until an error occurs.
+ * With --rev it skips the copy and replays the changes from that revision on, which resumes a stopped mirror. Each
+ * source revision becomes one transaction at the destination, unless it exceeds --max-txn-ops. Both connections are
+ * reopened when lost, without missing a change; copying a change twice has the same result.
  */
 final class MirrorCommand {
     private static final long PROGRESS_NS = 30_000_000_000L;
 
-    /** How often a change is sent to a destination that is not there, and how long that is waited for in between. */
+    /** How often a change is sent to an unreachable destination, and the pause between attempts. */
     private static final int ATTEMPTS_MAX = 120;
 
     private static final long ATTEMPT_NS = 500_000_000L;
 
-    /** Pairs that are read at once. */
+    /** The number of pairs read at once. */
     private static final long PAGE = 1000;
 
-    /** Bytes of keys and values that go into one transaction of the first copy. */
+    /** The bytes of keys and values in one transaction of the initial copy. */
     private static final int BATCH_BYTES_MAX = 512 * 1024;
 
     private final Store source;
@@ -78,11 +76,11 @@ final class MirrorCommand {
                 prefix,
                 newPrefix.isEmpty() && !withoutPrefix ? prefix : newPrefix,
                 (int) operationsMax);
-        mirror.tellProgress(invocation.console());
+        mirror.printProgress(invocation.console());
         throw mirror.copy(invocation.number("rev"));
     }
 
-    private void tellProgress(Console console) {
+    private void printProgress(Console console) {
         Thread thread = new Thread(
                 () -> {
                     while (true) {
@@ -96,7 +94,7 @@ final class MirrorCommand {
         thread.start();
     }
 
-    /** Returns why it ended. */
+    /** Mirrors until an error occurs, and returns that. */
     private CliException copy(long revision) {
         long next = revision > 1 ? revision : copyAll() + 1;
         CompletableFuture<CliException> ended = new CompletableFuture<>();
@@ -115,7 +113,7 @@ final class MirrorCommand {
         return prefix.isEmpty() ? Operation.NO_END : prefix;
     }
 
-    /** Copies the pairs as they are at one revision, which is returned. */
+    /** Copies all pairs at one revision, and returns that revision. */
     private long copyAll() {
         String end = prefix.isEmpty() ? Operation.NO_END : Operation.prefixEnd(prefix);
         String from = first();
@@ -145,7 +143,7 @@ final class MirrorCommand {
         return revision;
     }
 
-    /** The changes of whole revisions, in order. */
+    /** Receives complete revisions, in order. */
     private void onChanges(Reply.Watched reply) {
         long revision = 0;
         for (Reply.Event event : reply.events()) {
@@ -197,8 +195,8 @@ final class MirrorCommand {
     }
 
     /**
-     * A destination that cannot be reached is waited for. To say the same twice does no harm, for it is numbered: what
-     * arrives late of a first attempt cannot undo what was said since.
+     * Retries while the destination is unreachable. That is safe because writes are numbered in a session: a late first
+     * attempt cannot undo later writes.
      */
     private void send() {
         for (int attempt = 1; true; attempt++) {
@@ -206,7 +204,7 @@ final class MirrorCommand {
                 destination.txn(List.of(), batch, List.of());
                 return;
             } catch (CliException e) {
-                if (!e.isPassing() || attempt == ATTEMPTS_MAX) {
+                if (!e.isTransient() || attempt == ATTEMPTS_MAX) {
                     throw e;
                 }
                 pause.forNs(ATTEMPT_NS);

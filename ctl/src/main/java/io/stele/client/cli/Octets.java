@@ -8,11 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /*
- * Text as the command line keeps it: a String whose every char is one byte, 0 to 255.
- *
- * Keys and values are bytes, whatever the terminal's encoding is, so they must pass from the arguments and standard
- * input to the server and back to standard output unchanged. Such a String does that, and is parsed and joined like any
- * other. Text for people that is not ASCII (an error's text, a name) becomes such a String through utf8().
+ * Octet strings: Strings in which each char is one byte, 0 to 255. Keys and values are bytes, whatever the terminal's
+ * encoding, and must pass unchanged from the arguments and standard input to the server and back to standard output. An
+ * octet string does that, and can be parsed and joined like any String. Non-ASCII text, such as an error message or a
+ * name, is converted with utf8().
  */
 final class Octets {
     private Octets() {}
@@ -43,8 +42,8 @@ final class Octets {
     }
 
     /**
-     * The bytes of main's arguments. The JVM decodes them by the locale and loses what it cannot decode (in the C
-     * locale all that is not ASCII), so where there is any such, the kernel's copy is taken: its last strings are ours.
+     * The raw bytes of main's arguments. The JVM decodes them by the locale and loses what it cannot decode, in the C
+     * locale all non-ASCII bytes. If there are any, the arguments are taken from the end of the kernel's copy.
      */
     static String[] arguments(String[] decoded, Path commandLine) {
         boolean ascii = true;

@@ -2,14 +2,14 @@ package io.stele.client.cli;
 
 /** One request on keys, alone or within a transaction. Keys and values are octet strings. */
 sealed interface Operation {
-    /** An end that means "no end": every key from the first on. */
+    /** The range end that means no end: all keys from the first on. */
     String NO_END = "\0";
 
     /** Sets a key. */
     record Put(String key, String value, long lease, boolean previous, boolean ignoreValue, boolean ignoreLease)
             implements Operation {}
 
-    /** Deletes a key or a range of them; an empty end: the one key. */
+    /** Deletes a key or a range. An empty end selects the single key. */
     record Delete(String key, String end, boolean previous) implements Operation {}
 
     /** Reads a key or a range of them; the selector is null if there is none. */
@@ -29,7 +29,7 @@ sealed interface Operation {
         }
     }
 
-    /** Wants to be told of changes of a key or a range of them, from a revision on; 0: the next one. */
+    /** Watches a key or a range from a revision on; 0 means the next revision. */
     record Watch(String key, String end, long revision, boolean previous, boolean progressNotify, String selector)
             implements Operation {
         Watch(String key, String end, long revision, boolean previous, boolean progressNotify) {
@@ -53,13 +53,13 @@ sealed interface Operation {
         VALUE
     }
 
-    /** Revisions that a range's pairs must have, 0: any. */
+    /** Bounds on the revisions of a range's pairs; 0 means no bound. */
     record Bounds(long minCreate, long maxCreate, long minModify, long maxModify) {}
 
-    /** What of the pairs a range returns, and from where. */
+    /** Which parts of the pairs a range returns, and its consistency. */
     record Form(boolean keysOnly, boolean countOnly, boolean serializable) {}
 
-    /** The end of the range of all keys that start so. */
+    /** The range end for all keys with this prefix. */
     static String prefixEnd(String prefix) {
         for (int i = prefix.length() - 1; i >= 0; i--) {
             char c = prefix.charAt(i);

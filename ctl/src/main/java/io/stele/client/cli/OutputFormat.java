@@ -3,11 +3,11 @@ package io.stele.client.cli;
 import java.util.List;
 
 /*
- * How answers are written: one class for each value of --write-out. What a format cannot write is refused before the
- * request is sent (etcdctl sends it first).
+ * Prints replies, with one implementation for each value of --write-out. A format that cannot show a reply is refused
+ * before the request is sent, whereas etcdctl sends it first.
  */
 interface OutputFormat {
-    /** One endpoint and how it did; took is null where no answer was waited for, error is empty where it is well. */
+    /** One endpoint's health. {@code took} is null if no request was timed; {@code error} is empty if it is healthy. */
     record Health(String endpoint, boolean healthy, String took, String error) {}
 
     /** An endpoint and its status; {@code levels} is null without --feature-level. */
@@ -47,17 +47,17 @@ interface OutputFormat {
 
     void memberAdded(Reply.Members reply);
 
-    /** What was done to the member, as in "removed from". */
+    /** {@code done} describes the change, as in "removed from". */
     void memberChanged(Reply.Members reply, String done);
 
     void leaderMoved(Reply.Done reply, long from, long to);
 
     void alarms(Reply.Alarms reply);
 
-    /** And how that is said in simple words. */
+    /** {@code text} is what the simple format prints. */
     void downgraded(Reply.Downgrade reply, String text);
 
-    /** And how that is said in simple words. */
+    /** {@code text} is what the simple format prints. */
     void authChanged(Reply.Auth reply, String text);
 
     void authStatus(Reply.Auth reply);

@@ -2,29 +2,29 @@ package io.stele.client.cli;
 
 import java.util.List;
 
-/** What a server answers. Keys and values are octet strings, other texts are as printed. */
+/** The server's replies, as the output formats see them. Keys and values are octet strings. */
 sealed interface Reply {
     Header header();
 
-    /** Whose answer it is, and when it was made; within a transaction only the revision is set. */
+    /** The responding member, revision and term. Inside a transaction only the revision is set. */
     record Header(long clusterId, long memberId, long revision, long raftTerm) {}
 
-    /** One pair. */
+    /** A key-value pair. */
     record Pair(String key, String value, long createRevision, long modRevision, long version, long lease) {}
 
-    /** Of a put; previous is null where it was not asked for or not there. */
+    /** A put's reply. {@code previous} is null unless it was requested and the key existed. */
     record Put(Header header, Pair previous) implements Reply {}
 
-    /** Of a range. */
+    /** A range's reply. */
     record Range(Header header, List<Pair> pairs, boolean more, long count) implements Reply {}
 
-    /** Of a deletion. */
+    /** A deletion's reply. */
     record Delete(Header header, long deleted, List<Pair> previous) implements Reply {}
 
-    /** Of a transaction. */
+    /** A transaction's reply. */
     record Txn(Header header, boolean succeeded, List<Reply> replies) implements Reply {}
 
-    /** One change; of a deletion, the pair is key and mod revision. */
+    /** One watch event. For a deletion, the pair has only the key and the mod revision. */
     record Event(boolean deletion, Pair pair, Pair previous, boolean entered, boolean left) {
         Event(boolean deletion, Pair pair, Pair previous) {
             this(deletion, pair, previous, false, false);
@@ -39,7 +39,7 @@ sealed interface Reply {
         }
     }
 
-    /** Of a watch, again and again: changes, or how far it is, or that it has ended. */
+    /** One watch response: events, a progress notification or a cancellation. */
     record Watched(Header header, List<Event> events, long compactRevision, boolean canceled, String reason)
             implements Reply {
         boolean isProgress() {
@@ -47,22 +47,22 @@ sealed interface Reply {
         }
     }
 
-    /** Of a compaction or of a lease's revocation: that it is done. */
+    /** The reply to a compaction or a lease revocation. */
     record Done(Header header) implements Reply {}
 
-    /** Of a lease's grant or renewal. */
+    /** The reply to a lease grant or renewal. */
     record Lease(Header header, long id, long ttl) implements Reply {}
 
-    /** Of the question how long a lease has to live; ttl -1: there is no such lease. */
+    /** A lease's remaining TTL, which is -1 if the lease does not exist. */
     record LeaseTime(Header header, long id, long ttl, long grantedTtl, List<String> keys) implements Reply {}
 
-    /** Of the question for all leases. */
+    /** The list of all leases. */
     record Leases(Header header, List<Long> ids) implements Reply {}
 
     /** One member of the cluster. */
     record Member(long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {}
 
-    /** Of the question who the members are, and of a change; changed is 0 where nothing was. */
+    /** The member list. {@code changed} is the ID of the member that the request changed, or 0. */
     record Members(Header header, List<Member> members, long changed) implements Reply {}
 
     /** One label index; labels is the JSON pointer. */
@@ -81,30 +81,30 @@ sealed interface Reply {
     /** One alarm: NOSPACE or CORRUPT. */
     record Alarm(long memberId, String kind) {}
 
-    /** Of the question for alarms, and of their end. */
+    /** The active alarms, or those that were disarmed. */
     record Alarms(Header header, List<Alarm> alarms) implements Reply {}
 
-    /** Of a downgrade: the version that the cluster is of. */
+    /** A downgrade's reply, with the cluster's version. */
     record Downgrade(Header header, String version) implements Reply {}
 
-    /** What a role may do. */
+    /** The access that a permission grants. */
     enum PermissionType {
         READ,
         WRITE,
         READWRITE
     }
 
-    /** With which keys; the end is as in a range. */
+    /** A role's access to a key range. */
     record Permission(PermissionType type, String key, String end) {}
 
-    /** Of users and roles: names and permissions are those asked for. */
+    /** The reply to an auth request, with the requested names or permissions. */
     record Auth(Header header, boolean enabled, long authRevision, List<String> names, List<Permission> permissions)
             implements Reply {}
 
     /** The checksum of all history up to a revision. */
     record HashKv(Header header, long hash, long compactRevision, long hashRevision) implements Reply {}
 
-    /** State of a member. */
+    /** A member's status. */
     record Status(
             Header header,
             String version,
@@ -116,10 +116,10 @@ sealed interface Reply {
             List<String> errors)
             implements Reply {}
 
-    /** How far the log has come. */
+    /** A member's Raft index and applied index. */
     record Progress(long index, long appliedIndex) {}
 
-    /** Bytes of the data. */
+    /** The database's size, its size in use and its quota, in bytes. */
     record Space(long length, long lengthInUse, long quota) {}
 
     /** The highest feature level that a member offers, and the level its cluster uses. */

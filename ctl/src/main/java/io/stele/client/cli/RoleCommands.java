@@ -3,7 +3,7 @@ package io.stele.client.cli;
 import java.util.List;
 import java.util.Locale;
 
-/** role add, delete, get, list, grant-permission, revoke-permission. */
+/** The commands role add, delete, get, list, grant-permission and revoke-permission. */
 final class RoleCommands {
     private static final String OPEN_ENDED = ", <open ended>";
 
@@ -71,7 +71,7 @@ final class RoleCommands {
         return 0;
     }
 
-    /** As etcdctl shows it: an open end has no bracket. */
+    /** A range as etcdctl prints it: an open end has no bracket. */
     static String range(String key, String end) {
         return "[" + key + (end.equals(Operation.NO_END) ? OPEN_ENDED : ", " + end + ")");
     }
@@ -84,7 +84,7 @@ final class RoleCommands {
         }
     }
 
-    /** The empty key, which is none, stands for the first there can be. */
+    /** The empty key is not a valid key, and stands for the lowest one. */
     private static String key(String given) {
         return given.isEmpty() ? "\0" : given;
     }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /*
- * What the commands of one run share: the surroundings, the global flags' values, and the connections, each made when a
- * command first needs it. A run is one command, or the many of a shell.
+ * The state that the commands of one run share: the context, the global flag values, and the connections, which open on
+ * first use. A run is one command, or all commands of a shell.
  */
 final class Session implements AutoCloseable {
     private final CliContext context;
@@ -17,14 +17,14 @@ final class Session implements AutoCloseable {
     private LineSource lines;
     private boolean shell;
 
-    /** Globals: the values from the environment and from before a shell's lines, by flag. */
+    /** {@code globals}: flag values from the environment and from the shell's own command line. */
     Session(CliContext context, Map<String, String> globals) {
         this.context = context;
         this.globals = globals;
         this.lines = prompt -> context.console().readLine();
     }
 
-    /** Runs one command; its errors end here, as a line on standard error and an exit code. */
+    /** Runs one command, and turns a failure into a line on standard error and an exit code. */
     int run(CommandLine line) {
         try {
             int exitCode = execute(line);

@@ -3,8 +3,8 @@ package io.stele.client.cli;
 import java.util.List;
 
 /*
- * shell: commands one per line, over one connection. From a pipe, or from a person at a terminal; the launcher knows
- * which and says so (stele.terminal). JLine is loaded only for the latter.
+ * stelectl shell: runs one command per line over one connection, from a pipe or a terminal. The launcher says which, in
+ * the property stele.terminal. JLine is loaded only for a terminal.
  */
 final class Shell {
     static final String TERMINAL_PROPERTY = "stele.terminal";
@@ -69,9 +69,9 @@ final class Shell {
         return session.run(command);
     }
 
-    /** Whoever writes to a pipe has written its branches, too, and wants neither as commands. */
+    /** Whether an invalid line was meant as a txn. In a pipe its branches follow, and must not run as commands. */
     private static boolean meansTransaction(String line) {
-        Command meant = CommandLine.meant(CommandTable.ROOT, List.of(line.split("\\s+")));
-        return meant != null && meant.name().equals("txn");
+        Command intended = CommandLine.guessCommand(CommandTable.ROOT, List.of(line.split("\\s+")));
+        return intended != null && intended.name().equals("txn");
     }
 }

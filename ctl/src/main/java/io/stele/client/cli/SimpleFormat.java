@@ -2,7 +2,7 @@ package io.stele.client.cli;
 
 import java.util.List;
 
-/** Lines for people and for pipes: keys and values as they are, byte for byte. */
+/** The default format: plain lines, with keys and values byte for byte. */
 final class SimpleFormat implements OutputFormat {
     private final Console console;
     private final boolean hex;
@@ -66,7 +66,7 @@ final class SimpleFormat implements OutputFormat {
         }
     }
 
-    /** \x62\x69\x6e */
+    /** Formats bytes as escapes, such as \x62\x69\x6e. */
     private static String hex(String octets) {
         StringBuilder out = new StringBuilder(octets.length() * 4);
         for (int i = 0; i < octets.length(); i++) {
@@ -161,7 +161,7 @@ final class SimpleFormat implements OutputFormat {
                 + hex(reply.header().clusterId()));
     }
 
-    /** Of members and clusters: with spaces before it, where leases have zeros. */
+    /** Member and cluster IDs are padded with spaces, unlike lease IDs, which are padded with zeros. */
     private static String hex(long id) {
         String digits = Long.toHexString(id);
         return " ".repeat(16 - digits.length()) + digits;

@@ -3,7 +3,7 @@ package io.stele.client.cli;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A drawn table, for members, indexes and the state of endpoints; answers about keys and leases have no such form. */
+/** A table for members, indexes and endpoints. Key and lease replies have no table form. */
 final class TableFormat implements OutputFormat {
     private static final List<String> STATUS_TITLES = List.of(
             "ENDPOINT",
@@ -140,7 +140,7 @@ final class TableFormat implements OutputFormat {
         draw(HASH_TITLES, rows);
     }
 
-    /** What the table shows of a checksum, and the simple format with commas between. */
+    /** A checksum's cells, which the simple format also prints, separated by commas. */
     static List<String> hashRow(EndpointHash each) {
         return List.of(
                 each.endpoint(),
@@ -212,7 +212,7 @@ final class TableFormat implements OutputFormat {
         throw unsupported();
     }
 
-    /** What the table shows of a member, and the simple format with commas between. */
+    /** A member's cells, which the simple format also prints, separated by commas. */
     static List<String> memberRow(Reply.Member member) {
         return List.of(
                 Long.toHexString(member.id()),
@@ -223,7 +223,7 @@ final class TableFormat implements OutputFormat {
                 String.valueOf(member.learner()));
     }
 
-    /** What the table shows of an endpoint, and the simple format with commas between. */
+    /** An endpoint's cells, which the simple format also prints, separated by commas. */
     static List<String> statusRow(EndpointStatus endpoint) {
         Reply.Status status = endpoint.status();
         Reply.Header header = status.header();
@@ -253,7 +253,7 @@ final class TableFormat implements OutputFormat {
         return row;
     }
 
-    /** Titles centred, cells to the right. */
+    /** Titles are centred, and cells are aligned right. */
     void draw(List<String> titles, List<List<String>> rows) {
         int[] widths = new int[titles.size()];
         StringBuilder rule = new StringBuilder("+");

@@ -18,8 +18,8 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 
 /*
- * Lines from a person: editing, history kept between runs, and completion of commands, flags, their values, and keys.
- * Keys are asked of the server, a page of them; where it does not answer, there is nothing to complete.
+ * Interactive input with line editing, a persistent history, and completion of commands, flags, flag values and keys.
+ * Keys are completed from one page read from the server.
  */
 final class TerminalLines implements LineSource, AutoCloseable {
     private static final int KEYS_MAX = 100;
@@ -59,7 +59,7 @@ final class TerminalLines implements LineSource, AutoCloseable {
         reader = builder.build();
     }
 
-    /** Null where none can be kept. */
+    /** Null if there is no place for a history file. */
     private static Path historyFile(Map<String, String> environment) {
         String state =
                 environment.getOrDefault("XDG_STATE_HOME", environment.getOrDefault("HOME", "") + "/.local/state");
@@ -80,7 +80,7 @@ final class TerminalLines implements LineSource, AutoCloseable {
             } catch (EndOfFileException e) {
                 return null;
             } catch (UserInterruptException e) {
-                // Control-C gives up the line, and a transaction half entered with it.
+                // Ctrl-C discards the line, and any partly entered transaction.
                 if (!prompt.startsWith("stele")) {
                     throw new CliException(CliException.INVALID_INPUT, "interrupted");
                 }
@@ -131,7 +131,7 @@ final class TerminalLines implements LineSource, AutoCloseable {
                             new Operation.Form(true, false, true)));
             reply.pairs().forEach(pair -> candidates.add(new Candidate(Octets.text(pair.key()))));
         } catch (CliException e) {
-            // A server that does not answer completes nothing; the command that follows will say why.
+            // No completions without a server. The next command reports the failure.
         }
     }
 

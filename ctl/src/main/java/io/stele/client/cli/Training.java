@@ -26,8 +26,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /*
- * A run that loads what commands load, for the archive of classes that makes them start fast: it talks to a server of
- * its own that takes every put and answers every range with one pair.
+ * The training run for the class data sharing archive that speeds up start-up. It runs typical commands against a stub
+ * server that accepts every put and answers every range with one pair.
  */
 final class Training {
     static final String ARGUMENT = "--train";
@@ -77,7 +77,7 @@ final class Training {
             try (Socket connection = socket.accept()) {
                 answer(new DataInputStream(connection.getInputStream()), connection.getOutputStream());
             } catch (IOException e) {
-                // The command has what it wanted, and hung up.
+                // The command has finished and closed its connection.
             }
         }
     }

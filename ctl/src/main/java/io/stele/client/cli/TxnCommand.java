@@ -12,14 +12,14 @@ import java.util.List;
  *
  *     put k "created"
  *
- * All three are read before anything in them is looked at: in a shell, what were left of them would run as commands.
+ * All three are read before any is parsed, or after an error a shell would run the remaining lines as commands.
  */
 final class TxnCommand {
     private TxnCommand() {}
 
     static int run(Invocation invocation) {
         if (!invocation.session().inShell()) {
-            check(invocation); // before anybody types a line in vain
+            check(invocation); // before the user types any lines
         }
         List<String> compares = section(invocation, "compares:");
         List<String> success = section(invocation, "success requests (get, put, del):");

@@ -79,7 +79,7 @@ final class UsageCommand {
         return 0;
     }
 
-    /** Otherwise a table is shown. */
+    /** Whether the output is JSON rather than a table. */
     static boolean isJson(Invocation invocation) {
         OutputFormat format = invocation.anyFormat(false);
         if (format instanceof FieldsFormat) {

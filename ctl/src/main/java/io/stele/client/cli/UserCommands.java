@@ -2,7 +2,7 @@ package io.stele.client.cli;
 
 import java.util.List;
 
-/** user add, delete, get, list, passwd, grant-role, revoke-role. */
+/** The commands user add, delete, get, list, passwd, grant-role and revoke-role. */
 final class UserCommands {
     private UserCommands() {}
 
@@ -108,7 +108,7 @@ final class UserCommands {
         return invocation.arguments();
     }
 
-    /** Asked for twice, or the first word of standard input. */
+    /** Prompts twice, or reads the first word of standard input. */
     private static String password(Invocation invocation, String name) {
         Console console = invocation.console();
         if (!invocation.flag("interactive")) {

@@ -1,6 +1,6 @@
 package io.stele.client.cli;
 
-/** Users and roles as commands see them; names are octet strings. Real: ClientUsers. In tests: in memory. */
+/** Users and roles as commands see them, with names as octet strings. {@link ClientUsers} implements it. */
 interface Users {
     Reply.Auth status();
 
@@ -8,7 +8,7 @@ interface Users {
 
     Reply.Auth disable();
 
-    /** No password, null, is another thing than an empty one. */
+    /** A null password creates a user without one, which differs from an empty password. */
     Reply.Auth userAdd(String name, String password);
 
     Reply.Auth userDelete(String name);

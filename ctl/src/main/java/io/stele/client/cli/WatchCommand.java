@@ -5,16 +5,15 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /*
- * watch: prints changes as they come, and runs a command for each, until the server ends the watch. Interactively, the
- * lines of standard input are "watch ..." or "progress", as many as one likes.
- *
- * Changes are printed by the watch thread: while a command runs, nothing more is taken from the server.
+ * stelectl watch: prints events, and optionally runs a program for each, until the server ends the watch. In
+ * interactive mode, each line of standard input is "watch ..." or "progress". The watch thread prints the events, so no
+ * more are read from the server while a program runs.
  */
 final class WatchCommand {
     private static final String KEY = "STELECTL_WATCH_KEY";
     private static final String RANGE_END = "STELECTL_WATCH_RANGE_END";
 
-    /** What is set for it, beside flags. */
+    /** The environment variables that this command reads besides flags. */
     static final List<String> VARIABLES = List.of(KEY, RANGE_END);
 
     private static final String BAD_COUNT = "bad number of arguments";
@@ -36,7 +35,7 @@ final class WatchCommand {
         return Octets.utf8(invocation.session().context().environment().getOrDefault(name, ""));
     }
 
-    /** Those that a line of the interactive mode may have as well. */
+    /** The flags that an interactive line may have too. */
     static Flag[] flags() {
         return new Flag[] {
             Flag.bool("prefix", "Watch on a prefix if prefix is set"),
@@ -62,7 +61,7 @@ final class WatchCommand {
         start(invocation, format);
         CliException end = ended.join();
         if (end.getMessage().isEmpty()) {
-            return end.exitCode(); // it has been told
+            return end.exitCode(); // the error was already printed
         }
         throw end;
     }
@@ -109,7 +108,7 @@ final class WatchCommand {
         }
     }
 
-    /** Splits the arguments as etcdctl does, and starts to watch. */
+    /** Splits the arguments as etcdctl does, and starts the watch. */
     private void start(Invocation one, OutputFormat format) {
         List<String> all = one.arguments();
         int separator = one.line().separator();
@@ -184,18 +183,18 @@ final class WatchCommand {
     private void end(CliException how) {
         ended.complete(how);
         if (invocation.flag("interactive") && how.getMessage().isEmpty()) {
-            Runtime.getRuntime().halt(how.exitCode()); // its main thread waits for input
+            Runtime.getRuntime().halt(how.exitCode()); // the main thread is blocked on input
         }
     }
 
-    /** Output that cannot be written is the end, though it is the watch thread that finds out. */
+    /** Ends the command from the watch thread, when its output cannot be written. */
     private void fail(CliException why) {
         ended.complete(why);
         if (invocation.flag("interactive")) {
             try {
                 Session.report(console, why);
             } finally {
-                Runtime.getRuntime().halt(why.exitCode()); // its main thread waits for input
+                Runtime.getRuntime().halt(why.exitCode()); // the main thread is blocked on input
             }
         }
     }
@@ -208,7 +207,7 @@ final class WatchCommand {
         return out.append(']').toString();
     }
 
-    /** Returns null, or what went wrong. */
+    /** Returns the failure, or null on success. */
     private String runProgram(List<String> program, long revision, Reply.Event event) {
         if (ended.isDone()) {
             return null;

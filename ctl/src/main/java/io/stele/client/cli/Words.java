@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /*
- * Splits a line into words as etcdctl splits the lines of a transaction: "double quotes" with Go's escapes, 'single
- * quotes' without any. A quote opens a word only at its beginning: a"b is a word of three characters. A quote that does
- * not close is skipped by etcdctl; here it is an error, as data would silently change.
+ * Splits a line into words as etcdctl splits a transaction's lines: "double quotes" take Go's escapes, and 'single
+ * quotes' take none. A quote counts only at the start of a word, so a"b is one word of three characters. etcdctl skips
+ * an unterminated quote; here it is an error, because the data would silently change.
  */
 final class Words {
     private Words() {}
@@ -61,7 +61,7 @@ final class Words {
         return c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == '\f';
     }
 
-    /** Without white space at both ends, as Go's TrimSpace: that of ASCII, and 0x0b. */
+    /** Trims ASCII white space, including 0x0b, as Go's TrimSpace does. */
     static String trim(String octets) {
         int from = 0;
         int to = octets.length();

@@ -41,7 +41,7 @@ final class ClientStoreTest {
     }
 
     @Test
-    void shouldSpeakToAServer() {
+    void shouldRunCommandsAgainstAServer() {
         try (FakeServer server = new FakeServer()) {
             String endpoint = server.endpoint();
             assertEquals(0, run(endpoint, "", "put", "k\u00ff", "v\0", "--prev-kv"));
@@ -80,7 +80,7 @@ final class ClientStoreTest {
     }
 
     @Test
-    void shouldNumberChangesWhereTheyMayBeRepeated() {
+    void shouldNumberWritesThatMayBeRetried() {
         try (FakeServer server = new FakeServer();
                 Store plain = store(server, false);
                 Store numbered = store(server, true)) {
@@ -91,7 +91,7 @@ final class ClientStoreTest {
             assertEquals(1, server.sessionCount());
             server.forgetAnswer();
             CliException e = assertThrows(CliException.class, () -> numbered.txn(List.of(), change, List.of()));
-            assertTrue(e.isPassing(), e.getMessage());
+            assertTrue(e.isTransient(), e.getMessage());
         }
     }
 
@@ -100,7 +100,7 @@ final class ClientStoreTest {
     }
 
     @Test
-    void shouldSayThatNoServerIsThere() throws IOException {
+    void shouldReportAnUnreachableServer() throws IOException {
         int unused;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             unused = socket.getLocalPort();

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** etcd's users and roles in memory. Nobody is asked for a password: requests are not checked. */
+/** In-memory users and roles. Requests are not authenticated. */
 final class FakeUsers implements Users {
     private static final String ROOT = "root";
 

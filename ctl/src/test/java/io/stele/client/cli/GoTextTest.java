@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Numbers, durations and quoted strings are Go's. */
+/** Numbers, durations and quoted strings follow Go's rules. */
 final class GoTextTest {
     @Test
     void shouldReadBackWhatItQuotes() {

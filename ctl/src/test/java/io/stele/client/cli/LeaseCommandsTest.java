@@ -23,7 +23,7 @@ final class LeaseCommandsTest {
     }
 
     @Test
-    void shouldGoOnRenewingWhenNobodyWasThereForAWhile() {
+    void shouldKeepRenewingAfterAnOutage() {
         long leaseId = store.leaseGrant(100).id();
         Iterator<Runnable> meanwhile = List.<Runnable>of(
                         () -> store.absentCount = 2, () -> {}, () -> {}, () -> store.leaseRevoke(leaseId))
@@ -36,7 +36,7 @@ final class LeaseCommandsTest {
     }
 
     @Test
-    void shouldSayThatNobodyWasThereFromTheStart() {
+    void shouldFailIfTheFirstRenewalFindsNoServer() {
         long leaseId = store.leaseGrant(100).id();
         store.absentCount = 1;
         assertEquals(CliException.BAD_CONNECTION, keepAlive(leaseId, ns -> {}));

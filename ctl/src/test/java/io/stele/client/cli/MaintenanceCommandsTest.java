@@ -21,7 +21,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Alarms, checksums, downgrades, snapshots: what is printed, and what is left behind. */
+/** The output of the alarm, checksum, downgrade and snapshot commands, and the files that they leave. */
 final class MaintenanceCommandsTest {
     private final FakeStore store = new FakeStore();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -59,7 +59,7 @@ final class MaintenanceCommandsTest {
     }
 
     @Test
-    void shouldPrintIdsOfMembersAsTheyAreGivenBack() {
+    void shouldPrintMemberIdsInTheFormThatCommandsAccept() {
         assertTrue(run(0, "member", "list", "-w", "json", "--hex")
                 .startsWith("{\"header\":{\"cluster_id\":\"cdf818194e3a8c32\",\"member_id\":\"8e9e05c52164694d\""));
         assertTrue(run(0, "member", "list", "-w", "json", "--hex").contains("\"members\":[{\"ID\":\"1\",\"name\""));
@@ -85,7 +85,7 @@ final class MaintenanceCommandsTest {
     }
 
     @Test
-    void shouldTellHowADowngradeStands() {
+    void shouldReportTheResultOfADowngrade() {
         assertEquals("Downgrade validate success, cluster version 3.7.0\n", run(0, "downgrade", "validate", "3.6"));
         assertEquals("Error: etcdserver: no inflight downgrade job\n", run(1, "downgrade", "cancel"));
         assertEquals("Downgrade enable success, cluster version 3.7.0\n", run(0, "downgrade", "enable", "3.6"));
@@ -118,7 +118,7 @@ final class MaintenanceCommandsTest {
     }
 
     @Test
-    void shouldSaveASnapshotThatIsWhole(@TempDir Path directory) throws IOException {
+    void shouldSaveACompleteSnapshot(@TempDir Path directory) throws IOException {
         byte[] snapshot = snapshot();
         store.snapshot =
                 List.of(Arrays.copyOfRange(snapshot, 0, 100), Arrays.copyOfRange(snapshot, 100, snapshot.length));
@@ -132,7 +132,7 @@ final class MaintenanceCommandsTest {
     }
 
     @Test
-    void shouldLeaveNothingOfOneThatIsNot(@TempDir Path directory) throws IOException {
+    void shouldLeaveNoFileAfterAnIncompleteSnapshot(@TempDir Path directory) throws IOException {
         byte[] snapshot = snapshot();
         snapshot[snapshot.length - 1] ^= 1;
         store.snapshot = List.of(snapshot);
@@ -157,7 +157,7 @@ final class MaintenanceCommandsTest {
                 run(CliException.IO, "snapshot", "save", file.toString()));
     }
 
-    /** One that holds nothing. */
+    /** An empty snapshot. */
     private static byte[] snapshot() {
         ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(4096);
         SnapshotWriter writer = new SnapshotWriter();

@@ -59,14 +59,14 @@ final class MirrorCommandTest {
         return text.toString().trim();
     }
 
-    /** What the source says when all has been told. */
+    /** Makes the source end its watch after the last event. */
     private void end() {
         source.watchers = replies ->
                 replies.accept(new Reply.Watched(new Reply.Header(0, 0, 0, 0), List.of(), 0, true, CANCELED));
     }
 
     @Test
-    void shouldCopyWhatIsThereUnderTheSameKeys() {
+    void shouldCopyExistingKeys() {
         for (int i = 10; i < 40; i++) {
             put(source, "a/" + i, "v" + i);
         }
@@ -80,7 +80,7 @@ final class MirrorCommandTest {
     }
 
     @Test
-    void shouldPutThemWhereTheyAreWanted() {
+    void shouldApplyTheDestinationPrefix() {
         put(source, "a/a/x", "1");
         end();
         run(never, "--prefix", "a/", "--dest-prefix", "b/");
@@ -90,7 +90,7 @@ final class MirrorCommandTest {
     }
 
     @Test
-    void shouldGoOnWithARevision() {
+    void shouldResumeFromARevision() {
         put(source, "k", "not copied");
         put(source, "l", "1");
         put(source, "l", "2");
@@ -103,7 +103,7 @@ final class MirrorCommandTest {
     }
 
     @Test
-    void shouldSayThatHistoryIsGone() {
+    void shouldReportACompactedRevision() {
         put(source, "k", "1");
         put(source, "k", "2");
         put(source, "k", "3");
@@ -113,7 +113,7 @@ final class MirrorCommandTest {
     }
 
     @Test
-    void shouldWaitForADestinationThatIsAway() {
+    void shouldWaitForAnUnreachableDestination() {
         put(source, "k", "1");
         end();
         destination.absentCount = 5;
@@ -127,12 +127,12 @@ final class MirrorCommandTest {
         if (ns < 1_000_000_000L) {
             waitedNs.addAndGet(ns);
         } else {
-            never.forNs(ns); // the one that tells of progress
+            never.forNs(ns); // the progress thread
         }
     }
 
     @Test
-    void shouldTellHowManyWereCopied() throws InterruptedException {
+    void shouldReportTheNumberOfCopiedKeys() throws InterruptedException {
         Semaphore told = new Semaphore(0);
         Semaphore time = new Semaphore(0);
         put(source, "a", "1");
@@ -150,7 +150,7 @@ final class MirrorCommandTest {
     }
 
     @Test
-    void shouldRefuseWhatMakesNoSense() {
+    void shouldRefuseInvalidArguments() {
         assertEquals(128, run(never, "there:2"));
         assertEquals(128, run(never, "--dest-prefix", "x", "--no-dest-prefix"));
         assertEquals(128, run(never, "--max-txn-ops", "0"));

@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /*
- * A recorded script: commands and what came of them.
+ * A recorded script: commands and their outcomes.
  *
  *     # comment
  *     @ NAME=value           environment of the command that follows, STELECTL_ left out
  *     < line                 line of its standard input; <q "quoted" in Go's quotes, without an end of line
- *     $ put k "v w"          the command, words as in a shell of ours
+ *     $ put k "v w"          the command, split as by stelectl shell
  *     > line                 line of standard output; >q "quoted" where it is not plain
  *     ! line                 line of standard error
  *     ? 128                  exit code, where it is not 0
@@ -22,7 +22,7 @@ import java.util.List;
  * hexadecimal, {D1} in decimal. All of it is kept as octets.
  */
 final class Script {
-    /** One command of it; marks are its comments, as they stand. */
+    /** One command. {@code marks} are its comment lines, unchanged. */
     static final class Step {
         final List<String> marks = new ArrayList<>();
         final List<String> environment = new ArrayList<>();
@@ -35,7 +35,7 @@ final class Script {
         }
     }
 
-    /** What came of it, line by line. */
+    /** A command's output lines and exit code. */
     static final class Outcome {
         final List<String> output = new ArrayList<>();
         final List<String> errors = new ArrayList<>();
@@ -95,7 +95,7 @@ final class Script {
         return plain ? (kind + " " + octets).stripTrailing() : kind + "q " + GoQuote.quote(octets);
     }
 
-    /** Lines of an output; what follows the last line end, if anything, is one more. */
+    /** Splits output into lines. Text after the last line end counts as one more. */
     static List<String> lines(String octets) {
         List<String> lines = new ArrayList<>(List.of(octets.split("\n", -1)));
         if (lines.get(lines.size() - 1).isEmpty()) {

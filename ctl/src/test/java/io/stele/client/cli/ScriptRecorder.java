@@ -10,12 +10,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /*
- * Records what etcdctl says to a script's commands, into the script.
+ * Runs a script's commands with etcdctl, and records their outcomes in the script.
  *
  *     LC_ALL=C.UTF-8 java -cp … io.stele.client.cli.ScriptRecorder ETCDCTL ENDPOINT SCRIPT
  *
- * The endpoint must be a fresh etcd, with the name and the peer address that etcd has by default, so that its ids are
- * the known ones. Recorded with 3.4.23; where 3.7 answers otherwise, its answer is put instead (see later()).
+ * The endpoint must be a fresh etcd, with the default name and peer address, so that its IDs are the known ones.
+ * The scripts were recorded with 3.4.23; where 3.7 differs, later() substitutes its output.
  */
 final class ScriptRecorder {
     private static final Pattern LEASE =
@@ -92,7 +92,7 @@ final class ScriptRecorder {
         return outcome;
     }
 
-    /** What 3.7 writes otherwise: no log lines, an error once and without the help text, other names in JSON. */
+    /** Converts to 3.7's output: no log lines, an error once and without the help text, and other JSON names. */
     private void later(Script.Outcome outcome) {
         outcome.errors.removeIf(line -> line.startsWith("{\"level\"") || line.startsWith("Run '") || line.isEmpty());
         if (outcome.errors.size() == 2 && outcome.errors.get(0).equals(outcome.errors.get(1))) {

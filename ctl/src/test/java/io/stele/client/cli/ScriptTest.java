@@ -30,7 +30,7 @@ final class ScriptTest {
 
     @ParameterizedTest
     @MethodSource("scripts")
-    void shouldSayWhatEtcdctlSays(String name) throws IOException {
+    void shouldMatchEtcdctlsOutput(String name) throws IOException {
         FakeStore store = new FakeStore();
         for (Script.Step step : Script.read(SCRIPTS.resolve(name)).steps) {
             Script.Outcome outcome = run(store, step);

@@ -52,13 +52,13 @@ final class ShellTest {
     }
 
     @Test
-    void shouldRunALastLineWithoutAnEnd() {
+    void shouldRunALastLineWithoutANewline() {
         assertEquals(0, shell("put a 1\nget a"));
         assertEquals("OK\na\n1\n", out());
     }
 
     @Test
-    void shouldGoOnAfterAnErrorAndFailInTheEnd() {
+    void shouldContinueAfterAnErrorAndFailAtTheEnd() {
         int exitCode = shell("put a 1\nbogus\nget a --bad\nget \"a\nget a\n");
         assertEquals("OK\na\n1\n", out());
         assertEquals("""
@@ -116,14 +116,14 @@ final class ShellTest {
     }
 
     @Test
-    void shouldTakeFlagsOfTheShellForAllLinesAndOfALineForItAlone() {
+    void shouldApplyShellFlagsToAllLinesAndLineFlagsToOne() {
         assertEquals(0, shell("put a 1\nget a\nget a --hex=false\nget a\n", "--hex"));
         assertEquals("OK\n\\x61\n\\x31\na\n1\n\\x61\n\\x31\n", out());
         assertEquals(1, connectCount);
     }
 
     @Test
-    void shouldConnectElsewhereWhereALineSaysSo() {
+    void shouldConnectToTheEndpointsThatALineNames() {
         assertEquals(0, shell("put a 1\nget a --endpoints other:1\nget a --endpoints other:1\n"));
         assertEquals(2, connectCount);
     }
@@ -156,7 +156,7 @@ final class ShellTest {
     }
 
     @Test
-    void shouldEndQuietlyWhereNobodyReadsItsOutput() {
+    void shouldEndQuietlyOnABrokenPipe() {
         OutputStream closed = new OutputStream() {
             @Override
             public void write(int b) throws IOException {

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Where it fails, each command runs it again before it begins. */
+/** If the training run failed, the launcher would repeat it before every command. */
 @Timeout(60)
 class TrainingTest {
     @Test
-    void shouldServeAllThatIsTrained() {
+    void shouldCompleteEveryTrainingCommand() {
         assertDoesNotThrow(Training::run);
     }
 }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** What waits for news without an end still ends when it cannot tell them: watch and elect -l, whose thread prints. */
+/** watch and elect -l run without end and print from another thread. They must still exit when their output fails. */
 final class UnwritableOutputTest {
     private static final Reply.Header HEADER = new Reply.Header(1, 1, 2, 1);
     private static final Reply.Pair PAIR = new Reply.Pair("k", "v", 2, 2, 1, 0);
@@ -23,17 +23,17 @@ final class UnwritableOutputTest {
 
     UnwritableOutputTest() {
         Reply.Event event = new Reply.Event(false, PAIR, null);
-        store.watchers = replies -> tell(replies, new Reply.Watched(HEADER, List.of(event), 0, false, ""));
-        store.observers = leaders -> tell(leaders, new Reply.Range(HEADER, List.of(PAIR), false, 1));
+        store.watchers = replies -> deliver(replies, new Reply.Watched(HEADER, List.of(event), 0, false, ""));
+        store.observers = leaders -> deliver(leaders, new Reply.Range(HEADER, List.of(PAIR), false, 1));
     }
 
-    /** As the client's watch thread does, which goes on whatever a listener throws. */
-    private static <T> void tell(Consumer<T> listener, T news) {
+    /** Calls the listener like the client's watch thread, which survives whatever a listener throws. */
+    private static <T> void deliver(Consumer<T> listener, T message) {
         Thread thread = new Thread(() -> {
             try {
-                listener.accept(news);
+                listener.accept(message);
             } catch (CliException e) {
-                // Nobody hears of it.
+                // The command must notice the failure by itself.
             }
         });
         thread.start();
@@ -53,25 +53,25 @@ final class UnwritableOutputTest {
     }
 
     @Test
-    void shouldEndAWatchQuietlyWhereNobodyReadsItsOutput() {
+    void shouldEndAWatchQuietlyOnABrokenPipe() {
         assertEquals(CliException.BROKEN_PIPE, run("Broken pipe", "watch", "k", "-w", "json"));
         assertEquals("", Octets.of(err.toByteArray()));
     }
 
     @Test
-    void shouldSayWhyAWatchCannotGoOn() {
+    void shouldReportAWatchsOutputError() {
         assertEquals(CliException.IO, run("No space left on device", "watch", "k"));
         assertEquals("Error: No space left on device\n", Octets.of(err.toByteArray()));
     }
 
     @Test
-    void shouldEndAnObservationQuietlyWhereNobodyReadsItsOutput() {
+    void shouldEndAnObservationQuietlyOnABrokenPipe() {
         assertEquals(CliException.BROKEN_PIPE, run("Broken pipe", "elect", "-l", "e"));
         assertEquals("", Octets.of(err.toByteArray()));
     }
 
     @Test
-    void shouldSayWhyAnObservationCannotGoOn() {
+    void shouldReportAnObservationsOutputError() {
         assertEquals(CliException.IO, run("No space left on device", "elect", "-l", "e"));
         assertEquals("Error: No space left on device\n", Octets.of(err.toByteArray()));
     }
