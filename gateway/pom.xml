@@ -46,14 +46,14 @@
       <artifactId>protobuf-java-util</artifactId>
       <version>${protobuf.version}</version>
       <exclusions>
-        <!-- gRPC brings newer ones. -->
+        <!-- gRPC brings newer versions of these. -->
         <exclusion>
           <groupId>*</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- What bin/stele runs is the server with this face on it: no code here sees it. -->
+    <!-- bin/stele runs the server from this module's class path. No code here imports it. -->
     <dependency>
       <groupId>io.stele</groupId>
       <artifactId>stele-server</artifactId>
@@ -83,7 +83,7 @@
       </extension>
     </extensions>
     <plugins>
-      <!-- Older than its rivals, and the one that works offline. -->
+      <!-- An old plugin, but unlike the newer ones it works offline. -->
       <plugin>
         <groupId>org.xolstice.maven.plugins</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>

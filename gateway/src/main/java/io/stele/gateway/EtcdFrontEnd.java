@@ -18,14 +18,14 @@ import java.util.concurrent.Executor;
 import org.agrona.CloseHelper;
 
 /**
- * etcd's v3 API on a node's client ports: gRPC, and JSON over HTTP. Stateless: each request becomes one or more of the
- * node's own, and what is made of the answers is etcd's to the letter.
+ * Serves etcd's v3 API on a node's client ports, over gRPC and as JSON over HTTP. It is stateless: each request becomes
+ * one or more native requests, whose replies are translated into etcd's responses.
  *
- * <p>It loads on a thread of its own while the node opens, and the member reports readiness only afterwards.
- * Connections that come earlier wait on the gateway's threads.
+ * <p>It loads on its own thread while the node opens, and the member reports readiness only afterwards. Connections
+ * that arrive earlier wait on the gateway's threads.
  */
 public final class EtcdFrontEnd implements FrontEnd {
-    /** What becomes of a connection once the gateway is there. */
+    /** Hands a connection to the gateway once that has loaded. */
     private interface Adoption {
         void adopt(Gateway gateway, Channel channel, ByteBuf received);
     }
@@ -46,7 +46,7 @@ public final class EtcdFrontEnd implements FrontEnd {
                 .start());
     }
 
-    /** {@code opener}: runs what loads the gateway, and must not do so on the thread that asks for it. */
+    /** {@code opener} loads the gateway, and must use another thread than its caller's. */
     EtcdFrontEnd(Executor opener) {
         this.opener = opener;
     }
@@ -127,7 +127,8 @@ public final class EtcdFrontEnd implements FrontEnd {
         }
         if (threads != null) {
             Gateway gateway =
-                    opened == null ? null : opened.exceptionally(failed -> null).join(); // see awaitReady
+                    // awaitReady reports the failure
+                    opened == null ? null : opened.exceptionally(failed -> null).join();
             CloseHelper.closeAll(gateway, threads::end);
         }
     }

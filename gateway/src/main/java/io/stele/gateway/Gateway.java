@@ -34,20 +34,20 @@ import io.stele.transport.client.PortUse;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The running gateway: the gRPC server and the HTTP one. */
+/** The running gateway: the gRPC server and the HTTP server. */
 final class Gateway implements AutoCloseable {
-    /** What gRPC takes beyond the longest request, so that the refusal is an answer. */
+    /** Accepted beyond the request limit, so that a slightly longer request gets etcd's own error. */
     private static final int MESSAGE_SLACK_BYTES = 512 * 1024;
 
-    /** Of requests that have come in part, over all connections. */
+    /** Budget for partly received requests, over all connections. */
     private static final long PARTIAL_BYTES_MAX = DirectMemory.budget(64 * 1024 * 1024);
 
-    /** Of answers that their callers have not taken, over all connections. */
+    /** Budget for responses that clients have not read yet, over all connections. */
     private static final long UNREAD_BYTES_MAX = DirectMemory.budget(64 * 1024 * 1024);
-    /** No thread has less: the longest answer to a transaction is 20 MB. */
+    /** Each thread's minimum share, because a transaction's response can reach 20 MB. */
     private static final long UNREAD_BYTES_MIN = 16 * 1024 * 1024;
 
-    /** Open calls and their headers may take one part in so many of the heap. */
+    /** Open calls and their headers may take the heap limit divided by this. */
     private static final int HEADER_HEAP_SHARE = 4;
 
     private static final long CLOSE_TIMEOUT_MS = 500;
@@ -76,7 +76,7 @@ final class Gateway implements AutoCloseable {
     private final FastThreadLocal<PartialBudget> partial = new FastThreadLocal<>() {
         @Override
         protected PartialBudget initialValue() {
-            // As JSON, in which four bytes stand for three.
+            // Base64 in JSON takes four bytes for every three.
             int lengthMax = context.requestBytesMax() / 3 * 4 + MESSAGE_SLACK_BYTES;
             return new PartialBudget(PARTIAL_BYTES_MAX / threads.executorCount(), lengthMax, System::nanoTime);
         }
@@ -125,7 +125,7 @@ final class Gateway implements AutoCloseable {
         threads.forEach(thread -> thread.execute(calls::get));
     }
 
-    // ---- connections that have moved to one of the gateway's threads, and read nothing yet
+    // ---- connections that have moved to a gateway thread and are not being read yet
 
     void adoptHttp2(Channel channel, ByteBuf received, PortUse use) {
         PartialRequests requests = partial.get().open(channel);

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that mean no good: each is answered or hung up on, and others do not notice. */
+/** Abusive clients get an error or are disconnected, and other clients are not affected. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("slow")
 class AbuseTest {
@@ -79,7 +79,7 @@ class AbuseTest {
     }
 
     @AfterEach
-    void othersShouldNotNotice() {
+    void assertOthersAreServed() {
         KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
         var unused = kv.put(PutRequest.newBuilder().setKey(bytes("k")).build());
         assertEquals(
@@ -100,12 +100,12 @@ class AbuseTest {
         }
     }
 
-    /** Go's client renews a lease once by a stream that it resets after the answer. */
+    /** Go's client renews a lease once over a stream that it resets after the response. */
     @Test
     @Timeout(60)
-    void shouldBearWithAClientThatResetsWhatWasAnswered() throws Exception {
+    void shouldTolerateAClientThatResetsAnsweredStreams() throws Exception {
         ManagedChannel own = node.channel();
-        Heard<WatchResponse> watch = new Heard<>();
+        Responses<WatchResponse> watch = new Responses<>();
         WatchGrpc.newStub(own)
                 .watch(watch)
                 .onNext(WatchRequest.newBuilder()
@@ -115,7 +115,7 @@ class AbuseTest {
         LeaseKeepAliveRequest renewal =
                 LeaseKeepAliveRequest.newBuilder().setID(404).build();
         for (int i = 0; i < 1_500; i++) {
-            Heard<LeaseKeepAliveResponse> answer = new Heard<>();
+            Responses<LeaseKeepAliveResponse> answer = new Responses<>();
             var call = (ClientCallStreamObserver<LeaseKeepAliveRequest>)
                     LeaseGrpc.newStub(own).leaseKeepAlive(answer);
             call.onNext(renewal);
@@ -129,7 +129,7 @@ class AbuseTest {
     }
 
     @Test
-    void shouldHangUpOnHeadersThatDoNotEnd() throws IOException {
+    void shouldDisconnectOnEndlessHeaders() throws IOException {
         try (RawHttp2 client = new RawHttp2(node.port())) {
             client.hello();
             client.headers(1, false, RawHttp2.REQUEST);
@@ -139,7 +139,7 @@ class AbuseTest {
     }
 
     @Test
-    void shouldHangUpOnHeadersInEmptyPieces() throws IOException {
+    void shouldDisconnectOnEmptyContinuationFrames() throws IOException {
         try (RawHttp2 client = new RawHttp2(node.port())) {
             client.hello();
             client.headers(1, false, RawHttp2.REQUEST);
@@ -148,7 +148,7 @@ class AbuseTest {
     }
 
     @Test
-    void shouldHangUpOnAClientThatHasItAnswerPingsAndReadsNoAnswer() throws IOException {
+    void shouldDisconnectOnAPingFlood() throws IOException {
         try (RawHttp2 client = new RawHttp2(node.port())) {
             client.hello();
             assertTrue(client.sendUntilHungUp(500_000, i -> client.frame(RawHttp2.PING, 0, 0, new byte[8])));
@@ -156,7 +156,7 @@ class AbuseTest {
     }
 
     @Test
-    void shouldHangUpOnFramesThatAreTooLongOrMakeNoSense() throws IOException {
+    void shouldDisconnectOnOversizedOrMalformedFrames() throws IOException {
         for (int type : new int[] {RawHttp2.DATA, RawHttp2.CONTINUATION, RawHttp2.RST_STREAM}) {
             try (RawHttp2 client = new RawHttp2(node.port())) {
                 client.hello();
@@ -176,7 +176,7 @@ class AbuseTest {
     }
 
     @Test
-    void shouldRefuseWhatIsNoProtobuf() {
+    void shouldRefuseInvalidProtobuf() {
         for (String name : new String[] {"Put", "Range", "Txn"}) {
             MethodDescriptor<byte[], byte[]> method = MethodDescriptor.<byte[], byte[]>newBuilder()
                     .setType(MethodDescriptor.MethodType.UNARY)
@@ -196,7 +196,7 @@ class AbuseTest {
 
     @Test
     @Timeout(60)
-    void shouldEndTheWatchesOfAStreamThatGoesOnWithNoProtobuf() throws Exception {
+    void shouldEndTheWatchesOfAStreamAfterInvalidProtobuf() throws Exception {
         byte[] watch = WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(bytes("k")))
                 .build()
@@ -204,7 +204,7 @@ class AbuseTest {
         try (RawHttp2 client = new RawHttp2(node.port())) {
             client.hello();
             client.call(1, "/etcdserverpb.Watch/Watch", watch, new byte[] {(byte) 0xff, 0x0a, 0x7f}, watch);
-            // Requests of one connection are carried out in their order: this one is the last.
+            // A connection's requests run in order, so this one is the last.
             client.call(
                     3,
                     "/etcdserverpb.KV/Put",
@@ -245,7 +245,7 @@ class AbuseTest {
     }
 
     @Test
-    void shouldServeWhileManyConnectionsSayNothing() throws IOException {
+    void shouldServeBesideManySilentConnections() throws IOException {
         List<Socket> silent = new ArrayList<>();
         try {
             for (int i = 0; i < SILENT_COUNT; i++) {
@@ -257,7 +257,7 @@ class AbuseTest {
                     socket.getOutputStream().write("POST /v3/kv/put HTTP/1.1\r\n".getBytes(StandardCharsets.US_ASCII));
                 }
             }
-            othersShouldNotNotice();
+            assertOthersAreServed();
         } finally {
             for (Socket socket : silent) {
                 socket.close();
@@ -266,7 +266,7 @@ class AbuseTest {
     }
 
     @Test
-    void shouldTakeACallThatAsksForALeaderWhereThereIsOne() {
+    void shouldServeACallThatRequiresALeaderIfThereIsOne() {
         Metadata metadata = new Metadata();
         metadata.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
         KVGrpc.KVBlockingStub kv =
@@ -277,7 +277,7 @@ class AbuseTest {
                 > 1);
     }
 
-    /** Sends a request and returns what there is of an answer when the connection ends. */
+    /** Sends a request, and returns what was received until the connection closed. */
     private String http(String request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
@@ -298,8 +298,8 @@ class AbuseTest {
         return ByteString.copyFromUtf8(text);
     }
 
-    /** What comes on a stream, one after the other. */
-    static final class Heard<T> implements StreamObserver<T> {
+    /** Collects a stream's responses in order. */
+    static final class Responses<T> implements StreamObserver<T> {
         private final BlockingQueue<CompletableFuture<T>> all = new LinkedBlockingQueue<>();
 
         T next() throws InterruptedException, ExecutionException {
@@ -322,7 +322,7 @@ class AbuseTest {
         }
     }
 
-    /** Messages as they are. */
+    /** Passes messages as raw bytes. */
     private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
         @Override
         public InputStream stream(byte[] value) {

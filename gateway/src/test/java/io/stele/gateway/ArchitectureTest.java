@@ -8,15 +8,15 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/** The arrows that a POM cannot draw. */
+/** The dependency rules between packages, which a POM cannot express. */
 class ArchitectureTest {
     private final JavaClasses classes = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
-            .withImportOption(location -> !location.contains("pb/")) // generated, and many
+            .withImportOption(location -> !location.contains("pb/")) // generated code
             .importPackages("io.stele.gateway");
 
     @Test
-    void shouldSeeTheNodeThroughTransportAlone() {
+    void shouldReachTheNodeOnlyThroughTransport() {
         noClasses()
                 .should()
                 .dependOnClassesThat()

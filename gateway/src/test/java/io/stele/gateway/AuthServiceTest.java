@@ -64,7 +64,7 @@ class AuthServiceTest {
     }
 
     @Test
-    void shouldKeepUsers() {
+    void shouldManageUsers() {
         addUser("b", "secret");
         addUser("a", "");
         refused(INVALID + "user name is empty", () -> auth.userAdd(AuthUserAddRequest.getDefaultInstance()));
@@ -81,7 +81,7 @@ class AuthServiceTest {
     }
 
     @Test
-    void shouldGrantRolesToUsersAndTakeThemBack() {
+    void shouldGrantAndRevokeRoles() {
         addUser("u", "p");
         addRole("r2");
         addRole("r1");
@@ -106,7 +106,7 @@ class AuthServiceTest {
     }
 
     @Test
-    void shouldKeepWhatRolesMayDo() {
+    void shouldManageRolePermissions() {
         addRole("r");
         grantPermission("r", Permission.Type.WRITE, "b", "c");
         grantPermission("r", Permission.Type.READ, "b", "");
@@ -151,7 +151,7 @@ class AuthServiceTest {
     }
 
     @Test
-    void shouldRememberUsersAndRolesAndWriteNoPasswordDown() throws IOException {
+    void shouldPersistUsersAndRolesWithoutPlaintextPasswords() throws IOException {
         addUser("u", "correct horse battery");
         var unused = auth.userAdd(AuthUserAddRequest.newBuilder()
                 .setName("cert")
@@ -177,7 +177,7 @@ class AuthServiceTest {
     }
 
     @Test
-    void shouldTakeTheHashThatComesInPlaceOfANewPassword() throws IOException {
+    void shouldAcceptAHashInPlaceOfANewPassword() throws IOException {
         addUser("u", "x");
         var unused = auth.userChangePassword(AuthUserChangePasswordRequest.newBuilder()
                 .setName("u")

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Pages of some sites may ask a member, by one name of it. */
+/** CORS, the host allow-list and WebSockets, on a member that allows one origin list and one host name. */
 @TestInstance(Lifecycle.PER_CLASS)
 class BrowserTest {
     private static final String FRIEND = "https://friend.example";
@@ -56,15 +56,15 @@ class BrowserTest {
     }
 
     @Test
-    void shouldTellPagesWhetherTheyMayAsk() throws IOException {
+    void shouldSendCorsHeadersOnlyForAllowedOrigins() throws IOException {
         assertTrue(ask("stele.example:2379", FRIEND).contains("access-control-allow-origin: " + FRIEND));
-        String stranger = ask("stele.example", "https://stranger.example");
-        assertTrue(stranger.startsWith("HTTP/1.1 200") && !stranger.contains("access-control"), stranger);
+        String otherOrigin = ask("stele.example", "https://stranger.example");
+        assertTrue(otherOrigin.startsWith("HTTP/1.1 200") && !otherOrigin.contains("access-control"), otherOrigin);
     }
 
-    /** Who only half asks for a socket gets an answer, also behind a request that has to wait for its own. */
+    /** An incomplete WebSocket upgrade gets a response, even when pipelined behind another request. */
     @Test
-    void shouldAnswerHalfAnUpgrade() throws IOException {
+    void shouldRespondToAnIncompleteUpgrade() throws IOException {
         String put = "POST /v3/kv/put HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 15\r\n\r\n{\"key\":\"YQ==\"}\n";
         String watch = "GET /v3/watch HTTP/1.1\r\nHost: 127.0.0.1\r\nUpgrade: websocket\r\n"
                 + "Sec-WebSocket-Version: 13\r\nConnection: ";
@@ -81,32 +81,32 @@ class BrowserTest {
     }
 
     @Test
-    void shouldNotAnswerToANameThatItDoesNotHave() throws IOException {
+    void shouldRefuseAnUnknownHost() throws IOException {
         String answer = ask("rebound.example:2379", FRIEND);
         assertTrue(answer.startsWith("HTTP/1.1 421") && answer.contains("CVE-2018-5702"), answer);
     }
 
     @Test
-    void shouldTalkOverAWebSocket() throws Exception {
-        Talk talk = new Talk();
+    void shouldServeACallOverAWebSocket() throws Exception {
+        SocketListener listener = new SocketListener();
         WebSocket socket = client.newWebSocketBuilder()
                 .header("Origin", FRIEND)
-                .buildAsync(uri("/v3/watch"), talk)
+                .buildAsync(uri("/v3/watch"), listener)
                 .join();
         socket.sendText("{\"create_request\":{\"key\":\"aw==\"}}", true).join();
-        assertTrue(talk.next().contains("\"created\":true"));
+        assertTrue(listener.next().contains("\"created\":true"));
         socket.sendText("{\"create_request\":", false).join();
         socket.sendText("{\"key\":\"aw==\",\"watch_id\":7}}", true).join();
-        assertTrue(talk.next().contains("\"watch_id\":\"7\",\"created\":true"));
+        assertTrue(listener.next().contains("\"watch_id\":\"7\",\"created\":true"));
         socket.sendText("{\"cancel_request\":{\"watch_id\":7}}", true).join();
-        assertTrue(talk.next().contains("\"canceled\":true"));
+        assertTrue(listener.next().contains("\"canceled\":true"));
         socket.sendText("nonsense", true).join();
-        assertTrue(talk.next().startsWith("{\"error\":{\"code\":3,"));
-        assertEquals("closed", talk.next());
+        assertTrue(listener.next().startsWith("{\"error\":{\"code\":3,"));
+        assertEquals("closed", listener.next());
         assertTrue(node.endsWatches());
     }
 
-    /** Made text it would be on the heap several times, as over HTTP. */
+    /** As over HTTP, printing the list would copy it several times on the heap. */
     @Test
     void shouldRefuseAListThatIsTooLongForAWebSocket() throws Exception {
         KVGrpc.KVBlockingStub store = KVGrpc.newBlockingStub(node.channel());
@@ -116,25 +116,25 @@ class BrowserTest {
                     .setValue(ByteString.copyFrom(new byte[1 << 20]))
                     .build());
         }
-        Talk talk = new Talk();
+        SocketListener listener = new SocketListener();
         WebSocket socket = client.newWebSocketBuilder()
                 .header("Origin", FRIEND)
-                .buildAsync(uri("/v3/kv/range"), talk)
+                .buildAsync(uri("/v3/kv/range"), listener)
                 .join();
         socket.sendText("{\"key\":\"bG9uZw==\",\"range_end\":\"bG9uaA==\"}", true)
                 .join();
         assertEquals(
                 "{\"code\":8,\"message\":\"stele: JSON response exceeds 8 MiB; page with a limit or use gRPC\","
                         + "\"details\":[]}",
-                talk.next());
-        assertEquals("closed", talk.next());
+                listener.next());
+        assertEquals("closed", listener.next());
     }
 
     @Test
-    void shouldHaveNoStrangersOnAWebSocket() {
+    void shouldRefuseAWebSocketFromAnotherOrigin() {
         var opening = client.newWebSocketBuilder()
                 .header("Origin", "https://stranger.example")
-                .buildAsync(uri("/v3/watch"), new Talk());
+                .buildAsync(uri("/v3/watch"), new SocketListener());
         assertThrows(CompletionException.class, opening::join);
     }
 
@@ -142,20 +142,20 @@ class BrowserTest {
         return URI.create("ws://127.0.0.1:" + node.port() + path);
     }
 
-    /** What is heard, message by message. */
-    private static final class Talk implements WebSocket.Listener {
-        private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+    /** Collects a WebSocket's messages. */
+    private static final class SocketListener implements WebSocket.Listener {
+        private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
         private final StringBuilder message = new StringBuilder();
 
         String next() throws InterruptedException {
-            return String.valueOf(heard.poll(60, TimeUnit.SECONDS));
+            return String.valueOf(messages.poll(60, TimeUnit.SECONDS));
         }
 
         @Override
         public CompletionStage<?> onText(WebSocket socket, CharSequence part, boolean isLast) {
             message.append(part);
             if (isLast) {
-                heard.add(message.toString());
+                messages.add(message.toString());
                 message.setLength(0);
             }
             socket.request(1);
@@ -164,7 +164,7 @@ class BrowserTest {
 
         @Override
         public CompletionStage<?> onClose(WebSocket socket, int code, String reason) {
-            heard.add("closed");
+            messages.add("closed");
             return null;
         }
     }

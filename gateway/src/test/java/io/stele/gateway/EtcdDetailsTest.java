@@ -74,17 +74,17 @@ class EtcdDetailsTest {
     }
 
     private static WatchResponse firstEvents(String key, long from) throws Exception {
-        AbuseTest.Heard<WatchResponse> heard = new AbuseTest.Heard<>();
+        AbuseTest.Responses<WatchResponse> responses = new AbuseTest.Responses<>();
         WatchGrpc.newStub(node.channel())
-                .watch(heard)
+                .watch(responses)
                 .onNext(WatchRequest.newBuilder()
                         .setCreateRequest(WatchCreateRequest.newBuilder()
                                 .setKey(bytes(key))
                                 .setStartRevision(from)
                                 .setPrevKv(true))
                         .build());
-        assertTrue(heard.next().getCreated());
-        return heard.next();
+        assertTrue(responses.next().getCreated());
+        return responses.next();
     }
 
     private static <T extends Message> void assertLimit(IntFunction<T> request, Consumer<T> send) {

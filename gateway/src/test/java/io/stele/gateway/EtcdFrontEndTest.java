@@ -27,14 +27,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The first connection that speaks gRPC. */
+/** The first gRPC connection, which can arrive while the gateway is still loading. */
 class EtcdFrontEndTest {
     private static final byte[] NO_PROTOCOL = new byte[64];
 
     private final LinkedBlockingQueue<Runnable> loads = new LinkedBlockingQueue<>();
     private final InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-    /** The network's thread may be the node's: a leader that loaded the gateway there would lose its followers. */
+    /** The network thread may be the node thread, and a leader that loaded the gateway there would miss heartbeats. */
     @Test
     @Timeout(60)
     void shouldServeOthersWhileTheGatewayIsLoaded() throws Exception {

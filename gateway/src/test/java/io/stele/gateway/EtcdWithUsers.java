@@ -35,8 +35,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * As much of an etcd that asks for a password as an import needs: some keys and leases. What it gives for the password
- * is good for a few calls, as that of a real one is for a few minutes.
+ * A fake etcd with authentication, and the few keys and leases that an import needs. Its tokens expire after a few
+ * calls, as a real etcd's do after a few minutes.
  */
 final class EtcdWithUsers implements AutoCloseable {
     static final int KEYS = 200;
@@ -44,7 +44,7 @@ final class EtcdWithUsers implements AutoCloseable {
     private static final int CALLS_PER_TOKEN = 4;
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Both ways in which etcd says so. */
+    /** The two errors with which etcd reports an outdated token. */
     private static final List<Status> REFUSALS = List.of(
             Status.UNAUTHENTICATED.withDescription("etcdserver: invalid auth token"),
             Status.INVALID_ARGUMENT.withDescription("etcdserver: revision of auth store is old"));

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(Lifecycle.PER_CLASS)
 class HttpGatewayTest {
     private static final int PIPELINED = 50;
-    /** With their values they are longer than one line may be. */
+    /** Together with their values, this many events exceed the limit of one line. */
     private static final int LONG_EVENTS = 12;
 
     private final HttpClient client =
@@ -76,7 +76,7 @@ class HttpGatewayTest {
         assertTrue(refused.body().contains("exceeds 2621440 bytes; see --max-request-bytes"), refused.body());
     }
 
-    /** Made text it would be on the heap several times: one list could end the process. */
+    /** Printing the list would copy it several times on the heap, which could end the process. */
     @Test
     void shouldRefuseAListThatIsTooLongForJson() throws Exception {
         String value = "AAAA".repeat(300_000);
@@ -96,7 +96,7 @@ class HttpGatewayTest {
     }
 
     @Test
-    void shouldTellALongRevisionInSeveralLines() throws Exception {
+    void shouldSplitALongRevisionIntoSeveralLines() throws Exception {
         String value = "AAAA".repeat(300_000);
         for (int i = 0; i < LONG_EVENTS; i++) {
             String put = "{\"key\":\"" + base64("long" + i) + "\",\"value\":\"" + value + "\"}";
@@ -124,7 +124,7 @@ class HttpGatewayTest {
     }
 
     @Test
-    void shouldSayWhatIsWrong() throws Exception {
+    void shouldExplainInvalidRequests() throws Exception {
         HttpResponse<String> noKey = post("/v3/kv/range", "{}");
         assertEquals(400, noKey.statusCode());
         assertEquals("{\"code\":3,\"message\":\"etcdserver: key is not provided\",\"details\":[]}", noKey.body());
@@ -133,7 +133,8 @@ class HttpGatewayTest {
         assertEquals(400, post("/v3/kv/range", "[1,2]").statusCode());
         assertEquals(404, post("/v3/kv/nothing", "{}").statusCode());
         assertEquals(404, get("/nothing").statusCode());
-        try (Socket socket = new Socket(uri("/").getHost(), uri("/").getPort())) { // Java's client knows better
+        try (Socket socket = new Socket(uri("/").getHost(), uri("/").getPort())) {
+            // Java's HTTP client would refuse to send this
             socket.getOutputStream().write("GET /health?exclude=% HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
             assertTrue(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
                     .startsWith("HTTP/1.1 400 "));
@@ -144,9 +145,9 @@ class HttpGatewayTest {
         assertEquals("GET", notAllowed.headers().firstValue("Allow").orElse(""));
     }
 
-    /** A base address with a slash at its end makes two of one. */
+    /** A base URL that ends with a slash produces a double slash. */
     @Test
-    void shouldSendOnToThePathWithoutWhatIsSuperfluous() throws Exception {
+    void shouldRedirectToTheCleanPath() throws Exception {
         String[][] paths = {
             {"//v3/kv/range?a=//b", "/v3/kv/range?a=//b"},
             {"/v3", "/v3/"},
@@ -164,7 +165,7 @@ class HttpGatewayTest {
     }
 
     @Test
-    void shouldNotNameItsOwnExceptions() throws Exception {
+    void shouldNotExposeJavaExceptionNames() throws Exception {
         for (String body : List.of("{\"key\":", "{\"key\":\"not base64!\"}", "{\"key\":5}", "nonsense")) {
             HttpResponse<String> answer = post("/v3/kv/range", body);
             assertEquals(400, answer.statusCode(), body);
@@ -173,7 +174,7 @@ class HttpGatewayTest {
     }
 
     @Test
-    void shouldWaitNoLongerThanTheCallerDoes() throws Exception {
+    void shouldHonourTheClientsTimeout() throws Exception {
         assertEquals(
                 200, withTimeout("/v3/kv/range", "{\"key\":\"Zm9v\"}", "5S").statusCode());
         HttpResponse<String> late = withTimeout("/v3/watch", "{\"create_request\":{\"key\":\"Zm9v\"}}", "50m");
@@ -195,7 +196,7 @@ class HttpGatewayTest {
     }
 
     @Test
-    void shouldLetBrowsersAsk() throws Exception {
+    void shouldAllowCrossOriginRequests() throws Exception {
         HttpResponse<String> answer = client.send(
                 HttpRequest.newBuilder(uri("/v3/kv/range"))
                         .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
@@ -212,7 +213,7 @@ class HttpGatewayTest {
     }
 
     @Test
-    void shouldTakeSeveralRequestsWhereAStreamTakesThem() throws Exception {
+    void shouldAcceptSeveralRequestsForAStream() throws Exception {
         String answers =
                 post("/v3/lease/keepalive", "{\"ID\":\"5\"}\n{\"ID\":6}").body();
         assertTrue(answers.contains("\"ID\":\"5\"") && answers.contains("\"ID\":\"6\""), answers);
@@ -221,7 +222,7 @@ class HttpGatewayTest {
     }
 
     @Test
-    void shouldTellVersionAndHealth() throws Exception {
+    void shouldServeVersionAndHealth() throws Exception {
         assertEquals(
                 "{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}",
                 get("/version").body());
@@ -249,7 +250,7 @@ class HttpGatewayTest {
         }
     }
 
-    /** Pages that ask the node come later than those that do not, unless each waits for the one before. */
+    /** Pages that query the node finish later than the others, so each must wait for the previous one. */
     @Test
     void shouldAnswerPipelinedPagesInOrder() throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {

@@ -80,7 +80,7 @@ final class ImportTest {
         }
     }
 
-    /** It is what keeps a value that a client stores from being taken for a record. */
+    /** The salt keeps a stored value from being mistaken for a WAL record. */
     @Test
     void shouldGiveEachLogASaltOfItsOwn() throws IOException {
         try (TestNode source = new TestNode(directory.resolve("source"))) {
@@ -117,7 +117,7 @@ final class ImportTest {
     }
 
     @Test
-    void shouldSayThatTheRevisionWasCompactedMeanwhile() {
+    void shouldReportACompactionDuringTheImport() {
         try (TestNode source = new TestNode(directory)) {
             var kv = KVGrpc.newBlockingStub(source.channel());
             put(kv, "a", "1");
@@ -155,7 +155,7 @@ final class ImportTest {
     }
 
     @Test
-    void shouldSayThatNobodyIsThere() throws IOException {
+    void shouldReportAnUnreachableEndpoint() throws IOException {
         int port;
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();
@@ -176,9 +176,9 @@ final class ImportTest {
         assertTrue(failure.getMessage().startsWith("cannot reach etcd at " + url), failure.getMessage());
     }
 
-    /** A token of etcd's lives for minutes, a long import for longer. */
+    /** etcd's tokens expire after minutes, and an import can take longer. */
     @Test
-    void shouldSayThePasswordAgainWhenItsTokenIsOutOfDate() throws IOException {
+    void shouldLogInAgainWhenItsTokenExpires() throws IOException {
         try (EtcdWithUsers source = new EtcdWithUsers()) {
             String said = output(
                     "import-etcd",
@@ -216,7 +216,7 @@ final class ImportTest {
     }
 
     @Test
-    void shouldSayThatThePasswordIsWrong() throws IOException {
+    void shouldReportAWrongPassword() throws IOException {
         try (EtcdWithUsers source = new EtcdWithUsers()) {
             String url = url(source.port());
             var failure = assertThrows(

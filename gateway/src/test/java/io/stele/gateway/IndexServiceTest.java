@@ -119,7 +119,7 @@ class IndexServiceTest {
                 "{'key':'" + base64(key) + "','value':'" + base64("{\"labels\":{\"app\":\"" + app + "\"}}") + "'}");
     }
 
-    /** The beginning of a request for the keys of an index. */
+    /** The start of a JSON request for the key range of an index. */
     private static String range(String name) {
         return "{'key':'" + base64(name + "/") + "','range_end':'" + base64(name + "0") + "'";
     }

@@ -52,7 +52,7 @@ class KvServiceTest {
         node.close();
     }
 
-    /** It was put when more was allowed, or at a member that allows more. */
+    /** The value was stored under a higher limit, or through a member that has one. */
     @Test
     void shouldReadAValueThatIsLongerThanRequestsMayBe(@TempDir Path directory) {
         String value = "v".repeat(2_600_000);
@@ -97,7 +97,7 @@ class KvServiceTest {
         assertEquals(0, kv.deleteRange(delete).getDeleted());
     }
 
-    /** The node looks at them slice by slice, and has nothing to send until it has seen them all. */
+    /** The node scans the keys in slices, and sends nothing until the last. */
     @Test
     void shouldFindOneOfThousandsOfKeys() {
         for (int i = 0; i < 50; i++) {
@@ -138,7 +138,7 @@ class KvServiceTest {
         assertEquals("123", values.toString());
     }
 
-    /** All short calls of a thread share a connection to the node: one answer must not end the others. */
+    /** All short calls of a thread share a connection to the node, so one failed response must not end the others. */
     @Test
     void shouldServeOthersWhileAnAnswerIsTooLong() throws Exception {
         ByteString value = ByteString.copyFrom(new byte[1_000_000]);
@@ -167,7 +167,7 @@ class KvServiceTest {
         assertEquals(0, kv.range(rest).getCount(), "what was done stays done");
     }
 
-    /** All at once, for the client sends a piece of each in turn: more than the node takes up at once, or accepts. */
+    /** The client interleaves the puts, so together they exceed what the node admits at once. */
     @Test
     void shouldLetManyBigPutsWaitInsteadOfRefusingThem() throws Exception {
         KVGrpc.KVFutureStub future = KVGrpc.newFutureStub(node.channel());
@@ -185,7 +185,7 @@ class KvServiceTest {
     }
 
     @Test
-    void shouldTellWhoAnswers() {
+    void shouldIdentifyTheMemberInTheHeader() {
         var header = kv.put(put("header", "1")).getHeader();
         var status = MaintenanceGrpc.newBlockingStub(node.channel()).status(StatusRequest.getDefaultInstance());
         assertEquals(status.getHeader().getClusterId(), header.getClusterId());

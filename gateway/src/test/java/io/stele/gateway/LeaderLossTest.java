@@ -40,7 +40,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Calls that ask for a leader, at a member whose only peer has gone. */
+/** Calls that require a leader, on a member whose only peer has stopped. */
 class LeaderLossTest {
     private static final long WAIT_MAX_SECONDS = 60;
     private static final String NO_LEADER = "etcdserver: no leader";
@@ -56,7 +56,7 @@ class LeaderLossTest {
             LeaseGrpc.LeaseStub leases = LeaseGrpc.newStub(channel).withInterceptors(wantingLeader());
             ElectionGrpc.ElectionBlockingStub elections =
                     ElectionGrpc.newBlockingStub(channel).withInterceptors(wantingLeader());
-            Answers<LeaseKeepAliveResponse> renewals = renewals();
+            Responses<LeaseKeepAliveResponse> renewals = renewals();
             Iterator<LeaderResponse> observed;
             long lease;
             try (TestNode leaves = get(starting)) {
@@ -84,11 +84,11 @@ class LeaderLossTest {
                             .getStatus()
                             .getDescription());
             assertTrue(stays.endsWatches());
-            Answers<LeaseKeepAliveResponse> late = renewals();
+            Responses<LeaseKeepAliveResponse> late = renewals();
             StreamObserver<LeaseKeepAliveRequest> requests = leases.leaseKeepAlive(late);
             requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
             assertEquals(NO_LEADER, late.next());
-            Answers<WatchResponse> watched = new Answers<>(WatchResponse::toString);
+            Responses<WatchResponse> watched = new Responses<>(WatchResponse::toString);
             StreamObserver<WatchRequest> watch =
                     WatchGrpc.newStub(channel).withInterceptors(wantingLeader()).watch(watched);
             watch.onNext(WatchRequest.newBuilder()
@@ -142,16 +142,16 @@ class LeaderLossTest {
         return MetadataUtils.newAttachHeadersInterceptor(metadata);
     }
 
-    private static Answers<LeaseKeepAliveResponse> renewals() {
-        return new Answers<>(response -> Long.toString(response.getTTL()));
+    private static Responses<LeaseKeepAliveResponse> renewals() {
+        return new Responses<>(response -> Long.toString(response.getTTL()));
     }
 
-    /** What a stream says, and why it ends. */
-    private static final class Answers<R> implements StreamObserver<R> {
+    /** Collects a stream's responses and its final status. */
+    private static final class Responses<R> implements StreamObserver<R> {
         private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
         private final Function<R, String> text;
 
-        Answers(Function<R, String> text) {
+        Responses(Function<R, String> text) {
             this.text = text;
         }
 

@@ -34,16 +34,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A learner answers what etcd's does, and no more: clients go on to another member then. */
+/** A learner serves only what an etcd learner serves, so that clients move to another member. */
 class LearnerTest {
     private static final RangeRequest STALE = RangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("k"))
             .setSerializable(true)
             .build();
 
-    /** Its vote would be needed from then on. */
+    /** The new voter would be needed for the quorum, but could not start. */
     @Test
-    void shouldNotAddAVoterThatHasNobodyToAsk(@TempDir Path directory) {
+    void shouldNotAddAVoterToAMemberWithoutAPeerPort(@TempDir Path directory) {
         try (TestNode alone = new TestNode(directory)) {
             StatusRuntimeException refused = assertThrows(
                     StatusRuntimeException.class,

@@ -53,7 +53,7 @@ class LockAndElectionTest {
     }
 
     @Test
-    void shouldLockOneAfterTheOther() throws Exception {
+    void shouldGrantALockInQueueOrder() throws Exception {
         LockGrpc.LockFutureStub lock = LockGrpc.newFutureStub(channel);
         long first = lease();
         long second = lease();
@@ -73,7 +73,7 @@ class LockAndElectionTest {
     }
 
     @Test
-    void shouldGiveUpItsPlaceWhenTheCallerLeaves() throws Exception {
+    void shouldLeaveTheQueueWhenTheCallIsCancelled() throws Exception {
         LockGrpc.LockFutureStub lock = LockGrpc.newFutureStub(channel);
         var unused = lock.lock(request("left", lease())).get(WAIT_MAX_SECONDS, TimeUnit.SECONDS);
         ListenableFuture<LockResponse> waiting = lock.lock(request("left", lease()));
@@ -82,9 +82,9 @@ class LockAndElectionTest {
         assertEquals(1, awaitKeys("left/", 1));
     }
 
-    /** Its place is gone only when it has really waited there. */
+    /** A cancelled call deletes its key only if it had to wait. */
     @Test
-    void shouldKeepWhatItHoldsWhenItAsksAgainAndLeaves() throws Exception {
+    void shouldKeepAHeldLockWhenARepeatedCallIsCancelled() throws Exception {
         long lease = lease();
         var unused =
                 LockGrpc.newFutureStub(channel).lock(request("kept", lease)).get(WAIT_MAX_SECONDS, TimeUnit.SECONDS);
@@ -97,7 +97,7 @@ class LockAndElectionTest {
             client.hello();
             client.callAndLeave(1, "/v3lockpb.Lock/Lock", request("kept", lease).toByteArray());
             client.callAndLeave(3, "/v3electionpb.Election/Campaign", campaign.toByteArray());
-            // Requests of one connection are carried out in their order: this one is the last.
+            // A connection's requests run in order, so this one is the last.
             client.call(5, "/v3lockpb.Lock/Lock", request("later", lease).toByteArray());
             assertEquals(1, awaitKeys("later/", 1));
         }
@@ -107,7 +107,7 @@ class LockAndElectionTest {
     }
 
     @Test
-    void shouldNameThePlaceOfANegativeLeaseAsEtcdDoes() throws Exception {
+    void shouldNameTheKeyOfANegativeLeaseAsEtcdDoes() throws Exception {
         var granted = LeaseGrpc.newBlockingStub(channel)
                 .leaseGrant(
                         LeaseGrantRequest.newBuilder().setID(-26).setTTL(600).build());
@@ -118,7 +118,7 @@ class LockAndElectionTest {
     }
 
     @Test
-    void shouldElectOneAfterTheOther() throws Exception {
+    void shouldElectCandidatesInQueueOrder() throws Exception {
         ElectionGrpc.ElectionFutureStub election = ElectionGrpc.newFutureStub(channel);
         ElectionGrpc.ElectionBlockingStub blocking = ElectionGrpc.newBlockingStub(channel);
         LeaderRequest who = LeaderRequest.newBuilder().setName(bytes("post")).build();
@@ -179,7 +179,7 @@ class LockAndElectionTest {
                 .build();
     }
 
-    /** Asks until so many keys begin so. */
+    /** Polls until this many keys have the prefix. */
     private long awaitKeys(String prefix, long count) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(WAIT_MAX_SECONDS);
         long found;

@@ -192,7 +192,7 @@ class MaintenanceTest {
     }
 
     @Test
-    void shouldHashAllThatIsKeptNotOnlyWhatIsAlive() {
+    void shouldHashOldVersionsAsWellAsLiveKeys() {
         var kv = KVGrpc.newBlockingStub(channel);
         int before = wholeHash();
         assertEquals(hash(0).getHash(), before);

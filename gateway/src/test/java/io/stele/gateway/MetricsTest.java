@@ -38,7 +38,7 @@ class MetricsTest {
     private final HttpClient client = HttpClient.newHttpClient();
     private TestNode node;
 
-    /** What a scraper makes of the page. */
+    /** The metrics page as a scraper parses it. */
     private static final class Page {
         final Map<String, String> types = new TreeMap<>();
         final Map<String, Double> samples = new HashMap<>();
@@ -95,7 +95,7 @@ class MetricsTest {
     }
 
     @Test
-    void shouldCountWhatIsDone() throws Exception {
+    void shouldCountRequests() throws Exception {
         Page before = scrape();
         KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.channel());
         for (int i = 0; i < 3; i++) {

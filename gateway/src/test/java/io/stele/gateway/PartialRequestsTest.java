@@ -27,8 +27,8 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Hundreds of clients that each send all but the end of a big request: memory has a bound, others are served,
- * and nobody waits for ever.
+ * Hundreds of clients each send all but the end of a large request. Memory stays bounded, other clients are served, and
+ * no client waits forever.
  */
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("slow")
@@ -37,7 +37,7 @@ class PartialRequestsTest {
     private static final int REQUEST_LENGTH = 1_400_000;
     /** Without a bound it is {@code CLIENTS * REQUEST_LENGTH}, 420 MB. */
     private static final long MEMORY_MAX = 320L << 20;
-    /** So many times nothing is taken, with a call by somebody else in between: then nothing will be. */
+    /** After this many rounds without progress, each with another client's call, the server has stopped reading. */
     private static final int QUIET_ROUNDS = 10;
 
     private TestNode node;
@@ -55,7 +55,7 @@ class PartialRequestsTest {
     }
 
     @Test
-    void shouldBoundWhatIsKeptOfJson() throws IOException {
+    void shouldBoundTheMemoryOfPartialJsonRequests() throws IOException {
         byte[] key = "A".repeat(REQUEST_LENGTH).getBytes(StandardCharsets.US_ASCII);
         byte[] body = bytes("{\"key\":\"", key, "\"}");
         byte[] request = bytes(
@@ -67,7 +67,7 @@ class PartialRequestsTest {
     }
 
     @Test
-    void shouldBoundWhatIsKeptOfGrpc() throws IOException {
+    void shouldBoundTheMemoryOfPartialGrpcRequests() throws IOException {
         byte[] message = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFrom(new byte[REQUEST_LENGTH]))
                 .build()
@@ -108,7 +108,8 @@ class PartialRequestsTest {
             long kept = most;
             assertTrue(kept < MEMORY_MAX, () -> "bytes of direct memory taken: " + kept);
 
-            // Every other one leaves; those that stay go on, and are answered, or were slow and hung up on.
+            // Every second client disconnects. The others finish and get a response, unless they were closed as
+            // stalled.
             for (int i = 0; i < CLIENTS; i += 2) {
                 senders.get(i).close();
             }
@@ -142,7 +143,7 @@ class PartialRequestsTest {
         return bytes.toByteArray();
     }
 
-    /** One that sends as much as is taken, and never waits. */
+    /** A client that sends as much as its socket accepts, without blocking. */
     private static final class Sender implements AutoCloseable {
         private final SocketChannel socket;
         private final ByteBuffer request;
@@ -156,7 +157,7 @@ class PartialRequestsTest {
             socket.configureBlocking(false);
         }
 
-        /** Whether any of it was taken. */
+        /** Returns whether the socket accepted any bytes. */
         boolean send(int end) {
             int length = Math.min(end - request.position(), 64 * 1024);
             if (length == 0 || isHungUp) {
@@ -171,7 +172,7 @@ class PartialRequestsTest {
             }
         }
 
-        /** Whether it has its answer, or the server did not wait for the request any longer. */
+        /** Whether the response has arrived, or the server has closed the connection. */
         boolean hasEnded(String answer) {
             read.clear();
             try {

@@ -44,7 +44,7 @@ public final class PortFuzzTarget extends Handler implements FuzzTarget {
     private static final int TIMEOUT_MS = 30_000;
     private static final String LOGIN = "{\"name\":\"nobody\",\"password\":\"x\"}";
 
-    /** What the input is sent as. */
+    /** The protocol that the input is sent as. */
     public enum Protocol {
         NATIVE("STELE\0\1\n"),
         GRPC("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"),

@@ -68,7 +68,7 @@ class PortsTest {
     }
 
     @Test
-    void shouldServeHttpAndNothingElseWhereHttpIsApart() throws Exception {
+    void shouldServeOnlyHttpOnTheHttpPort() throws Exception {
         int port = node.httpPort();
         assertEquals(200, get(port, "/version").statusCode());
         assertEquals(200, get(port, "/metrics").statusCode());
@@ -78,11 +78,11 @@ class PortsTest {
         assertEquals(
                 200, client.send(range, HttpResponse.BodyHandlers.ofString()).statusCode());
         assertNoGrpc(port);
-        shouldBeCutOff(port, FrameDescriptor.preface().byteArray());
+        assertDisconnected(port, FrameDescriptor.preface().byteArray());
     }
 
     @Test
-    void shouldServeHealthAndMetricsAloneWhereMetricsAre() throws Exception {
+    void shouldServeOnlyHealthAndMetricsOnTheMetricsPort() throws Exception {
         int port = node.metricsPort();
         assertTrue(get(port, "/metrics").body().contains("etcd_server_has_leader 1"));
         assertEquals(
@@ -97,10 +97,10 @@ class PortsTest {
         assertEquals(
                 404, client.send(range, HttpResponse.BodyHandlers.ofString()).statusCode());
         assertNoGrpc(port);
-        shouldBeCutOff(port, FrameDescriptor.preface().byteArray());
+        assertDisconnected(port, FrameDescriptor.preface().byteArray());
     }
 
-    /** The port speaks HTTP/2, but knows no gRPC method. */
+    /** The port serves HTTP/2, but no gRPC method. */
     private static void assertNoGrpc(int port) {
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
@@ -114,8 +114,8 @@ class PortsTest {
         }
     }
 
-    /** What speaks another protocol hears nothing that it could take for an answer. */
-    private static void shouldBeCutOff(int port, byte[] preface) throws IOException {
+    /** A client of another protocol gets nothing that it could mistake for a response. */
+    private static void assertDisconnected(int port, byte[] preface) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.getOutputStream().write(preface);
             socket.getOutputStream().write(new byte[64]);

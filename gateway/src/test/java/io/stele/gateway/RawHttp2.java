@@ -8,7 +8,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** HTTP/2 frames as one likes, right or wrong. Never reads before it has sent what it wants. */
+/** Sends arbitrary HTTP/2 frames, valid or not. It reads nothing until it has sent them. */
 final class RawHttp2 implements AutoCloseable {
     static final int DATA = 0;
     static final int HEADERS = 1;
@@ -26,7 +26,7 @@ final class RawHttp2 implements AutoCloseable {
     private final Socket socket;
     private final OutputStream out;
 
-    /** Sends one thing. */
+    /** Sends one frame or group of frames. */
     interface Sender {
         void send(int number) throws IOException;
     }
@@ -65,7 +65,7 @@ final class RawHttp2 implements AutoCloseable {
         return frame;
     }
 
-    /** A whole call whose caller leaves without waiting: all in one packet, so that no answer can be faster. */
+    /** Sends a call and its cancellation in one packet, so that no response can come first. */
     void callAndLeave(int stream, String path, byte[] message) throws IOException {
         ByteArrayOutputStream frames = new ByteArrayOutputStream();
         frames.writeBytes(encode(HEADERS, END_HEADERS, stream, request(path)));
@@ -86,7 +86,7 @@ final class RawHttp2 implements AutoCloseable {
         out.write(frames.toByteArray());
     }
 
-    /** A message as gRPC has it in its data. */
+    /** Adds gRPC's length prefix to a message. */
     private static byte[] framed(byte[] message) {
         return ByteBuffer.allocate(5 + message.length)
                 .put((byte) 0)
@@ -95,7 +95,7 @@ final class RawHttp2 implements AutoCloseable {
                 .array();
     }
 
-    /** Whether the connection has ended, at the latest after so much was sent. */
+    /** Sends up to {@code countMax} times, and returns whether the server has closed the connection. */
     boolean sendUntilHungUp(int countMax, Sender sender) throws IOException {
         try {
             for (int i = 0; i < countMax; i++) {
@@ -114,7 +114,7 @@ final class RawHttp2 implements AutoCloseable {
         }
     }
 
-    /** Without compression, and remembered by nobody. */
+    /** An HPACK literal without Huffman coding or indexing. */
     static byte[] header(String name, String value) {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         block.write(0);
@@ -136,7 +136,7 @@ final class RawHttp2 implements AutoCloseable {
         block.writeBytes(bytes);
     }
 
-    /** The headers of a call by gRPC. */
+    /** The request headers of a gRPC call. */
     static byte[] request(String path) {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         String[] fields = {

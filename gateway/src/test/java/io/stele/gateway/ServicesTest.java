@@ -143,7 +143,7 @@ class ServicesTest {
     }
 
     @Test
-    void shouldStreamARangeInPartsThatTogetherAreTheRange() {
+    void shouldStreamARangeInPartsThatAddUpToIt() {
         KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
         ByteString value = ByteString.copyFrom(new byte[50_000]);
         for (int i = 0; i < 40; i++) {

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A snapshot taken over gRPC while the node serves, and what becomes of its file. */
+/** Taking a snapshot over gRPC while the node serves, and verifying and restoring its file. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("slow")
 class SnapshotTest {
@@ -80,7 +80,7 @@ class SnapshotTest {
         }
     }
 
-    /** Writes go on between its pieces, and are not in it. */
+    /** Writes continue between the snapshot's chunks, and must not appear in it. */
     private byte[] snapshot(ManagedChannel channel, KVGrpc.KVBlockingStub kv) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         Iterator<SnapshotResponse> pieces =
@@ -99,7 +99,7 @@ class SnapshotTest {
     }
 
     @Test
-    void shouldTellWhatItHolds() {
+    void shouldSummarizeItsContents() {
         SnapshotSummary summary = SnapshotSummary.of(file);
         assertEquals(revision, summary.revision());
         assertEquals(KEYS - 1, summary.keyCount());
@@ -108,7 +108,7 @@ class SnapshotTest {
     }
 
     @Test
-    void shouldBeginAClusterOfOneWithItsState(@TempDir Path target) {
+    void shouldRestoreASingleMember(@TempDir Path target) {
         Path data = target.resolve("data");
         restore(file, data, alone("other"), 0, false);
         try (TestNode node = new TestNode(target)) {
@@ -130,7 +130,7 @@ class SnapshotTest {
     }
 
     @Test
-    void shouldBeginLaterAndForgetWhatWasBeforeWhenAskedTo(@TempDir Path target) {
+    void shouldBumpTheRevisionAndMarkItCompacted(@TempDir Path target) {
         restore(file, target.resolve("data"), alone("other"), 1_000_000, true);
         try (TestNode node = new TestNode(target)) {
             var kv = KVGrpc.newBlockingStub(node.channel());
@@ -149,7 +149,7 @@ class SnapshotTest {
     }
 
     @Test
-    void shouldRefuseWhatIsDamagedInAnyPlace(@TempDir Path target) throws IOException {
+    void shouldRefuseDamageAtAnyOffset(@TempDir Path target) throws IOException {
         byte[] good = Files.readAllBytes(file);
         SplittableRandom random = new SplittableRandom(7);
         for (int i = 0; i < 60; i++) {
@@ -167,9 +167,9 @@ class SnapshotTest {
         }
     }
 
-    /** It may be a mount point: nothing can be put in its place, and file systems have something there. */
+    /** The directory may be a mount point, which cannot be replaced and holds the file system's own entries. */
     @Test
-    void shouldFillTheDirectoryThatIsThere(@TempDir Path target) throws IOException {
+    void shouldRestoreIntoAnExistingDirectory(@TempDir Path target) throws IOException {
         Files.createDirectory(target.resolve("lost+found"));
         Object key = Files.readAttributes(target, BasicFileAttributes.class).fileKey();
         Path damaged = Files.write(file.resolveSibling("damaged"), Arrays.copyOf(Files.readAllBytes(file), 100_000));
@@ -181,9 +181,9 @@ class SnapshotTest {
         assertEquals(List.of(), problems(target));
     }
 
-    /** So the directories of earlier releases are. */
+    /** Earlier releases restored directories in this form. */
     @Test
-    void shouldFindNothingWrongWhereTheLogIsStillToBegin(@TempDir Path target) throws IOException {
+    void shouldPassTheCheckWithoutAWal(@TempDir Path target) throws IOException {
         restore(file, target, alone("x"), 0, false);
         try (var files = Files.newDirectoryStream(target, "wal*")) {
             for (Path log : files) {
@@ -200,7 +200,7 @@ class SnapshotTest {
     }
 
     @Test
-    void shouldDoWithoutTheHashButNeverWithoutTheParts(@TempDir Path target) throws IOException {
+    void shouldSkipTheHashOnRequestButRequireEveryChunk(@TempDir Path target) throws IOException {
         byte[] good = Files.readAllBytes(file);
         Path bare = Files.write(target.resolve("bare"), Arrays.copyOf(good, good.length - 32));
         assertTrue(assertThrows(SnapshotException.class, () -> SnapshotReader.open(bare, true))
@@ -217,9 +217,9 @@ class SnapshotTest {
         }
     }
 
-    /** Its file is whole: the member itself has read something else from its disk than it had written. */
+    /** The file is intact, but the member read damaged data from its disk when it took the snapshot. */
     @Test
-    void shouldRefuseAStateThatIsNotTheOneOfItsDigest(@TempDir Path target) throws IOException {
+    void shouldRefuseAStateThatDoesNotMatchItsDigest(@TempDir Path target) throws IOException {
         Path source = target.resolve("source/data");
         restore(file, source, alone("x"), 0, false);
         changeAVersion(source);
@@ -256,7 +256,7 @@ class SnapshotTest {
     }
 
     @Test
-    void shouldSayWhatIsNoSnapshotOfIts(@TempDir Path target) throws IOException {
+    void shouldRefuseAFileThatIsNotASnapshot(@TempDir Path target) throws IOException {
         byte[] etcds = new byte[1024 + 32];
         ByteBuffer.wrap(etcds).order(ByteOrder.LITTLE_ENDIAN).putInt(16, 0xED0CDAED);
         Path foreign = Files.write(target.resolve("etcd.db"), etcds);

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 
-/** A real node on any port, and gRPC channels to it. */
+/** A real node on a free port, and gRPC channels to it. */
 final class TestNode implements AutoCloseable {
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final HttpClient client = HttpClient.newHttpClient();
@@ -77,7 +77,7 @@ final class TestNode implements AutoCloseable {
         return channel(NettyChannelBuilder.DEFAULT_FLOW_CONTROL_WINDOW);
     }
 
-    /** {@code window}: so many bytes of answers are taken before anybody reads them. */
+    /** {@code window}: the flow control window, which bounds the unread responses in flight. */
     ManagedChannel channel(int window) {
         ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", port())
                 .usePlaintext()
@@ -88,7 +88,7 @@ final class TestNode implements AutoCloseable {
         return channel;
     }
 
-    /** Whether the node gets rid of every watch that it has. */
+    /** Waits until the node has no watches, and returns whether that happened. */
     boolean endsWatches() throws IOException, InterruptedException {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (System.nanoTime() < deadlineNs) {

@@ -31,27 +31,27 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client that asks for much and reads nothing: memory has a bound, and others are served. */
+/** A client requests much and reads nothing. Memory stays bounded, and other clients are served. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("slow")
 class UnreadResponsesTest {
     private static final int PAIRS = 20;
-    /** What bin/stele gives a server. Without a bound these lists take more than 1 GB. */
+    /** The direct memory that bin/stele gives a server. Without a bound these lists take more than 1 GB. */
     private static final long MEMORY_MAX = 512L << 20;
 
-    /** So much may be on its way to a client that does not read. */
+    /** The flow control window of a client that does not read. */
     private static final int WINDOW = 64 * 1024;
 
     private static final int VALUES = 300;
     /** Without a bound these values take 400 MB. */
     private static final long VALUES_MEMORY_MAX = 64L << 20;
-    /** Without a bound six of them for each of as many connections take 1.2 GB. */
+    /** Without a bound, six values on each connection take 1.2 GB. */
     private static final long CONNECTIONS_MEMORY_MAX = 256L << 20;
 
     private static final int PAGES = 1_000;
     /** Without a bound these pages take 14 MB. */
     private static final long PAGES_MEMORY_MAX = 4L << 20;
-    /** So many times no more memory is taken, with a call by somebody else in between: then none will be. */
+    /** After this many rounds without growth, each with another client's call, memory has reached its peak. */
     private static final int QUIET_ROUNDS = 50;
 
     private TestNode node;
@@ -73,8 +73,8 @@ class UnreadResponsesTest {
     }
 
     @Test
-    void shouldBoundWhatIsKeptOfShortLists() {
-        long kept = ask(
+    void shouldBoundTheMemoryOfUnreadShortLists() {
+        long kept = requestWithoutReading(
                 25,
                 RangeRequest.newBuilder()
                         .setKey(key("a"))
@@ -86,15 +86,16 @@ class UnreadResponsesTest {
     }
 
     @Test
-    void shouldBoundWhatIsKeptOfSingleValues() {
-        long kept = ask(VALUES, RangeRequest.newBuilder().setKey(key("a0")).build());
+    void shouldBoundTheMemoryOfUnreadValues() {
+        long kept = requestWithoutReading(
+                VALUES, RangeRequest.newBuilder().setKey(key("a0")).build());
         assertTrue(kept < VALUES_MEMORY_MAX, () -> "bytes of direct memory taken: " + kept);
     }
 
     @Test
-    void shouldBoundWhatIsKeptForManyConnections() throws IOException {
+    void shouldBoundTheMemoryOverManyConnections() throws IOException {
         String get = "POST /v3/kv/range HTTP/1.1\r\nHost: x\r\nContent-Length: 14\r\n\r\n{\"key\":\"YTA=\"}";
-        // The system keeps a few megabytes for each socket.
+        // The kernel buffers a few megabytes for each socket.
         byte[] requests = get.repeat(6).getBytes(StandardCharsets.US_ASCII);
         othersAreServed();
         long before = PlatformDependent.usedDirectMemory();
@@ -107,7 +108,7 @@ class UnreadResponsesTest {
                 socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.port()));
                 socket.getOutputStream().write(requests);
             }
-            long kept = mostTaken(before);
+            long kept = peakMemory(before);
             assertTrue(kept < CONNECTIONS_MEMORY_MAX, () -> "bytes of direct memory taken: " + kept);
         } finally {
             for (Socket socket : sockets) {
@@ -116,16 +117,16 @@ class UnreadResponsesTest {
         }
     }
 
-    /** Each is some 14 KB long. */
+    /** Each page is about 14 KB long. */
     @Test
-    void shouldKeepPagesForWhoeverDoesNotReadThem() throws IOException {
+    void shouldBoundTheMemoryOfUnreadPages() throws IOException {
         String page = "GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n";
         String last = "GET /version HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
         othersAreServed();
         long before = PlatformDependent.usedDirectMemory();
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
             socket.getOutputStream().write((page.repeat(PAGES) + last).getBytes(StandardCharsets.US_ASCII));
-            long kept = mostTaken(before);
+            long kept = peakMemory(before);
             String answers = new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
             assertEquals(PAGES, answers.split("\netcd_server_has_leader 1\n", -1).length - 1);
             assertTrue(answers.endsWith("}"), "the last one's answer comes last");
@@ -133,8 +134,8 @@ class UnreadResponsesTest {
         }
     }
 
-    /** Waits until no more memory is taken. */
-    private long mostTaken(long before) {
+    /** Waits until memory stops growing, and returns the peak. */
+    private long peakMemory(long before) {
         long most = 0;
         for (int quiet = 0; quiet < QUIET_ROUNDS; quiet++) {
             othersAreServed();
@@ -147,8 +148,8 @@ class UnreadResponsesTest {
         return most;
     }
 
-    /** Asks on one connection and reads nothing; hands on the memory that this takes, then whether all is read. */
-    private long ask(int count, RangeRequest request) {
+    /** Sends requests on one connection without reading, then reads all responses. Returns the peak memory. */
+    private long requestWithoutReading(int count, RangeRequest request) {
         ManagedChannel channel = node.channel(WINDOW);
         othersAreServed();
         long before = PlatformDependent.usedDirectMemory();
@@ -169,7 +170,7 @@ class UnreadResponsesTest {
             call.halfClose();
             calls.add(call);
         }
-        long kept = mostTaken(before);
+        long kept = peakMemory(before);
         calls.forEach(call -> call.request(2));
         try {
             assertTrue(read.await(60, TimeUnit.SECONDS), () -> read.getCount() + " answers are missing");
@@ -183,7 +184,7 @@ class UnreadResponsesTest {
         var unused = kv.put(PutRequest.newBuilder().setKey(key("k")).build());
         RangeRequest get = RangeRequest.newBuilder().setKey(key("k")).build();
         assertEquals(1, kv.range(get).getCount());
-        // Short, which nobody knows before: long ones of others are not waited for.
+        // This list is short, which the server cannot know in advance. It must not wait for the others' long ones.
         RangeRequest list = get.toBuilder().setRangeEnd(key("l")).build();
         assertEquals(1, kv.withDeadlineAfter(30, TimeUnit.SECONDS).range(list).getCount());
     }

@@ -46,26 +46,26 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Streams whose callers take their time: what they have not read takes little memory, and nothing of it is lost. */
+/** Streams with slow readers: their unread responses take little memory, and none is lost. */
 @TestInstance(Lifecycle.PER_CLASS)
 @Tag("slow")
 class UnreadStreamsTest {
     private static final int VALUE_LENGTH = 1_000_000;
     private static final int WATCHES = 60;
     private static final int PROCLAMATIONS = 24;
-    /** Half of what it is when everything is written at once. */
+    /** Half of the memory that writing all events at once would take. */
     private static final long WATCHES_MEMORY_MAX = 30L << 20;
 
     private static final long PROCLAMATIONS_MEMORY_MAX = 13L << 20;
 
-    /** So many bytes of answers are on their way to whoever does not read. */
+    /** The flow control window of a client that does not read. */
     private static final int WINDOW = 64 * 1024;
 
     private static final int REQUESTS = 20_000;
     private static final int JSON_REQUESTS = 50_000;
-    /** Half of what it is when all are taken at once. */
+    /** Half of the memory that starting all requests at once would take. */
     private static final long JSON_MEMORY_MAX = 6L << 20;
-    /** So many times no more is taken: then nothing will be. */
+    /** After this many rounds without progress, the server has stopped reading. */
     private static final int QUIET_ROUNDS = 20;
 
     private TestNode node;
@@ -112,7 +112,7 @@ class UnreadStreamsTest {
     }
 
     @Test
-    void shouldKeepProclamationsForWhoeverDoesNotReadThem() {
+    void shouldLoseNoProclamationOfASlowObserver() {
         long lease = LeaseGrpc.newBlockingStub(node.channel())
                 .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
                 .getID();
@@ -144,7 +144,7 @@ class UnreadStreamsTest {
     }
 
     @Test
-    void shouldTakeRequestsAsTheirAnswersAreRead() throws Exception {
+    void shouldReadRequestsOnlyAsResponsesAreRead() throws Exception {
         Reader<LeaseKeepAliveRequest, LeaseKeepAliveResponse> renewals =
                 new Reader<>(LeaseGrpc.getLeaseKeepAliveMethod());
         Reader<WatchRequest, WatchResponse> watches = new Reader<>(WatchGrpc.getWatchMethod());
@@ -170,7 +170,7 @@ class UnreadStreamsTest {
     }
 
     @Test
-    void shouldTakeRequestsInJsonAsTheirAnswersAreRead() throws Exception {
+    void shouldStartJsonRequestsOnlyAsResponsesAreRead() throws Exception {
         byte[] body = "{\"ID\":5}\n".repeat(JSON_REQUESTS).getBytes(StandardCharsets.US_ASCII);
         String head = "POST /v3/lease/keepalive HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: ";
         long before = PlatformDependent.usedDirectMemory();
@@ -195,7 +195,7 @@ class UnreadStreamsTest {
         }
     }
 
-    /** Messages of this method that the node has received when there are no more to come. */
+    /** Waits until the server stops reading, and returns how many messages of this method it has received. */
     private long taken(String method) throws Exception {
         Pattern count = Pattern.compile("grpc_server_msg_received_total.grpc_method=\"" + method + "\".* (\\d+)");
         long most = 0;
@@ -220,7 +220,7 @@ class UnreadStreamsTest {
         return ByteString.copyFromUtf8(text);
     }
 
-    /** A call whose answers are taken one by one. */
+    /** A call whose responses the test reads one by one. */
     private final class Reader<Q, R> extends ClientCall.Listener<R> {
         private final BlockingQueue<R> answers = new LinkedBlockingQueue<>();
         private final ClientCall<Q, R> call;

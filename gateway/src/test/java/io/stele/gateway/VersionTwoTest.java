@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What version 2 answers: in the bodies N stands for an index that counts up, and T for a time. Each test has a
- * directory of its own, which is /t in the expectations.
+ * The v2 API's responses. In the expected bodies, N stands for an increasing index and T for a time. Each test has its
+ * own directory, which is written /t.
  */
 @TestInstance(Lifecycle.PER_CLASS)
 @Timeout(60)
@@ -86,9 +86,9 @@ class VersionTwoTest {
         expect("GET /t/x/y", 404, error(100, "Key not found", "/t/x"));
     }
 
-    /** Whoever writes below the zero byte by version 3 harms whoever reads it, and nobody else. */
+    /** An invalid value that a v3 client wrote under the v2 prefix fails only the requests that read it. */
     @Test
-    void shouldFailAloneWhereAKeyIsNoNode() throws Exception {
+    void shouldFailOnlyRequestsThatReadAnInvalidValue() throws Exception {
         var kv = KVGrpc.newFutureStub(node.channel());
         var odd = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("\0v2\0n\0odd"))
@@ -109,7 +109,7 @@ class VersionTwoTest {
     }
 
     @Test
-    void shouldTellIndexesAsTheyAre() throws Exception {
+    void shouldReportRevisionsAsIndexes() throws Exception {
         begin();
         HttpResponse<String> set = send("PUT /t/a value=1");
         long index = Long.parseLong(set.headers().firstValue("X-Etcd-Index").orElseThrow());
@@ -124,7 +124,7 @@ class VersionTwoTest {
     }
 
     @Test
-    void shouldChangeOnCondition() throws Exception {
+    void shouldCompareAndSwap() throws Exception {
         begin();
         expect("PUT /t/a?prevExist=false value=1", 201, event("create", "/t/a", "1"));
         expect("PUT /t/a?prevExist=false value=1", 412, error(105, "Key already exists", "/t/a"));
@@ -153,7 +153,7 @@ class VersionTwoTest {
     }
 
     @Test
-    void shouldKeepDirectories() throws Exception {
+    void shouldManageDirectories() throws Exception {
         begin();
         expect("PUT /t/d dir=true", 201, "{'action':'set','node':{'key':'/t/d','dir':true,'mi':N,'ci':N}}");
         expect("PUT /t/d dir=true", 403, error(102, "Not a file", "/t/d"));
@@ -202,7 +202,7 @@ class VersionTwoTest {
         for (int i = 0; i < 2500; i++) {
             byte[] key = ("\0v2\0n\0" + directory.substring(1) + "\0a\0" + String.format("%05d", i))
                     .getBytes(StandardCharsets.UTF_8);
-            byte[] value = new byte[200]; // so that a page does not come in one piece
+            byte[] value = new byte[200]; // so that a page spans several frames
             Arrays.fill(value, (byte) 'v');
             Arrays.fill(value, 0, 19, (byte) 0);
             value[0] = 1;
@@ -224,7 +224,7 @@ class VersionTwoTest {
     }
 
     @Test
-    void shouldRefuseToListTooMuch() throws Exception {
+    void shouldRefuseAnOversizedListing() throws Exception {
         begin();
         String value = "v".repeat(1_000_000);
         for (int i = 0; i < 9; i++) {
@@ -234,7 +234,7 @@ class VersionTwoTest {
     }
 
     @Test
-    void shouldHideWhatBeginsWithAnUnderscore() throws Exception {
+    void shouldHideNamesThatStartWithAnUnderscore() throws Exception {
         begin();
         send("PUT /t/_secret/x value=1");
         send("PUT /t/seen value=1");
@@ -251,7 +251,7 @@ class VersionTwoTest {
     }
 
     @Test
-    void shouldQueueInOrder() throws Exception {
+    void shouldCreateInOrderKeys() throws Exception {
         begin();
         List<CompletableFuture<HttpResponse<String>>> posts = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
@@ -275,7 +275,7 @@ class VersionTwoTest {
     }
 
     @Test
-    void shouldEndWhatHasATime() throws Exception {
+    void shouldExpireNodesWithATtl() throws Exception {
         begin();
         expect(
                 "PUT /t/a value=1&ttl=100",
@@ -308,7 +308,7 @@ class VersionTwoTest {
     }
 
     @Test
-    void shouldRefreshWithoutTellingAnybody() throws Exception {
+    void shouldRefreshWithoutNotifyingWatchers() throws Exception {
         begin();
         send("PUT /t/a value=1&ttl=100");
         CompletableFuture<HttpResponse<String>> wait = wait("/t/a?wait=true");
@@ -326,7 +326,7 @@ class VersionTwoTest {
     }
 
     @Test
-    void shouldTellWhoWaits() throws Exception {
+    void shouldNotifyWatchers() throws Exception {
         begin();
         CompletableFuture<HttpResponse<String>> file = wait("/t/w/x?wait=true");
         CompletableFuture<HttpResponse<String>> tree = wait("/t/w?wait=true&recursive=true");
@@ -352,9 +352,9 @@ class VersionTwoTest {
                 wait("/t/y?wait=true&waitIndex=" + index()));
     }
 
-    /** What comes behind the change that is told may be no node of ours. */
+    /** The event after the reported one may be for an invalid value. */
     @Test
-    void shouldTellOneChangeOnce() throws Exception {
+    void shouldSendALongPollOnlyOneEvent() throws Exception {
         begin();
         send("PUT /t/a value=1");
         HttpResponse<String> deleted = send("DELETE /t/a");
@@ -373,7 +373,7 @@ class VersionTwoTest {
                 "{'action':'delete','node':{'key':'/t/a','mi':N,'ci':N},"
                         + "'prevNode':{'key':'/t/a','value':'1','mi':N,'ci':N}}",
                 wait("/t/a?wait=true&waitIndex=" + index));
-        index(); // asked behind the second change
+        index(); // ordered after the second change
         assertEquals(watchers(before), watchers(stats()));
     }
 
@@ -382,7 +382,7 @@ class VersionTwoTest {
     }
 
     @Test
-    void shouldSayWhenHistoryIsGone() throws Exception {
+    void shouldReportACompactedIndex() throws Exception {
         begin();
         send("PUT /t/a value=1");
         long index = index();
@@ -397,7 +397,7 @@ class VersionTwoTest {
     }
 
     @Test
-    void shouldForgetWhoLeftWhileWaiting() throws Exception {
+    void shouldEndTheWatchOfADisconnectedClient() throws Exception {
         begin();
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
             socket.getOutputStream()
@@ -415,7 +415,7 @@ class VersionTwoTest {
     }
 
     @Test
-    void shouldRefuseWhatCannotBeMeant() throws Exception {
+    void shouldRefuseInvalidParameters() throws Exception {
         begin();
         expect(
                 "PUT /t/a?prevIndex=x value=1",
@@ -457,7 +457,7 @@ class VersionTwoTest {
     }
 
     @Test
-    void shouldTellOfTheMembers() throws Exception {
+    void shouldListTheMembers() throws Exception {
         String members = get("/v2/members").body();
         assertTrue(
                 members.matches("\\{\"members\":\\[\\{\"id\":\"[0-9a-f]+\",\"name\":\"default\","
@@ -477,7 +477,7 @@ class VersionTwoTest {
     }
 
     @Test
-    void shouldBeThereOnlyWhenItIsAskedFor(@TempDir Path path) throws Exception {
+    void shouldBeDisabledByDefault(@TempDir Path path) throws Exception {
         try (TestNode without = new TestNode(path)) {
             URI uri = URI.create("http://127.0.0.1:" + without.port() + "/v2/keys");
             HttpResponse<String> response =
@@ -486,7 +486,7 @@ class VersionTwoTest {
         }
     }
 
-    // ---- one line, one request
+    // ---- helpers that send one request per line
 
     private void expect(String line, int status, String body) throws Exception {
         HttpResponse<String> response = send(line);
@@ -502,7 +502,7 @@ class VersionTwoTest {
                 body.replace("'mi'", "'modifiedIndex'").replace("'ci'", "'createdIndex'"),
                 stripped(response.get(30, TimeUnit.SECONDS).body())
                         .replaceAll(",'ttl':1(?=[,}])", "")
-                        .replaceAll("'ttl':9\\d(?=[,}])", "'ttl':100") // some seconds may have gone
+                        .replaceAll("'ttl':9\\d(?=[,}])", "'ttl':100") // a few seconds may have passed
                         .replaceAll("'ttl':19\\d(?=[,}])", "'ttl':200"));
     }
 
@@ -543,9 +543,9 @@ class VersionTwoTest {
         CompletableFuture<HttpResponse<String>> response =
                 client.sendAsync(request("GET " + path), HttpResponse.BodyHandlers.ofString());
         while (!response.isDone() && !stats().endsWith(":" + (waiting + 1) + "}")) {
-            Thread.onSpinWait(); // until it waits
+            Thread.onSpinWait(); // until the long poll has started
         }
-        index(); // asked behind the watch, on the same way: it has begun
+        index(); // ordered after the watch, which has therefore started
         return response;
     }
 

@@ -52,7 +52,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void shouldTellOfPutsAndDeletionsWithWhatWasBefore() {
+    void shouldReportPutsAndDeletionsWithPreviousValues() {
         Stream stream = new Stream();
         WatchResponse created = stream.create(watch("seen/").setPrevKv(true));
         assertTrue(created.getCreated());
@@ -86,9 +86,9 @@ class WatchServiceTest {
         assertFalse(response.getFragment());
     }
 
-    /** Clients put the fragments of one watch together, and take what comes between them for nobody's. */
+    /** etcd's client joins one watch's fragments, and drops events if another response comes between them. */
     @Test
-    void shouldSendTheFragmentsOfAWatchInARow() {
+    void shouldSendTheFragmentsOfAWatchConsecutively() {
         Stream stream = new Stream();
         for (int watchId = 0; watchId < 4; watchId++) {
             stream.create(watch("fragments/").setWatchId(watchId).setFragment(watchId < 3));
@@ -111,9 +111,9 @@ class WatchServiceTest {
         assertTrue(fragments >= 3);
     }
 
-    /** Pieces of a revision wait in the gateway for the rest of it: they must not run on into the next one. */
+    /** A revision's fragments are buffered in the gateway, and must not be joined with those of the next. */
     @Test
-    void shouldNotJoinRevisionsOfWhichEachComesInPieces() {
+    void shouldNotJoinConsecutiveFragmentedRevisions() {
         int revisions = 50;
         int puts = 100;
         long first = 0;
@@ -139,7 +139,7 @@ class WatchServiceTest {
         assertEquals(revisions * puts, events);
     }
 
-    /** 20 keys with 70 kB each, at one revision. */
+    /** Puts 20 keys of 70 kB in one revision. */
     private void putMuch(String prefix) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         for (int i = 0; i < 20; i++) {
@@ -162,7 +162,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void shouldSayThatHistoryIsGone() {
+    void shouldReportACompactedRevision() {
         long gone = put("gone/a", "1");
         long kept = put("gone/a", "2");
         var unused = kv.compact(CompactionRequest.newBuilder().setRevision(kept).build());
@@ -189,7 +189,7 @@ class WatchServiceTest {
     }
 
     @Test
-    void shouldCancelAndTellProgress() {
+    void shouldCancelAndReportProgress() {
         Stream stream = new Stream();
         stream.create(watch("cancel/"));
         stream.requests.onNext(WatchRequest.newBuilder()
@@ -198,7 +198,7 @@ class WatchServiceTest {
         WatchResponse progress = stream.next();
         assertEquals(-1, progress.getWatchId());
         assertEquals(0, progress.getEventsCount());
-        // The first of these is of no watch, and is not answered.
+        // The first request names no existing watch, and gets no response.
         stream.cancel(404);
         stream.cancel(0);
         WatchResponse canceled = stream.next();
@@ -207,11 +207,11 @@ class WatchServiceTest {
     }
 
     @Test
-    void shouldCancelAWatchThatWasAskedForJustBefore() {
+    void shouldCancelAWatchWhoseCreationIsPending() {
         Stream stream = new Stream();
         stream.requests.onNext(WatchRequest.newBuilder()
                 .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-                .build()); // of no watch: it is not answered
+                .build()); // no such watch, so no response
         stream.requests.onNext(WatchRequest.newBuilder()
                 .setCreateRequest(watch("soon/").setWatchId(5))
                 .build());
@@ -222,7 +222,7 @@ class WatchServiceTest {
         assertEquals(5, canceled.getWatchId());
     }
 
-    /** Clients go on with a watch, here or elsewhere, after this code and no other. */
+    /** Clients resume a watch, on this member or another, only after this code. */
     @Test
     void shouldEndWatchesAsUnavailableWhenTheServerStops(@TempDir Path directory) throws Exception {
         ManagedChannel channel;
@@ -230,7 +230,7 @@ class WatchServiceTest {
         try (TestNode stops = new TestNode(directory)) {
             channel = NettyChannelBuilder.forAddress("127.0.0.1", stops.port())
                     .usePlaintext()
-                    .build(); // not the node's own, which ends before the server
+                    .build(); // not the node's own channel, which closes before the server
             stream = new Stream(channel);
             stream.create(watch("stop/"));
         }
@@ -259,7 +259,7 @@ class WatchServiceTest {
         return ByteString.copyFromUtf8(text);
     }
 
-    /** A stream of watches, and what came on it. */
+    /** A watch stream and its responses. */
     private final class Stream implements StreamObserver<WatchResponse> {
         private final BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
         private final CompletableFuture<Status.Code> failure = new CompletableFuture<>();
@@ -318,7 +318,7 @@ class WatchServiceTest {
 
         @Override
         public void onCompleted() {
-            // what is awaited does not come then
+            // the test then fails on the missing response
         }
     }
 }

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What callers get wrong about leases and watches: etcd's answers, and nobody else suffers. */
+/** Invalid lease and watch requests get etcd's responses, and do not affect other clients. */
 @TestInstance(Lifecycle.PER_CLASS)
 class WrongInputTest {
     private static final int WATCHES_PER_STREAM_MAX = 100_000;
@@ -145,7 +145,7 @@ class WrongInputTest {
     }
 
     @Test
-    void shouldEndAWatchOfACompactedRevisionWithoutOneToGoOnAfter() {
+    void shouldCancelACompactedWatchWithoutAHeaderRevision() {
         put("compacted");
         long kept = put("compacted");
         var unused = kv.compact(CompactionRequest.newBuilder().setRevision(kept).build());
@@ -167,7 +167,7 @@ class WrongInputTest {
     }
 
     @Test
-    void shouldSayNothingOfWhatComesBeforeAFutureRevision() {
+    void shouldSendNoEventsBeforeAFutureStartRevision() {
         long revision = put("future");
         Watches watches = new Watches();
         watches.create(watch("future").setStartRevision(revision + 3));
@@ -181,7 +181,7 @@ class WrongInputTest {
     }
 
     @Test
-    void shouldIgnoreAFilterThatItDoesNotKnowAndTheEndOfAWatchThatIsNotThere() {
+    void shouldIgnoreUnknownFiltersAndCancellationsOfUnknownWatches() {
         Watches watches = new Watches();
         watches.create(watch("filtered").addFiltersValue(17));
         assertTrue(watches.next().getCreated());
@@ -192,7 +192,7 @@ class WrongInputTest {
     }
 
     @Test
-    void shouldRefuseOneWatchTooManyAndForgetAllWithTheirStream() throws Exception {
+    void shouldRefuseAWatchBeyondTheLimitAndEndAllWithTheirStream() throws Exception {
         Watches watches = new Watches();
         for (int i = 0; i < WATCHES_PER_STREAM_MAX; i++) {
             watches.create(watch("many/" + i));
@@ -248,7 +248,7 @@ class WrongInputTest {
         return ByteString.copyFromUtf8(text);
     }
 
-    /** A stream of watches. */
+    /** A watch stream. */
     private final class Watches {
         private final Received<WatchResponse> responses = new Received<>();
         private final StreamObserver<WatchRequest> requests =
@@ -269,7 +269,7 @@ class WrongInputTest {
         }
     }
 
-    /** What came on a stream. */
+    /** Collects a stream's responses. */
     private static final class Received<T> implements StreamObserver<T> {
         private final BlockingQueue<T> messages = new LinkedBlockingQueue<>();
         private volatile Throwable end;
@@ -298,7 +298,7 @@ class WrongInputTest {
 
         @Override
         public void onCompleted() {
-            // what is awaited does not come then
+            // the test then fails on the missing response
         }
     }
 }

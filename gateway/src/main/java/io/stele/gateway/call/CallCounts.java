@@ -19,7 +19,7 @@ public final class CallCounts {
     private final ClientVersions versions;
     private final boolean isUnary;
 
-    /** {@code measures}: whether it is measured how long calls take. */
+    /** {@code measures}: whether call durations are recorded. */
     CallCounts(MethodDescriptor<?, ?> descriptor, boolean measures, ClientVersions versions) {
         this.versions = versions;
         isUnary = descriptor.getType() == MethodDescriptor.MethodType.UNARY;
@@ -29,7 +29,7 @@ public final class CallCounts {
         type = descriptor.getType().name().toLowerCase(Locale.ROOT).replace("streaming", "stream");
     }
 
-    /** Returns when that was, for {@link #onHandled}. {@code clientVersion} may be null. */
+    /** Returns the start time for {@link #onHandled}. {@code clientVersion} may be null. */
     public long onStarted(CharSequence clientVersion) {
         versions.onCall(clientVersion, isUnary);
         started.increment();
@@ -51,7 +51,7 @@ public final class CallCounts {
         }
     }
 
-    /** How long calls took, or null where it is not measured. */
+    /** The call durations, or null if they are not recorded. */
     public CallDurations durations() {
         return durations;
     }

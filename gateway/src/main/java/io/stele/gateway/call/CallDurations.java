@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How long the calls of one method took, in the steps that Prometheus' clients have by default; from any thread. */
+/** A histogram of one method's call durations, with Prometheus' default buckets. Thread-safe. */
 public final class CallDurations implements DurationBuckets {
     private static final List<String> LABELS =
             List.of("0.005", "0.01", "0.025", "0.05", "0.1", "0.25", "0.5", "1", "2.5", "5", "10");

@@ -10,8 +10,8 @@ import io.stele.transport.ApiError;
 import java.io.IOException;
 
 /**
- * What a request takes of the heap once it is decoded. Two bytes on the wire can stand for an object, so the length
- * alone does not tell.
+ * Estimates the heap that a decoded request takes. Two bytes on the wire can become an object, so the length alone is
+ * not enough.
  */
 public final class DecodedSize {
     /** Messages and list elements of one request: more than a transaction has at the highest --max-txn-ops. */

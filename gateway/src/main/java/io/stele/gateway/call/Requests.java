@@ -1,13 +1,13 @@
 package io.stele.gateway.call;
 
-/** What a caller sends, one message after the other. */
+/** Receives the request messages of one call, in order. */
 public interface Requests<Q> {
     void onRequest(Q request);
 
-    /** The caller sends no more. */
+    /** The client has half-closed the call. */
     void onEnd();
 
-    /** Whether another one may come now. {@code isCallerReady}: whether the caller has taken most of its answers. */
+    /** Whether the call accepts another request now. {@code isCallerReady}: the client has read most responses. */
     default boolean takesMore(boolean isCallerReady) {
         return isCallerReady;
     }

@@ -6,52 +6,49 @@ import io.stele.gateway.port.UnreadResponses;
 import io.stele.transport.client.Caller;
 
 /**
- * Where the answer to one call goes, whatever protocol asked. Used on the call's thread only. After {@link #end},
- * {@link #fail} or the caller's leaving nothing more is sent.
+ * Receives the responses of one call, over any protocol. Use it only on the call's thread. Nothing is sent after
+ * {@link #end}, {@link #fail} or the client's cancellation.
  */
 public interface ResponseSink<R> {
-    /** One message; the only one, where the method is no stream. */
+    /** Sends one message. A unary call sends exactly one. */
     void send(R message);
 
     void end();
 
     void fail(Status status);
 
-    /**
-     * Fails for a reason that whoever answers has not seen himself: he hears of it as if the caller had left, and ends
-     * what goes on.
-     */
+    /** Fails the call from outside its handler. The handler sees a cancellation and stops its work. */
     void abort(Status status);
 
-    /** The caller has left, or was answered: whatever goes on for it may stop. */
+    /** Whether the call has completed or was cancelled, so that its work can stop. */
     boolean isOver();
 
-    /** Whether the caller takes more now; {@link #onReady} tells when it does again. */
+    /** Whether the client accepts more messages now. If not, {@link #onReady} reports when it does. */
     boolean isReady();
 
     void onReady(Runnable task);
 
-    /** What to do when the caller leaves before it was answered, or on {@link #abort}. */
+    /** Sets the task to run when the client cancels the call, or on {@link #abort}. */
     void onCancel(Runnable task);
 
     /** The identity under which every request of this call goes to the node. */
     Caller caller();
 
-    /** What the caller sent beside the request under this key, or null. */
+    /** The value of this request metadata key, or null. */
     String metadata(Metadata.Key<String> key);
 
-    /** Longer messages of a stream are to be cut, where they can be. */
+    /** Stream messages longer than this should be split, where possible. */
     default int lengthMax() {
         return Integer.MAX_VALUE;
     }
 
-    /** The message and the end. */
+    /** Sends the only message and ends the call. */
     default void reply(R message) {
         send(message);
         end();
     }
 
-    /** Memory for an only answer until the caller has taken it. */
+    /** The memory reservation that covers a unary response until the client has read it. */
     UnreadResponses.Reservation reservation();
 
     /** The method keeps nothing of the request any more, so its decoded size no longer counts against the client. */

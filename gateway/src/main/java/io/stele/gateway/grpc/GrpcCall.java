@@ -19,7 +19,7 @@ import io.stele.transport.client.Caller;
 /** One gRPC call: passes the messages of an HTTP/2 stream to a method, and its responses back. */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty resets the stream if a write fails
 final class GrpcCall<Q, R> implements ResponseSink<R> {
-    /** With this much unsent, the call sends no further message, and as a rule receives none. */
+    /** With this much unsent, the call sends no further message, and usually receives none. */
     private static final int UNSENT_BYTES_MAX = 32 * 1024;
 
     /** Shorter messages are copied, so that they do not keep a long shared buffer alive while they wait. */
@@ -46,7 +46,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     private boolean hasLastFrame;
     private boolean isInputDone;
     private boolean isPaused;
-    /** Whether the call may send long requests, and whether the node is being asked about that. */
+    /** Whether the call may send long requests, and whether the node is still checking that. */
     private boolean isCleared;
 
     private boolean isChecking;
@@ -190,7 +190,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         return window;
     }
 
-    /** As a task of its own, because the method is sending and does not expect a request now. */
+    /** Resumes in a separate task, because the method is sending and does not expect a request now. */
     private void resumeLater() {
         if (isPaused && takesMore()) {
             connection.channel().eventLoop().execute(() -> {
@@ -219,7 +219,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         }
     }
 
-    /** The stream is gone, and with it all that was unsent. */
+    /** The stream has closed, and its unsent data was dropped. */
     void onClosed() {
         room.end();
         cancel();
@@ -339,7 +339,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         }
     }
 
-    /** Returns false if the call was over before. */
+    /** Returns false if the call had already ended. */
     private boolean finish(Status.Code code) {
         if (isOver) {
             return false;

@@ -81,7 +81,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
         keepalive.onRead(System.nanoTime());
         if (budgets.partial().isBusy()) {
             discardSomeReadBytes();
-            flush(context); // Netty's handler would ask for more although auto-read is off
+            flush(context); // Netty's handler would read more although auto-read is off
         } else {
             super.channelReadComplete(context);
         }
@@ -257,7 +257,7 @@ final class GrpcConnection extends Http2ConnectionHandler {
 
     private void closeAfterCalls() {
         shutdownTimer = null;
-        gracefulShutdownTimeoutMillis(-1); // a watch may go on; after an error Netty's timeout applies
+        gracefulShutdownTimeoutMillis(-1); // watches may stay open; after an error Netty's timeout applies
         goAwayGracefully(connection().remote().lastStreamCreated());
         try {
             super.close(context, context.newPromise());

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * the HTTP handlers.
  */
 public final class GrpcServer implements AutoCloseable {
-    /** Of each stream and of the connection. It is fixed, because growing it costs a ping per batch of data. */
+    /** The window of each stream and of the connection. It is fixed, because growing it costs a ping per batch. */
     static final int FLOW_CONTROL_WINDOW = 1024 * 1024;
 
     private static final int METADATA_BYTES_MAX = 16 * 1024;
@@ -95,7 +95,7 @@ public final class GrpcServer implements AutoCloseable {
         return messages;
     }
 
-    /** Lets open calls finish for a moment, then cuts their connections off. Not for a gateway thread: it waits. */
+    /** Gives open calls a moment to finish, then closes their connections. Blocks: do not call on a gateway thread. */
     @Override
     public void close() {
         ChannelGroupFuture closed = connections.close();

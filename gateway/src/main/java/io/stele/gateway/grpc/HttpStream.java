@@ -26,13 +26,13 @@ import java.util.function.Consumer;
 /** An HTTP/2 stream that is not gRPC: translates between its frames and the messages of the HTTP/1.1 handlers. */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty resets the stream if a write fails
 final class HttpStream extends ChannelOutboundHandlerAdapter {
-    /** The channel and its handlers. */
+    /** The heap that the channel and its handlers take. */
     static final int HEAP_BYTES = 4096;
 
     /** With this much unsent, a streaming response waits. */
     private static final int UNSENT_BYTES_MAX = 32 * 1024;
 
-    /** So much of a response counts against the connection while unsent. Longer ones have a budget of their own. */
+    /** Up to this much of an unsent response is charged to the connection. Longer ones have their own budget. */
     private static final int CHARGED_LENGTH_MAX = 256 * 1024;
 
     private final GrpcConnection connection;

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 /** The open streams of one connection: starts a call for each, routes its frames, and enforces its deadline. */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty resets the stream if a write fails
 final class OpenStreams extends Http2EventAdapter {
-    /** The objects of a call in Netty and the gateway. */
+    /** The heap that one call's objects take in Netty and the gateway. */
     private static final int CALL_BYTES = 1024;
 
     private static final int HEADER_BYTES = 128;

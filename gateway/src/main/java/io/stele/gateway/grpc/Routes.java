@@ -35,7 +35,7 @@ final class Routes {
         var requests =
                 (MethodDescriptor.PrototypeMarshaller<Q>) method.descriptor().getRequestMarshaller();
         Message prototype = (Message) requests.getMessagePrototype();
-        // Kept unknown fields would take a hundred times their length.
+        // Unknown fields, if kept, would take a hundred times their length in heap.
         Parser<?> parser = DiscardUnknownFieldsParser.wrap(prototype.getParserForType());
         routes.put(
                 new AsciiString("/" + method.descriptor().getFullMethodName()),

@@ -21,7 +21,7 @@ final class GatedFrames {
 
     private final HeldInput held;
     private final PartialRequests reading;
-    private final ResponseSink<?> answer;
+    private final ResponseSink<?> sink;
     /** Received, and not part of a complete message yet. */
     private long pendingLength;
 
@@ -30,10 +30,10 @@ final class GatedFrames {
     private long chargedLength;
     private boolean isCleared;
 
-    GatedFrames(HeldInput held, PartialRequests reading, ResponseSink<?> answer) {
+    GatedFrames(HeldInput held, PartialRequests reading, ResponseSink<?> sink) {
         this.held = held;
         this.reading = reading;
-        this.answer = answer;
+        this.sink = sink;
     }
 
     ChannelHandler beforeDecoder() {
@@ -59,8 +59,8 @@ final class GatedFrames {
 
     private void onBytes(ChannelHandlerContext context, ByteBuf bytes) {
         int length = bytes.readableBytes();
-        Caller caller = answer.caller();
-        if (answer.isOver()) {
+        Caller caller = sink.caller();
+        if (sink.isOver()) {
             bytes.release();
         } else if (held.isChecking()) {
             held.hold(bytes, length);
@@ -84,7 +84,7 @@ final class GatedFrames {
     private void onChecked(Status result) {
         isCleared = result.isOk();
         if (!isCleared) {
-            answer.abort(result);
+            sink.abort(result);
         }
     }
 

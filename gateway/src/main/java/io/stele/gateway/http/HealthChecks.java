@@ -17,9 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/**
- * How the member is, in etcd's words: {@code /health} in one go, {@code /livez} and {@code /readyz} check by check.
- */
+/** etcd's health endpoints: {@code /health} gives one result, {@code /livez} and {@code /readyz} one per check. */
 final class HealthChecks {
     private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[] {0});
     static final Map<String, List<String>> CHECKS = Map.of(
@@ -48,22 +46,22 @@ final class HealthChecks {
         status(status -> {
             String alarm = alarm(status, excluded);
             if (alarm != null) {
-                healthAnswer(call, alarm);
+                sendHealth(call, alarm);
             } else if (status.getLeader() == 0 && !serializable) {
-                healthAnswer(call, "RAFT NO LEADER");
+                sendHealth(call, "RAFT NO LEADER");
             } else if (writeFailure(status) != null && !serializable) {
-                healthAnswer(call, writeFailure(status));
+                sendHealth(call, writeFailure(status));
             } else {
                 read(
                         serializable,
-                        failure -> healthAnswer(call, failure == null ? null : "RANGE ERROR:" + Pages.text(failure)));
+                        failure -> sendHealth(call, failure == null ? null : "RANGE ERROR:" + Pages.text(failure)));
             }
         });
     }
 
-    /** Why a client could not write here, or null. Reads may work all the same: they need only heartbeats. */
+    /** Why a write through this member would fail, or null. Reads may still work, since they need only heartbeats. */
     private String writeFailure(StatusResponse status) {
-        if (!node.areClientPortsOpen()) { // else a rolling restart would go on to the next member
+        if (!node.areClientPortsOpen()) { // or a rolling restart would move on to the next member
             return "stele: warming up";
         }
         return status.getErrorsList().stream()
@@ -82,11 +80,11 @@ final class HealthChecks {
         return null;
     }
 
-    private void healthAnswer(HttpCall call, String reason) {
+    private void sendHealth(HttpCall call, String reason) {
         counts.onHealth(reason == null);
         call.reply(
                 reason == null ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
-                HttpReplies.TEXT, // though it is JSON: etcd says so
+                HttpReplies.TEXT, // etcd sends this JSON as text/plain
                 "{\"health\":\"" + (reason == null) + "\",\"reason\":" + Json.quoted(reason == null ? "" : reason)
                         + (reason == null ? "}" : "}\n"));
     }
@@ -107,7 +105,7 @@ final class HealthChecks {
         }
         names.removeAll(call.uri().parameters().getOrDefault("exclude", List.of()));
         boolean verbose = call.uri().parameters().containsKey("verbose");
-        new Round(
+        new CheckSequence(
                         root,
                         names,
                         (report, passed) -> call.reply(
@@ -121,8 +119,8 @@ final class HealthChecks {
         void onDone(String report, boolean passed);
     }
 
-    /** One check after the other. */
-    private final class Round {
+    /** Runs the selected checks in sequence and collects their report. */
+    private final class CheckSequence {
         private final String root;
         private final List<String> names;
         private final Verdict verdict;
@@ -130,7 +128,7 @@ final class HealthChecks {
         private int position;
         private boolean passed = true;
 
-        Round(String root, List<String> names, Verdict verdict) {
+        CheckSequence(String root, List<String> names, Verdict verdict) {
             this.root = root;
             this.names = names;
             this.verdict = verdict;
@@ -173,9 +171,9 @@ final class HealthChecks {
         }
     }
 
-    // ---- what is asked of the node
+    // ---- requests to the node
 
-    /** Hands on what has failed, or null. */
+    /** Probes with a read, and calls back with the failure or null. */
     private void read(boolean serializable, Consumer<Status> done) {
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(FIRST_KEY)
@@ -183,17 +181,17 @@ final class HealthChecks {
                 .setCountOnly(true)
                 .setSerializable(serializable)
                 .build();
-        ask(node.writer().range(request), failure -> {
+        probe(node.writer().range(request), failure -> {
             if (failure != null && ApiError.NOT_FOR_LEARNER.text().equals(failure.getDescription())) {
-                // Its clients may not read so, but it can, and is no worse for it: this waits for the leader alike.
-                ask(node.writer().memberList(true), done);
+                // A learner refuses linearizable reads but is not unhealthy. A member list also needs a read index.
+                probe(node.writer().memberList(true), done);
             } else {
                 done.accept(failure);
             }
         });
     }
 
-    private void ask(RequestWriter request, Consumer<Status> done) {
+    private void probe(RequestWriter request, Consumer<Status> done) {
         var unused = node.connection().call(Caller.PROBE, request, new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
@@ -202,7 +200,7 @@ final class HealthChecks {
 
             @Override
             public void onRangePart(MessageSequence part) {
-                // the last one counts
+                // only the final reply matters
             }
 
             @Override

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What checks of the member's health have found; from any thread. */
+/** Counts the results of health checks, for the metrics. Thread-safe. */
 final class HealthCounts {
     private final LongAdder healthy = new LongAdder();
     private final LongAdder unhealthy = new LongAdder();
-    /** By "root name", in order; last results beside all results. */
+    /** The last result and the totals of each check, sorted by "root name". */
     private final Map<String, Check> checks = new TreeMap<>();
 
     private static final class Check {

@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Keeps what has been read from a connection already, while the node authenticates its client. */
+/** Buffers what was already read from a connection while the node authenticates its client. */
 final class HeldInput {
     private final CallerGate gate;
     private final PartialRequests reading;
@@ -28,7 +28,7 @@ final class HeldInput {
         return length > CallerGate.UNCHECKED_LENGTH_MAX && !gate.isOpenFor(credentials);
     }
 
-    /** Calls {@code onResult}, and then passes all that was held to {@code next}, which may begin another check. */
+    /** Calls {@code onResult}, then passes the buffered input to {@code next}, which may start another check. */
     void check(String credentials, CallerGate.Login login, Consumer<Status> onResult, Consumer<Object> next) {
         isChecking = true;
         gate.check(credentials, login, result -> {

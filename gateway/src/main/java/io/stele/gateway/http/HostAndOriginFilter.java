@@ -12,39 +12,39 @@ import io.stele.transport.client.ChannelCaller;
 import io.stele.transport.client.HttpAccess;
 
 /**
- * Keeps browsers from being used: whoever asks for this member by a name that it does not have was led here, and pages
- * of other sites learn from each answer whether they may read it.
+ * Applies {@code --host-whitelist} and {@code --cors}: refuses unknown Host headers, against DNS rebinding, and adds
+ * CORS headers to the responses for allowed origins.
  */
 final class HostAndOriginFilter extends ChannelOutboundHandlerAdapter {
     private static final HttpResponseStatus MISDIRECTED = HttpResponseStatus.MISDIRECTED_REQUEST;
 
     private final HttpAccess access;
-    /** Who may read the answers to the request that was let in last, or null. */
-    private String reader;
+    /** The Access-Control-Allow-Origin value for the last admitted request, or null. */
+    private String allowedOrigin;
 
     HostAndOriginFilter(HttpAccess access) {
         this.access = access;
     }
 
-    /** Lets a request in, or refuses it. */
+    /** Returns false, after sending the error response, if the request's host is not allowed. */
     boolean admits(Channel channel, HttpRequest request, boolean keepAlive) {
         String host = host(request.headers().get(HttpHeaderNames.HOST, ""));
         // Over TLS the client has checked the host name against the certificate, which rules out DNS rebinding.
         if (!ChannelCaller.isTls(channel) && !access.knowsHost(host)) {
-            reader = null;
-            HttpReplies.send(channel, keepAlive, MISDIRECTED, HttpReplies.TEXT, unknown(host));
+            allowedOrigin = null;
+            HttpReplies.send(channel, keepAlive, MISDIRECTED, HttpReplies.TEXT, unknownHostText(host));
             return false;
         }
-        reader = access.allowedOrigin(request.headers().get(HttpHeaderNames.ORIGIN));
+        allowedOrigin = access.allowedOrigin(request.headers().get(HttpHeaderNames.ORIGIN));
         return true;
     }
 
-    /** Whether a page may talk over a web socket: browsers ask nobody before they let it. */
+    /** Whether the request's origin may open a WebSocket. Browsers do not enforce CORS there, so the server must. */
     boolean allowsWebSocket(HttpRequest request) {
-        return reader != null || !request.headers().contains(HttpHeaderNames.ORIGIN);
+        return allowedOrigin != null || !request.headers().contains(HttpHeaderNames.ORIGIN);
     }
 
-    /** Without the port; what is no address is left as it is. */
+    /** Strips the port from a Host header. A malformed header is returned unchanged. */
     private static String host(String header) {
         int colon = header.lastIndexOf(':');
         if (header.startsWith("[")) {
@@ -54,7 +54,7 @@ final class HostAndOriginFilter extends ChannelOutboundHandlerAdapter {
         return colon >= 0 && header.indexOf(':') == colon ? header.substring(0, colon) : header;
     }
 
-    private static String unknown(String host) {
+    private static String unknownHostText(String host) {
         return "\netcd received your request, but the Host header was unrecognized.\n\n"
                 + "To fix this, choose one of the following options:\n"
                 + "- Enable TLS, then any HTTPS request will be allowed.\n"
@@ -65,10 +65,10 @@ final class HostAndOriginFilter extends ChannelOutboundHandlerAdapter {
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-        if (reader != null && message instanceof HttpResponse response) {
+        if (allowedOrigin != null && message instanceof HttpResponse response) {
             response.headers()
                     .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, "POST, GET, OPTIONS, PUT, DELETE")
-                    .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, reader)
+                    .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, allowedOrigin)
                     .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, "accept, content-type, authorization");
         }
         var unused = context.write(message, promise);

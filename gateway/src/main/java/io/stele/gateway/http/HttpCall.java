@@ -6,18 +6,18 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
 
 /**
- * One request over HTTP.
+ * One HTTP request.
  *
- * @param channel where it came from
- * @param request valid while it is being opened
- * @param uri what it is for
- * @param keepAlive whether the connection stays when it was answered
- * @param onDone to be run when it was answered
+ * @param channel the client's connection or HTTP/2 stream
+ * @param request valid only while the call is being opened
+ * @param uri the decoded path and query
+ * @param keepAlive whether the connection stays open after the response
+ * @param onDone to be run once the response is written
  */
 public record HttpCall(
         Channel channel, FullHttpRequest request, QueryStringDecoder uri, boolean keepAlive, Runnable onDone) {
 
-    /** Answers it with this and no more. */
+    /** Sends a complete response and ends the call. */
     void reply(HttpResponseStatus status, String type, String body) {
         HttpReplies.send(channel, keepAlive, status, type, body);
         onDone.run();

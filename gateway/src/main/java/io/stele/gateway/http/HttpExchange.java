@@ -1,10 +1,10 @@
 package io.stele.gateway.http;
 
-/** One request over HTTP and its answer. Used on the connection's thread. */
+/** One HTTP request in progress. Use it only on the connection's thread. */
 public interface HttpExchange {
-    /** The connection has gone. */
+    /** The connection has closed. */
     void cancel();
 
-    /** The connection has room again. */
+    /** The connection is writable again. */
     default void ready() {}
 }

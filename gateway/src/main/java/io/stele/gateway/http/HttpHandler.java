@@ -28,17 +28,17 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** One connection's requests over HTTP, one after the other. */
+/** Routes the HTTP requests of one connection, one at a time. */
 final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
-    /** What a request that waits takes of the heap beside its body. */
+    /** The heap that a queued request takes besides its body. */
     private static final int WAITING_REQUEST_BYTES = 1024;
 
-    /** What a page asks the node is short, and ends by itself. */
+    /** A page's requests to the node are short, so there is nothing to cancel. */
     private static final HttpExchange PAGE = () -> {};
 
     private static final String BEARER = "Bearer ";
 
-    /** Those who put values that are longer have HTTP's requests for it, which are metered while they come. */
+    /** The WebSocket message limit. Longer values need plain HTTP requests, which are metered as they arrive. */
     private static final int SOCKET_MESSAGE_BYTES_MAX = 64 * 1024;
 
     /** One connection's accounts in the memory budgets of its thread. */
@@ -54,12 +54,12 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final HeaderBudget.Account heap;
     private final HeldInput held;
     private final boolean onlyMetrics;
-    /** Requests that came before the answer to the one before: no more than one read may bring. */
+    /** Pipelined requests. Reading stops during a request, so this holds at most what one read brought. */
     private final ArrayDeque<FullHttpRequest> waiting = new ArrayDeque<>();
 
     private long waitingBytes;
     private HttpExchange current;
-    private boolean isTakingUp;
+    private boolean isStarting;
 
     HttpHandler(
             MethodTable methods,
@@ -96,23 +96,23 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         startNext(channel);
     }
 
-    /** Each in its turn: when the one before was answered, and its client has taken most of what it was answered. */
+    /** Starts each queued request once the previous response is written and the client has read most of it. */
     private void startNext(Channel channel) {
-        if (isTakingUp) {
-            return; // one that was answered at once
+        if (isStarting) {
+            return; // re-entered by a request that completed immediately
         }
-        isTakingUp = true;
+        isStarting = true;
         while (current == null && hasBeenRead(channel) && !waiting.isEmpty()) {
             FullHttpRequest next = waiting.poll();
             try {
                 handle(channel, next);
-            } catch (RuntimeException | Error e) { // it may be its turn because of a reply: others wait behind that
+            } catch (RuntimeException | Error e) { // the caller may be delivering other calls' replies
                 channel.pipeline().fireExceptionCaught(e);
             } finally {
                 next.release();
             }
         }
-        isTakingUp = false;
+        isStarting = false;
         if (waiting.isEmpty()) {
             reading.release(waitingBytes);
             waitingBytes = 0;
@@ -157,25 +157,25 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         HttpCall call = new HttpCall(channel, request, uri, keepAlive, () -> done(channel));
         for (HttpSite site : sites) {
             if (!onlyMetrics && path.startsWith(site.root())) {
-                visit(refusal == null ? site.open(call) : site.refuse(call, refusal));
+                startSiteCall(refusal == null ? site.open(call) : site.refuse(call, refusal));
                 return;
             }
         }
-        String asked = uri.rawPath();
-        String clean = routes.clean(asked);
-        if (!clean.equals(asked)) {
-            HttpReplies.redirect(channel, keepAlive, clean + request.uri().substring(asked.length()));
+        String rawPath = uri.rawPath();
+        String clean = routes.clean(rawPath);
+        if (!clean.equals(rawPath)) {
+            HttpReplies.redirect(channel, keepAlive, clean + request.uri().substring(rawPath.length()));
             return;
         }
         if (onlyMetrics) {
-            show(pages::answerMetrics, call);
+            servePage(pages::answerMetrics, call);
             return;
         }
         String name = routes.method(path);
         Method<?, ?> method = name == null ? null : methods.find(name);
         if (method != null) {
-            if (wantsSocket(request.headers())) {
-                socket(channel, method, request);
+            if (wantsWebSocket(request.headers())) {
+                upgradeToWebSocket(channel, method, request);
             } else if (request.method().equals(HttpMethod.POST)) {
                 call(channel, method, request, keepAlive);
             } else {
@@ -191,11 +191,11 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             Status unknown = Status.NOT_FOUND.withDescription("Not Found");
             HttpReplies.send(channel, keepAlive, HttpResponseStatus.NOT_FOUND, HttpReplies.JSON, Json.failure(unknown));
         } else {
-            show(pages::answer, call);
+            servePage(pages::answer, call);
         }
     }
 
-    private void show(Consumer<HttpCall> page, HttpCall call) {
+    private void servePage(Consumer<HttpCall> page, HttpCall call) {
         try {
             call.uri().parameters();
         } catch (IllegalArgumentException e) {
@@ -213,7 +213,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         return request.decoderResult().cause() instanceof StatusException refused ? refused.getStatus() : null;
     }
 
-    private void visit(HttpSite.Opened opened) {
+    private void startSiteCall(HttpSite.Opened opened) {
         reading.busy();
         current = opened;
         opened.start();
@@ -221,47 +221,47 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private <Q, R> void call(Channel channel, Method<Q, R> method, FullHttpRequest request, boolean keepAlive) {
         HttpHeaders headers = request.headers();
-        // One at a time: what the client sends meanwhile waits in its socket.
+        // One request at a time: whatever the client sends meanwhile stays in the socket.
         reading.busy();
-        JsonSink<R> answer = new JsonSink<>(
+        JsonSink<R> sink = new JsonSink<>(
                 channel,
                 method,
                 keepAlive,
                 new JsonCall(channel, headers, methods.counts(method)),
                 room,
                 () -> done(channel));
-        current = answer;
+        current = sink;
         String timeout = headers.get(Timeout.HEADER);
         if (timeout != null && !Timeout.isValid(timeout)) {
-            answer.fail(Status.INVALID_ARGUMENT.withDescription("invalid grpc-timeout: " + timeout));
+            sink.fail(Status.INVALID_ARGUMENT.withDescription("invalid grpc-timeout: " + timeout));
             return;
         }
         if (refusal(request) != null) {
-            answer.fail(refusal(request));
+            sink.fail(refusal(request));
             return;
         }
         Json.Parsed<Q> parsed;
         try {
             parsed = Json.requests(method, request.content());
         } catch (InvalidProtocolBufferException e) {
-            answer.fail(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
+            sink.fail(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
             return;
         }
-        Requests<Q> requests = method.opener().apply(answer);
+        Requests<Q> requests = method.opener().apply(sink);
         if (timeout != null) {
-            answer.expireIn(Timeout.nanos(timeout));
+            sink.expireIn(Timeout.nanos(timeout));
         }
-        answer.take(new JsonRequests<>(parsed.requests(), requests, answer));
-        answer.charge(heap, parsed.size());
+        sink.take(new JsonRequests<>(parsed.requests(), requests, sink));
+        sink.charge(heap, parsed.size());
     }
 
-    private static boolean wantsSocket(HttpHeaders headers) {
+    private static boolean wantsWebSocket(HttpHeaders headers) {
         return headers.containsValue(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET, true)
                 && headers.containsValue(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE, true);
     }
 
-    /** The connection is one call's from here on. */
-    private <Q, R> void socket(Channel channel, Method<Q, R> method, FullHttpRequest request) {
+    /** Upgrades the connection to a WebSocket, which carries this one call. */
+    private <Q, R> void upgradeToWebSocket(Channel channel, Method<Q, R> method, FullHttpRequest request) {
         if (!originFilter.allowsWebSocket(request)) {
             HttpReplies.send(channel, false, HttpResponseStatus.FORBIDDEN, HttpReplies.TEXT, "Forbidden\n");
             return;
@@ -272,7 +272,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             return;
         }
         String protocol = headers.get(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL);
-        if (protocol != null) { // where a browser can say who it is
+        if (protocol != null) { // browsers cannot set Authorization on a WebSocket
             headers.set(HttpHeaderNames.AUTHORIZATION, protocol.replaceFirst("^Bearer, *", BEARER));
         }
         var handshaker = new WebSocketServerHandshakerFactory(
@@ -282,19 +282,19 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             var unused = WebSocketServerHandshakerFactory.sendUnsupportedVersionResponse(channel);
             return;
         }
-        WebSocketSink<Q, R> answer = new WebSocketSink<>(
+        WebSocketSink<Q, R> sink = new WebSocketSink<>(
                 channel, method, new JsonCall(channel, headers, methods.counts(method)), room, reading);
-        current = answer;
-        GatedFrames frames = new GatedFrames(held, reading, answer);
+        current = sink;
+        GatedFrames frames = new GatedFrames(held, reading, sink);
         channel.pipeline()
                 .addLast(frames.afterDecoder())
                 .addLast(new WebSocketFrameAggregator(SOCKET_MESSAGE_BYTES_MAX))
-                .addLast(answer);
+                .addLast(sink);
         var unused = handshaker.handshake(channel, request);
         channel.pipeline()
                 .addBefore(
                         channel.pipeline().context(WebSocketFrameDecoder.class).name(), null, frames.beforeDecoder());
-        answer.open();
+        sink.open();
     }
 
     @Override
@@ -318,7 +318,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        // That a client takes what it was answered, but slowly, is only known from the second time on.
+        // Netty notices that a client is reading slowly only from the second idle event on.
         if (event instanceof IdleStateEvent idle
                 && current == null
                 && (context.channel().isWritable() || !idle.isFirst())) {

@@ -53,7 +53,7 @@ public final class HttpLogin {
         return header.regionMatches(true, 0, BASIC, 0, BASIC.length());
     }
 
-    /** Calls one of the two. While authentication is disabled, any password passes. */
+    /** Calls exactly one of the callbacks. While authentication is disabled, any password passes. */
     public void resolve(Consumer<Caller> then, Consumer<Status> onFailure) {
         if (!hasPassword()) {
             // A page of another site must not act with the certificate that the browser presents for it.

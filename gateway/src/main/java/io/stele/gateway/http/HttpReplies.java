@@ -13,19 +13,19 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 
-/** Whole answers over HTTP. */
-@SuppressWarnings("FutureReturnValueIgnored") // what became of a write comes as an event
+/** Writes complete HTTP responses. */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write is reported as a channel event
 public final class HttpReplies {
     static final String JSON = "application/json";
     static final String TEXT = "text/plain; charset=utf-8";
-    /** The type of an answer without a body. */
+    /** The content type of a response without a body. */
     static final String NOTHING = "";
 
     private static final HttpResponseStatus CLIENT_CLOSED = new HttpResponseStatus(499, "Client Closed Request");
 
     private HttpReplies() {}
 
-    /** What can only be asked for with GET. */
+    /** The response to another method on a path that allows only GET. */
     static void notAllowed(Channel channel, boolean keepAlive) {
         FullHttpResponse response =
                 response(channel, HttpResponseStatus.METHOD_NOT_ALLOWED, TEXT, "Method Not Allowed\n");
@@ -33,7 +33,7 @@ public final class HttpReplies {
         send(channel, keepAlive, response);
     }
 
-    /** To be asked again there, with the same method and body. */
+    /** A redirect that keeps the method and the body. */
     static void redirect(Channel channel, boolean keepAlive, String location) {
         FullHttpResponse response = response(channel, HttpResponseStatus.TEMPORARY_REDIRECT, NOTHING, "");
         response.headers().set(HttpHeaderNames.LOCATION, location);
@@ -60,7 +60,7 @@ public final class HttpReplies {
         return response;
     }
 
-    /** A text as it is sent, in no more memory than that takes. */
+    /** Encodes the text into a buffer of exactly its length. */
     public static ByteBuf bytes(Channel channel, String text) {
         int length = ByteBufUtil.utf8Bytes(text);
         ByteBuf bytes = channel.alloc().buffer(length);
@@ -78,7 +78,7 @@ public final class HttpReplies {
         }
     }
 
-    /** What HTTP calls gRPC's codes. */
+    /** The HTTP status for a gRPC code. */
     static HttpResponseStatus status(Status.Code code) {
         return switch (code) {
             case OK -> HttpResponseStatus.OK;

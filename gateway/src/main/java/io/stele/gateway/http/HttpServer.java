@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** HTTP on HTTP/1.1 connections and HTTP/2 streams that are handed over: the API as JSON, health, versions, metrics. */
+/** Serves the JSON API, health checks, version and metrics on HTTP/1.1 connections and HTTP/2 streams. */
 public final class HttpServer {
     private static final int LINE_LENGTH_MAX = 4096;
     private static final int HEADERS_LENGTH_MAX = 16 * 1024;
@@ -38,7 +38,7 @@ public final class HttpServer {
     private final List<HttpSite> sites;
     private final int bodyLengthMax;
 
-    /** {@code more}: what is served beside the API. */
+    /** {@code more}: sites that are served besides the v3 API. */
     public HttpServer(
             MethodTable methods,
             Supplier<NodeCalls> calls,
@@ -52,16 +52,16 @@ public final class HttpServer {
         access = context.settings().http();
         routes = new JsonRoutes(access.servesJson());
         pages = new Pages(calls, context, methods);
-        // Base64 makes four of three bytes, and there are names and quotes around.
+        // Base64 takes four bytes for every three, and field names and quotes add to that.
         bodyLengthMax = context.requestBytesMax() / 3 * 4 + 512 * 1024;
     }
 
-    /** Serves a connection that is registered, reads nothing and has an empty pipeline. */
+    /** Serves a connection that is registered, is not being read and has an empty pipeline. */
     public void serve(Channel channel, PartialRequests requests, UnreadResponses unread, ByteBuf received) {
         serve(channel, requests, unread, received, false);
     }
 
-    /** Likewise, and answers nothing but whether the member is healthy and what it counts. */
+    /** Like {@link #serve}, for a metrics listener: only health checks, metrics and the status page. */
     public void serveMetrics(Channel channel, PartialRequests requests, UnreadResponses unread, ByteBuf received) {
         serve(channel, requests, unread, received, true);
     }
@@ -72,7 +72,7 @@ public final class HttpServer {
         HeldInput held = new HeldInput(calls.get().gate(requests), requests);
         HttpHandler.Budgets budgets = new HttpHandler.Budgets(requests, unread, heap, held);
         MeteredHeaders headers = new MeteredHeaders(heap, LINE_LENGTH_MAX + HEADERS_LENGTH_MAX);
-        // How many requests may wait is not the codec's to say: what they take is on a budget.
+        // The codec does not limit pipelined requests, because a memory budget does.
         channel.pipeline()
                 .addLast(unread)
                 .addLast(new IdleStateHandler(true, 0, 0, IDLE_SECONDS_MAX, TimeUnit.SECONDS))

@@ -16,18 +16,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Messages as JSON: names as in the API, 64 bit numbers as strings, bytes in base64, nothing that is 0 or empty. */
+/**
+ * Converts messages to and from etcd's JSON: proto field names, 64-bit numbers as strings, bytes in base64, and no
+ * fields with default values.
+ */
 final class Json {
     /**
-     * Longer answers are refused, and those of streams are cut: one is on the heap several times while it is made text.
-     * Callers of gRPC can have them.
+     * Longer responses are refused, or split on a stream, because printing copies a response several times on the heap.
+     * gRPC clients are not affected.
      */
     static final int LENGTH_MAX = 8 * 1024 * 1024;
 
     /** The longest value counts as no more than this, so that every key can be read. */
     private static final int COUNTED_VALUE_LENGTH_MAX = LENGTH_MAX / 2;
 
-    /** The most text that goes through the parser: a request of 8 MiB. */
+    /** The longest text that goes through the parser: enough for a request of 8 MiB. */
     private static final int PARSED_LENGTH_MAX = 12 * 1024 * 1024;
 
     static final Status TOO_LONG = Status.RESOURCE_EXHAUSTED.withDescription(
@@ -59,7 +62,7 @@ final class Json {
         return excess > longest - COUNTED_VALUE_LENGTH_MAX;
     }
 
-    /** A response as it is sent, between two texts. Takes the response over; the caller releases the result. */
+    /** Prints a response between two strings. Takes ownership of the response; the caller releases the result. */
     static <R> ByteBuf bytes(Channel channel, String before, Method<?, R> method, R response, String after) {
         boolean isLong = WireMessage.lengthOf(response) > LongBuffer.HEAP_LENGTH_MAX;
         Message message = Prototypes.plain(method, response);
@@ -94,8 +97,8 @@ final class Json {
     }
 
     /**
-     * The requests in a text: one where the method takes no more, whatever is behind it, and any number one after the
-     * other where it does. Nothing at all is one request without anything in it, or none.
+     * Parses the requests in a text. A method with one request takes the first value and ignores the rest; a streaming
+     * method takes all values. An empty text is one empty request, or none for a stream.
      */
     @SuppressWarnings("unchecked") // the prototype is the method's own
     static <Q> Parsed<Q> requests(Method<Q, ?> method, String text) throws InvalidProtocolBufferException {
@@ -123,21 +126,21 @@ final class Json {
     }
 
     /**
-     * Fills the message in; throws with a line for the sender, which is etcd's where we find what is wrong. We look
-     * first: the parser reads what etcd refuses, and takes seconds for a number of a million digits.
+     * Parses one value into the builder, or throws with a message for the client. Our own check runs first and uses
+     * etcd's texts: protobuf's parser accepts input that etcd refuses, and takes seconds for a million-digit number.
      */
     static void parse(String value, Message.Builder into) throws InvalidProtocolBufferException {
         JsonFieldCheck.check(value, into.getDescriptorForType());
         try {
             PARSER.merge(value, into);
         } catch (InvalidProtocolBufferException e) {
-            // what Java calls the exception behind it is no business of the sender's
+            // Java's exception class name means nothing to the client.
             String line = EXCEPTION_NAME.matcher(e.getMessage()).replaceFirst("");
             throw new InvalidProtocolBufferException(line, e);
         }
     }
 
-    /** A failure, as etcd's JSON gateway says it. */
+    /** An error body in the format of etcd's JSON gateway. */
     static String failure(Status status) {
         String text = status.getDescription() == null ? status.getCode().name() : status.getDescription();
         return "{\"code\":" + status.getCode().value() + ",\"message\":" + quoted(text) + ",\"details\":[]}";

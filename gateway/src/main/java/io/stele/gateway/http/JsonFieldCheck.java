@@ -10,13 +10,13 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
 
-/** Finds the value that a message cannot have in a text that is JSON, and says so in the words of Go's protobuf. */
+/** Checks well-formed JSON against a message type, and reports a bad field value with the text of Go's protobuf. */
 final class JsonFieldCheck {
-    /** As deep as messages are parsed. */
+    /** The nesting limit of protobuf's parser. */
     private static final int DEPTH_MAX = 100;
-    /** No number of the API is as long, and long ones take long to read. */
+    /** Longer than any valid number. Parsing a very long number is slow. */
     private static final int NUMBER_LENGTH_MAX = 100;
-    /** How much of a value the sender is told. */
+    /** How much of a bad value the error quotes. */
     private static final int SHOWN_LENGTH_MAX = 1000;
 
     private static final BigDecimal UNSIGNED_MAX = new BigDecimal(Long.toUnsignedString(-1));
@@ -31,7 +31,7 @@ final class JsonFieldCheck {
         this.text = text;
     }
 
-    /** Throws if it finds something; {@code text} is one value without spaces around it. */
+    /** Throws at the first bad value. {@code text} is one JSON value without surrounding whitespace. */
     static void check(String text, Descriptor type) throws InvalidProtocolBufferException {
         JsonFieldCheck check = new JsonFieldCheck(text);
         check.next();
@@ -101,17 +101,17 @@ final class JsonFieldCheck {
             case BOOL -> first == 't' || first == 'f';
             case STRING -> isText;
             case BYTES -> isText && isBase64(text.substring(start + 1, end - 1));
-            // names that are not known are passed over
+            // unknown names are ignored
             case ENUM -> isText || isInteger(Integer.MIN_VALUE, BigDecimal.valueOf(Integer.MAX_VALUE));
             case INT64 -> isInteger(Long.MIN_VALUE, BigDecimal.valueOf(Long.MAX_VALUE));
             case UINT64 -> isInteger(0, UNSIGNED_MAX);
-            default -> true; // no request has others
+            default -> true; // no request has a field of another type
         };
     }
 
     private static boolean isBase64(String text) {
         if (text.indexOf('\\') >= 0) {
-            return true; // some write = and / like that, and it was not worth a second parser
+            return true; // some encoders escape = and /, so the real parser decides
         }
         boolean isForUrls = text.indexOf('-') >= 0 || text.indexOf('_') >= 0;
         try {
@@ -122,7 +122,7 @@ final class JsonFieldCheck {
         }
     }
 
-    /** Whether this is a whole number from {@code min} to {@code max}, as such or as text. */
+    /** Whether the token is an integer from {@code min} to {@code max}, quoted or not. */
     private boolean isInteger(long min, BigDecimal max) {
         int quote = text.charAt(start) == '"' ? 1 : 0;
         if (end - start > NUMBER_LENGTH_MAX) {
@@ -140,7 +140,7 @@ final class JsonFieldCheck {
 
     // ---- tokens
 
-    /** Goes on to the next token: a bracket, or a whole string, number or word. */
+    /** Advances to the next token: a bracket, or a whole string, number or literal. */
     private char next() {
         start = end;
         while (" \t\r\n,:".indexOf(text.charAt(start)) >= 0) {
@@ -161,7 +161,7 @@ final class JsonFieldCheck {
         return first;
     }
 
-    /** Goes on to the end of the value that begins here. */
+    /** Advances to the end of the value that starts at the current token. */
     private void skip() {
         int depth = 0;
         for (char c = text.charAt(start); ; c = next()) {

@@ -6,28 +6,28 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 
-/** What a caller has sent in one go, taken up as fast as the answers to it are read. */
+/** Feeds the requests of one HTTP body to a call, no faster than the client reads the responses. */
 final class JsonRequests<Q> {
-    /** Removed as they are taken up: they may be long, and their answers far away. */
+    /** Each is removed when it starts, so that a long request is not retained until its response. */
     private final Queue<Q> messages;
 
     private final Requests<Q> requests;
-    private final ResponseSink<?> answer;
+    private final ResponseSink<?> sink;
     private boolean isGoingOn;
     private boolean hasEnded;
 
-    JsonRequests(List<Q> messages, Requests<Q> requests, ResponseSink<?> answer) {
+    JsonRequests(List<Q> messages, Requests<Q> requests, ResponseSink<?> sink) {
         this.messages = new ArrayDeque<>(messages);
         this.requests = requests;
-        this.answer = answer;
+        this.sink = sink;
     }
 
     void resume() {
         if (isGoingOn || hasEnded) {
-            return; // one that was answered at once
+            return; // re-entered by a request that completed immediately
         }
         isGoingOn = true;
-        while (!messages.isEmpty() && !answer.isOver() && requests.takesMore(answer.isReady())) {
+        while (!messages.isEmpty() && !sink.isOver() && requests.takesMore(sink.isReady())) {
             requests.onRequest(messages.remove());
         }
         isGoingOn = false;

@@ -5,7 +5,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Which method of the API a path stands for, as etcd's JSON gateway has it. */
+/** Maps the paths of etcd's JSON gateway to API methods. */
 final class JsonRoutes {
     private static final String[] VERSIONS = {"/v3/", "/v3beta/"};
 
@@ -13,7 +13,7 @@ final class JsonRoutes {
 
     private final boolean isServed;
 
-    /** {@code isServed}: else there is nothing anywhere. */
+    /** {@code isServed}: false if the JSON gateway is turned off, so that no path matches. */
     JsonRoutes(boolean isServed) {
         this.isServed = isServed;
         if (isServed) {
@@ -75,7 +75,7 @@ final class JsonRoutes {
         }
     }
 
-    /** Without empty names and dots: where Go sends those on to who ask for another path. */
+    /** The path without empty and dot segments. Go's HTTP server redirects other paths to this form. */
     String clean(String path) {
         boolean mayHave = path.startsWith("/") && (path.contains("//") || path.contains("/."));
         String clean = mayHave ? withoutDots(path) : path;
@@ -95,12 +95,12 @@ final class JsonRoutes {
         return path.endsWith("/") && !names.isEmpty() ? clean + '/' : clean;
     }
 
-    /** Whether paths like this one are the API's, known or not. */
+    /** Whether the path is under the API's prefix, even if it names no method. */
     boolean isIn(String path) {
         return isServed && path.startsWith(VERSIONS[0]);
     }
 
-    /** Full name of the method, or null where there is nothing. */
+    /** The full name of the path's method, or null. */
     String method(String path) {
         return methods.get(path);
     }

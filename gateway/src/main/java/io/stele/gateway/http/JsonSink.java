@@ -22,11 +22,8 @@ import io.stele.transport.client.Caller;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/**
- * The answer to one call over HTTP: one JSON object, or for a stream one a line, each as the {@code result} of its
- * line.
- */
-@SuppressWarnings("FutureReturnValueIgnored") // what became of a write comes as an event
+/** Sends the responses of one HTTP call: one JSON object, or for a stream one {@code result} object per line. */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write is reported as a channel event
 final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
     private final Channel channel;
     private final Method<?, R> method;
@@ -43,13 +40,10 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
     private Runnable onReady;
     private Runnable onCancel = () -> {};
 
-    /** When the caller has said how long it waits; else null. */
+    /** Null unless the client has sent a timeout. */
     private Future<?> deadline;
 
-    /**
-     *  {@code room}: ended when the answer was taken;
-     * {@code onDone}: runs when it was written.
-     */
+    /** The reservation ends when the client has read the response; {@code onDone} runs when it has been written. */
     JsonSink(
             Channel channel,
             Method<?, R> method,
@@ -194,7 +188,7 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
         onDone.run();
     }
 
-    /** The caller waits no longer than that. */
+    /** Applies the client's timeout. */
     void expireIn(long nanos) {
         deadline = channel.eventLoop().schedule(this::expire, nanos, TimeUnit.NANOSECONDS);
     }

@@ -3,8 +3,8 @@ package io.stele.gateway.http;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 /**
- * Takes a text apart into its JSON values, one behind the other. Where it is no JSON it says so in the words of Go's
- * parser, as etcd does. A value may be as deep as it likes: nothing here calls itself.
+ * Splits a text into consecutive JSON values, and reports syntax errors with the texts of Go's parser, as etcd does. It
+ * is not recursive, so deep nesting cannot overflow the stack.
  */
 final class JsonValues {
     private static final String END = "unexpected EOF";
@@ -23,13 +23,13 @@ final class JsonValues {
         return count;
     }
 
-    /** Whether there is more than spaces. */
+    /** Whether anything but whitespace remains. */
     boolean hasNext() {
         skipSpaces();
         return position < text.length();
     }
 
-    /** The next value, without what is around it; throws if there is none. */
+    /** The next value, without surrounding whitespace. Throws if there is none. */
     String nextValue() throws InvalidProtocolBufferException {
         next();
         int start = position;
@@ -39,7 +39,7 @@ final class JsonValues {
         return text.substring(start, position);
     }
 
-    /** One value, or the beginning of one that has others in it, and all that ends with it. */
+    /** Reads a scalar or the opening of an object or array, and any closing brackets that follow. */
     private void value() throws InvalidProtocolBufferException {
         char first = next();
         count++;
@@ -71,7 +71,7 @@ final class JsonValues {
         return isInObject() ? '}' : ']';
     }
 
-    /** What an object has before each value. */
+    /** Reads an object member's name and its colon. */
     private void name() throws InvalidProtocolBufferException {
         if (isInObject()) {
             expect('"', "looking for beginning of object key string");
@@ -130,7 +130,7 @@ final class JsonValues {
         }
     }
 
-    /** The rest of a string. */
+    /** Reads a string after its opening quote. */
     private void string() throws InvalidProtocolBufferException {
         for (char c = current(); c != '"'; c = current()) {
             if (c < ' ') {
@@ -163,14 +163,14 @@ final class JsonValues {
         position++;
     }
 
-    /** Goes over one of these, if one is here. */
+    /** Skips the current character if it is one of these. */
     private boolean skip(String some) {
         boolean isHere = position < text.length() && some.indexOf(text.charAt(position)) >= 0;
         position += isHere ? 1 : 0;
         return isHere;
     }
 
-    /** What comes behind the spaces. */
+    /** The next character after any whitespace. */
     private char next() throws InvalidProtocolBufferException {
         skipSpaces();
         return current();

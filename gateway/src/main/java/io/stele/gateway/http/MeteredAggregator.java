@@ -7,7 +7,7 @@ import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.stele.gateway.port.PartialRequests;
 
-/** Puts bodies together, and says how much of one is there. */
+/** Aggregates request bodies, and charges each to the budget for partial requests as it arrives. */
 final class MeteredAggregator extends HttpObjectAggregator {
     private final PartialRequests requests;
     private long held;
@@ -29,7 +29,7 @@ final class MeteredAggregator extends HttpObjectAggregator {
         super.finishAggregation(aggregated);
     }
 
-    /** What comes of such a one is not kept. */
+    /** The rest of an oversized body is discarded, so it is not charged. */
     @Override
     protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage oversized) throws Exception {
         release();

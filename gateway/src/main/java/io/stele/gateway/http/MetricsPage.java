@@ -19,10 +19,7 @@ import io.stele.transport.tls.CertificateExpiry;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/**
- * What is measured, in Prometheus' text form, under etcd's names where the thing exists: the node's page, then what is
- * known here.
- */
+/** Writes {@code /metrics} in Prometheus' text format: the node's metrics, then the gateway's. */
 final class MetricsPage {
     private static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
 

@@ -71,7 +71,7 @@ final class Pages {
         return "{\"etcdserver\":\"" + version + "\",\"etcdcluster\":\"" + minor + "\",\"storage\":\"" + minor + "\"}";
     }
 
-    /** For a check that has failed: what etcd's error text would be. */
+    /** etcd's error text for a failed health check. */
     static String text(Status status) {
         return status.getDescription() == null ? status.getCode().name() : status.getDescription();
     }

@@ -11,7 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** The process and its JVM. */
+/** Metrics of the process and its JVM. */
 final class ProcessMetrics {
 
     private static final long BYTES_PER_KB = 1024;
@@ -40,7 +40,7 @@ final class ProcessMetrics {
         machine();
     }
 
-    /** As Linux tells it; nothing elsewhere. */
+    /** Reads the memory figures from /proc, so they exist only on Linux. */
     private void memory() {
         try {
             for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
@@ -51,7 +51,7 @@ final class ProcessMetrics {
                 }
             }
         } catch (IOException e) {
-            // not there: then it is not told
+            // without /proc these metrics are omitted
         }
     }
 

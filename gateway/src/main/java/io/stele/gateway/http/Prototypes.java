@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/** Empty messages of a method, to be filled in. */
+/** Finds the default instances of a method's request and response types. */
 final class Prototypes {
     private Prototypes() {}
 
@@ -17,12 +17,12 @@ final class Prototypes {
         return prototype(method.descriptor().getRequestMarshaller());
     }
 
-    /** Of answers that are written by hand. */
+    /** The response type of a method whose responses are encoded directly. */
     static Message response(Method<?, ?> method) {
         return ((WireMarshaller) method.descriptor().getResponseMarshaller()).prototype();
     }
 
-    /** An answer, whether or not it is written for the wire already: rare enough, and JSON costs more. */
+    /** The response as a message object, parsing it if it is already encoded. Printing JSON costs more than that. */
     static <R> Message plain(Method<?, R> method, R message) {
         if (message instanceof Message plain) {
             return plain;

@@ -3,7 +3,7 @@ package io.stele.gateway.http;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** How long a caller waits, as gRPC writes it: up to eight digits and a unit. */
+/** Parses a grpc-timeout header: up to eight digits and a unit. */
 final class Timeout {
     static final String HEADER = "Grpc-Timeout";
 
@@ -15,7 +15,7 @@ final class Timeout {
         return FORM.matcher(text).matches();
     }
 
-    /** Of a valid one. */
+    /** The text must be valid. */
     static long nanos(String text) {
         int end = text.length() - 1;
         TimeUnit unit = switch (text.charAt(end)) {

@@ -21,10 +21,10 @@ import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.client.Caller;
 
 /**
- * One call over a web socket, which it has for itself: a message each way for each of the call's. So a browser can ask
- * for more on a stream that is open, which HTTP/1.1 has no way for.
+ * One call over its own WebSocket, with one text message per request or response. It gives browsers bidirectional
+ * streams, which HTTP/1.1 lacks.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // what became of a write comes as an event
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write is reported as a channel event
 final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFrame>
         implements ResponseSink<R>, HttpExchange {
     private final Channel channel;
@@ -54,11 +54,11 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
 
     void open() {
         requests = method.opener().apply(this);
-        readOn();
+        updateReading();
     }
 
-    /** Who does not read what he is answered is not read either. */
-    private void readOn() {
+    /** Stops reading from a client that does not read its responses. */
+    private void updateReading() {
         if (requests.takesMore(channel.isWritable())) {
             reading.idle();
         } else {
@@ -66,13 +66,13 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
         }
     }
 
-    // ---- what the caller sends
+    // ---- from the client
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, WebSocketFrame frame) {
         if (frame instanceof PingWebSocketFrame) {
             channel.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
-            readOn();
+            updateReading();
         } else if (frame instanceof CloseWebSocketFrame) {
             cancel();
             channel.writeAndFlush(new CloseWebSocketFrame()).addListener(ChannelFutureListener.CLOSE);
@@ -92,13 +92,13 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
                     requests.onEnd();
                 }
             }
-            readOn();
+            updateReading();
         } catch (InvalidProtocolBufferException e) {
             abort(Status.INVALID_ARGUMENT.withDescription(e.getMessage()));
         }
     }
 
-    /** A message that is too long, or no message at all. */
+    /** Called for an oversized message or a malformed frame. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         cancel();
@@ -119,10 +119,10 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
         if (onReady != null && !isOver) {
             onReady.run();
         }
-        readOn();
+        updateReading();
     }
 
-    // ---- what it is answered
+    // ---- to the client
 
     @Override
     public void send(R message) {
@@ -134,7 +134,7 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
         }
         channel.writeAndFlush(new TextWebSocketFrame(
                 Json.bytes(channel, isStream ? "{\"result\":" : "", method, message, isStream ? "}" : "")));
-        readOn();
+        updateReading();
     }
 
     @Override

@@ -3,51 +3,51 @@ package io.stele.gateway.node;
 import java.util.ArrayDeque;
 
 /**
- * Memory for answers that have to be whole before their first byte may leave, as gRPC wants it: a message begins with
- * its length. Belongs to one thread.
+ * Limits the memory of long responses on one thread. A gRPC message starts with its length, so a response must be
+ * assembled in full before it is sent. Not thread-safe.
  *
- * <p>While all of them together hold no more than the budget, all go on. Beyond it only the oldest does, and beyond
- * {@link #LEAVING_FACTOR} budgets only when none is on its way out: so answers pile up neither while they are put
- * together nor behind callers that take them slowly. What holds nothing yet may begin in any case, since most answers
- * are over with their first frame, unless too many first frames are kept already.
+ * <p>Within the budget, all assemblies continue. Beyond it only the oldest does, and beyond {@link #SENDING_FACTOR}
+ * times the budget only while no response is being sent. Responses thus pile up neither during assembly nor behind slow
+ * clients. An assembly that holds nothing may still start, since most end with their first frame, unless too many first
+ * frames are held already.
  *
- * <p>One that is taken very slowly must not hold back the others for ever: see {@link Share#stall}. Who takes nothing
- * at all is hung up on before that.
+ * <p>A very slow client must not block the others forever: see {@link Share#stall}. A client that reads nothing is
+ * disconnected before that.
  */
 public final class AssemblyBudget {
-    /** So many budgets are held at most while answers leave; the oldest may be longer than that by itself. */
-    static final int LEAVING_FACTOR = 2;
-    /** Those that are taken very slowly keep what they hold until all together hold more budgets than that. */
+    /** Limits the total, in budgets, while responses are being sent. The oldest alone may exceed it. */
+    static final int SENDING_FACTOR = 2;
+    /** Stalled responses keep their memory until the total exceeds this many budgets. */
     static final int STALLED_FACTOR = 3;
 
     private final long bytesMax;
-    /** What those that are not the oldest may hold before none begins any more. */
+    /** No assembly starts while those behind the oldest hold more than this. */
     private final long waitingBytesMax;
 
     private final ArrayDeque<Share> open = new ArrayDeque<>();
-    /** The others do not wait for these any more; the one that has been leaving for longest is first. */
+    /** Responses that no longer block the others, in the order in which they stalled. */
     private final ArrayDeque<Share> stalled = new ArrayDeque<>();
-    /** Of those that are put together and those that are leaving. */
+    /** Held by responses that are being assembled or sent, without the stalled ones. */
     private long bytes;
 
-    private long leavingBytes;
+    private long sendingBytes;
     private long stalledBytes;
 
-    /** One answer being put together. */
+    /** One response that is being assembled. */
     public interface Assembly {
         void pause();
 
         void unpause();
 
-        /** Others need what it holds, and its caller takes it very slowly: it is to end soon. */
+        /** Other responses need the memory and the client reads too slowly: the call must end soon. */
         void giveUp();
     }
 
-    /** What one answer holds. */
+    /** The memory that one response holds. */
     public final class Share {
         private final Assembly assembly;
         private long held;
-        private boolean isLeaving;
+        private boolean isSending;
         private boolean isStalled;
         private boolean isOver;
 
@@ -59,26 +59,26 @@ public final class AssemblyBudget {
             held += more;
             bytes += more;
             reclaim();
-            if (passes(bytes, bytesMax, more)
-                    || passes(bytes, LEAVING_FACTOR * bytesMax, more)
-                    || passes(waitingBytes(), waitingBytesMax, more)) {
+            if (crosses(bytes, bytesMax, more)
+                    || crosses(bytes, SENDING_FACTOR * bytesMax, more)
+                    || crosses(waitingBytes(), waitingBytesMax, more)) {
                 resume();
-            } else if (!mayGoOn(this)) {
-                assembly.pause(); // it could begin, and has
+            } else if (!mayContinue(this)) {
+                assembly.pause(); // it was only allowed its first frame
             }
         }
 
-        /** It is whole: from here on its memory only shrinks, and the next oldest may go on. */
+        /** The response is complete and is being sent, so the next oldest assembly may continue. */
         public void complete() {
-            isLeaving = true;
+            isSending = true;
             open.remove(this);
-            leavingBytes += held;
+            sendingBytes += held;
             resume();
         }
 
-        /** It has been leaving for so long that the others do not wait for it any more. */
+        /** Sending has taken so long that the other responses stop waiting for this one. */
         public void stall() {
-            if (isLeaving && !isStalled && !isOver) {
+            if (isSending && !isStalled && !isOver) {
                 isStalled = true;
                 stalled.add(this);
                 stalledBytes += held;
@@ -87,7 +87,7 @@ public final class AssemblyBudget {
             }
         }
 
-        /** What it held was given back; once. */
+        /** Returns the memory to the budget. Call it once. */
         public void end() {
             assert !isOver;
             isOver = true;
@@ -101,8 +101,8 @@ public final class AssemblyBudget {
 
         private void forget() {
             bytes -= held;
-            leavingBytes -= isLeaving ? held : 0;
-            assert bytes >= 0 && leavingBytes >= 0;
+            sendingBytes -= isSending ? held : 0;
+            assert bytes >= 0 && sendingBytes >= 0;
             resume();
         }
     }
@@ -115,25 +115,25 @@ public final class AssemblyBudget {
     public Share begin(Assembly assembly) {
         Share share = new Share(assembly);
         open.add(share);
-        if (!mayGoOn(share)) {
+        if (!mayContinue(share)) {
             assembly.pause();
         }
         return share;
     }
 
-    private static boolean passes(long sum, long limit, long more) {
+    private static boolean crosses(long sum, long limit, long more) {
         return sum > limit && sum - more <= limit;
     }
 
-    /** What is held by those that are put together, but for the oldest. */
+    /** The bytes held by all assemblies but the oldest. */
     private long waitingBytes() {
         Share oldest = open.peek();
-        return bytes - leavingBytes - (oldest == null ? 0 : oldest.held);
+        return bytes - sendingBytes - (oldest == null ? 0 : oldest.held);
     }
 
     /**
-     * The first may take as long as its caller needs, and those behind it have to begin again. The other way round many
-     * that are slow would end one another, and none would ever have its answer.
+     * Aborts the newest stalled responses and lets the oldest finish. If the oldest were aborted, many slow clients
+     * would keep aborting each other and none would complete.
      */
     private void reclaim() {
         while (stalled.size() > 1 && bytes + stalledBytes > STALLED_FACTOR * bytesMax) {
@@ -145,10 +145,10 @@ public final class AssemblyBudget {
 
     private void resume() {
         for (Share share : open.toArray(new Share[0])) {
-            if (share.isOver || share.isLeaving) {
-                continue; // by what came when another went on
+            if (share.isOver || share.isSending) {
+                continue; // resuming an earlier share has ended this one
             }
-            if (mayGoOn(share)) {
+            if (mayContinue(share)) {
                 share.assembly.unpause();
             } else {
                 share.assembly.pause();
@@ -156,11 +156,11 @@ public final class AssemblyBudget {
         }
     }
 
-    private boolean mayGoOn(Share share) {
+    private boolean mayContinue(Share share) {
         if (bytes <= bytesMax || (share.held == 0 && waitingBytes() <= waitingBytesMax)) {
             return true;
         }
-        return share == open.peek() && (leavingBytes == 0 || bytes <= LEAVING_FACTOR * bytesMax);
+        return share == open.peek() && (sendingBytes == 0 || bytes <= SENDING_FACTOR * bytesMax);
     }
 
     long bytes() {

@@ -5,16 +5,16 @@ import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.PermissionType;
 
 /**
- * A change of users and roles; what it does not need is empty.
+ * A change of users or roles. Fields that the change does not use are empty.
  *
- * @param change what to do
+ * @param change the operation
  * @param name the user or role that changes
- * @param role what a user gets or loses
- * @param passwordHash bcrypt
- * @param noPassword whether a new user has none
- * @param permission what a role gets
- * @param key first key of it
- * @param rangeEnd end of its range
+ * @param role the role that a user is granted or loses
+ * @param passwordHash a bcrypt hash
+ * @param noPassword whether a new user has no password
+ * @param permission the permission type that a role is granted
+ * @param key the first key of the permission's range
+ * @param rangeEnd the end of that range
  */
 public record AuthChangeRequest(
         AuthChange change,
@@ -35,7 +35,7 @@ public record AuthChangeRequest(
                 change, name, role, "", false, PermissionType.NULL_VAL, ByteString.EMPTY, ByteString.EMPTY);
     }
 
-    /** An empty hash is no password. */
+    /** An empty hash means no password. */
     public static AuthChangeRequest password(AuthChange change, String name, String hash) {
         return new AuthChangeRequest(
                 change, name, "", hash, hash.isEmpty(), PermissionType.NULL_VAL, ByteString.EMPTY, ByteString.EMPTY);

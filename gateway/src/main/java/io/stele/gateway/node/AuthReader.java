@@ -12,18 +12,18 @@ import io.stele.transport.codec.AuthenticateReplyDecoder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads what the node says of users and roles. */
+/** Decodes the node's replies about users and roles. */
 public final class AuthReader {
     private AuthReader() {}
 
     /**
-     * Such a reply.
+     * A decoded reply.
      *
-     * @param header as it goes to the client
-     * @param revision how often users and roles have changed
-     * @param isEnabled whether requests are checked
-     * @param names users or roles, if these were asked for
-     * @param permissions of a role, if this was asked for
+     * @param header the response header for the client
+     * @param revision the auth revision, which counts changes of users and roles
+     * @param isEnabled whether authentication is enabled
+     * @param names users or roles, if requested
+     * @param permissions a role's permissions, if requested
      */
     public record Reply(
             ResponseHeader header,

@@ -19,7 +19,7 @@ import io.stele.transport.codec.SelectRequestEncoder;
 import io.stele.transport.codec.SelectWatchRequestEncoder;
 import java.util.Locale;
 
-/** Translates the requests of label indexes into the node's, and its replies back. */
+/** Translates label index requests into native ones, and the node's replies back. */
 public final class IndexMessages {
     private IndexMessages() {}
 

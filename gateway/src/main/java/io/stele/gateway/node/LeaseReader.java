@@ -15,7 +15,7 @@ import io.stele.transport.codec.LeaseLeasesReplyDecoder;
 import io.stele.transport.codec.LeaseRevokeReplyDecoder;
 import io.stele.transport.codec.LeaseTimeToLiveReplyDecoder;
 
-/** Makes etcd's answers about leases of the node's. */
+/** Translates the node's lease replies into etcd's responses. */
 public final class LeaseReader {
     private LeaseReader() {}
 

@@ -11,7 +11,7 @@ import io.stele.transport.codec.AlarmReplyDecoder;
 import io.stele.transport.codec.DowngradeReplyDecoder;
 import io.stele.transport.codec.HashKvReplyDecoder;
 
-/** Reads what the node says of the cluster itself. */
+/** Translates the node's replies to maintenance requests into etcd's responses. */
 public final class MaintenanceReader {
     private MaintenanceReader() {}
 

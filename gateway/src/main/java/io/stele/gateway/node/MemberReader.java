@@ -8,9 +8,9 @@ import io.stele.transport.codec.MemberListReplyDecoder;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads who the members are. */
+/** Translates the node's member list into etcd's responses. */
 public final class MemberReader {
-    /** Makes an answer of it. */
+    /** Builds the response from the header and the members. */
     public interface Maker<R> {
         R make(ResponseHeader header, List<Member> members, long changedId);
     }

@@ -3,9 +3,9 @@ package io.stele.gateway.node;
 import io.grpc.Status;
 import io.stele.transport.MessageSequence;
 
-/** What becomes of one request to the node. Either method is called once, on the thread that asked. */
+/** Receives the result of one request to the node: a reply or a failure, once, on the requesting thread. */
 public interface ReplyHandler {
-    /** The whole reply; the sequence stands on its first message, and is valid during the call only. */
+    /** The complete reply, positioned on its first message. It is valid only during this call. */
     void onReply(MessageSequence reply);
 
     void onFailure(Status status);
@@ -15,7 +15,7 @@ public interface ReplyHandler {
         onFailure(status);
     }
 
-    /** A frame of a long range that is not its last; others are put together before {@link #onReply}. */
+    /** A frame of a long range other than the last. Other replies are assembled before {@link #onReply}. */
     default void onRangePart(MessageSequence part) {
         throw new IllegalStateException("no range was asked for");
     }

@@ -23,8 +23,8 @@ import io.stele.transport.codec.TxnReplyDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * Makes etcd's answers of the node's replies. Each method expects the sequence on the reply's message and leaves it
- * behind the reply's parts.
+ * Translates the node's replies into etcd's responses. Each method expects the sequence at the reply's message and
+ * leaves it after the reply's parts.
  */
 public final class ReplyReader {
     private static final int LENGTH_LENGTH = KeyValueDecoder.keyHeaderLength();
@@ -47,12 +47,12 @@ public final class ReplyReader {
                 .build();
     }
 
-    /** Within a transaction a reply tells its revision alone. */
+    /** Inside a transaction, etcd's headers carry only the revision. */
     private static ResponseHeader innerHeader(long revision) {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }
 
-    /** By hand: of all answers this is what most are. */
+    /** Encoded directly, because this is the most frequent response. */
     public WireMessage put(MessageSequence reply) {
         expect(reply, PutReplyDecoder.TEMPLATE_ID);
         return PutWriter.write(clusterId, memberId, reply);
@@ -83,7 +83,7 @@ public final class ReplyReader {
         return response.build();
     }
 
-    /** A short range, in one frame. */
+    /** A short range that fits one frame. */
     public RangeResponse range(MessageSequence reply) {
         expect(reply, RangeReplyDecoder.TEMPLATE_ID);
         RangeReplyDecoder decoder =
@@ -162,7 +162,7 @@ public final class ReplyReader {
                 .build();
     }
 
-    /** The next message, which has to be a pair. */
+    /** Reads the next message, which must be a key-value pair. */
     public KeyValue pair(MessageSequence reply) {
         reply.next(KeyValueDecoder.TEMPLATE_ID);
         pair.wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());

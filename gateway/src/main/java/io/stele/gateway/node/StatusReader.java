@@ -8,11 +8,11 @@ import io.stele.transport.codec.MetricsReplyDecoder;
 import io.stele.transport.codec.StatusReplyDecoder;
 import java.util.List;
 
-/** Reads how a member is. */
+/** Decodes the node's status, metrics and diagnostics replies. */
 public final class StatusReader {
     private StatusReader() {}
 
-    /** {@code version}: the etcd that is spoken. */
+    /** {@code version}: the etcd version to report. */
     public static StatusResponse read(ReplyReader reader, MessageSequence reply, String version) {
         ReplyReader.expect(reply, StatusReplyDecoder.TEMPLATE_ID);
         StatusReplyDecoder decoder =
@@ -48,7 +48,7 @@ public final class StatusReader {
                         .build();
     }
 
-    /** What the member counts and measures, as text. */
+    /** The node's metrics, in Prometheus' text format. */
     public static String metrics(MessageSequence reply) {
         ReplyReader.expect(reply, MetricsReplyDecoder.TEMPLATE_ID);
         return new MetricsReplyDecoder()
@@ -64,7 +64,7 @@ public final class StatusReader {
                 .json();
     }
 
-    /** Oldest revision that is readable. */
+    /** The oldest readable revision. */
     public static long compactRevision(MessageSequence reply) {
         ReplyReader.expect(reply, StatusReplyDecoder.TEMPLATE_ID);
         return new StatusReplyDecoder()
@@ -72,7 +72,7 @@ public final class StatusReader {
                 .compactRevision();
     }
 
-    /** 3.7.1 stores as 3.7.0 does. */
+    /** The storage version ignores the patch level: 3.7.1 becomes 3.7.0. */
     public static String minor(String version) {
         return version.substring(0, version.lastIndexOf('.')) + ".0";
     }

@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.stele.transport.ApiError;
 import java.util.List;
 
-/** Failures as gRPC says them. */
+/** Maps the node's errors to gRPC statuses. */
 public final class Statuses {
     private static final List<ApiError> AUTH_FAILURES = List.of(
             ApiError.USER_NAME_EMPTY,

@@ -1,6 +1,6 @@
 package io.stele.gateway.node;
 
-/** Memory for requests that the node has no room for yet, of all its connections of one thread. Belongs to it. */
+/** Limits the memory of requests that wait for the node's queue, over one thread's connections. Not thread-safe. */
 final class WaitingBudget {
     private final int bytesMax;
     private int bytes;
@@ -9,7 +9,7 @@ final class WaitingBudget {
         this.bytesMax = bytesMax;
     }
 
-    /** So much has to wait; false: there is no memory for it. */
+    /** Charges a waiting request. Returns false if it does not fit. */
     boolean hold(int length) {
         if (length > bytesMax - bytes) {
             return false;
@@ -18,7 +18,7 @@ final class WaitingBudget {
         return true;
     }
 
-    /** So much waits no more. */
+    /** Releases the charge of a request that no longer waits. */
     void release(int length) {
         bytes -= length;
         assert bytes >= 0;

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 public final class CallerGate {
     public static final int UNCHECKED_LENGTH_MAX = Clearance.UNCHECKED_LENGTH_MAX;
 
-    /** Finds the caller that a request's credentials stand for. */
+    /** Resolves a request's credentials to a caller. */
     public interface Login {
         void resolve(Consumer<Caller> then, Consumer<Status> onFailure);
     }

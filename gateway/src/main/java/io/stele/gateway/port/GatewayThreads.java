@@ -10,8 +10,8 @@ import io.netty.util.concurrent.EventExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-/** The threads of the gateway: connections move here from the client port's, so that no node waits for protobuf. */
-@SuppressWarnings("FutureReturnValueIgnored") // what became of a move comes as an event
+/** The gateway's event loops. Connections move here from the client port, so that protobuf never delays the node. */
+@SuppressWarnings("FutureReturnValueIgnored") // a listener handles the result of each move
 public final class GatewayThreads extends MultiThreadIoEventLoopGroup {
     public GatewayThreads(IoHandlerFactory handlers) {
         super(count(), new DefaultThreadFactory("stele-etcd", true), handlers);
@@ -27,7 +27,7 @@ public final class GatewayThreads extends MultiThreadIoEventLoopGroup {
         forEach(thread -> thread.execute(() -> {}));
     }
 
-    /** The thread that this runs on. */
+    /** The event loop of the calling thread. */
     public EventLoop current() {
         for (EventExecutor thread : this) {
             if (thread.inEventLoop()) {
@@ -37,7 +37,7 @@ public final class GatewayThreads extends MultiThreadIoEventLoopGroup {
         throw new IllegalStateException("not a thread of the gateway");
     }
 
-    /** Moves a connection from the thread that this runs on to one of these, and goes on there. */
+    /** Moves a connection from the calling thread to a gateway thread, and runs {@code then} there. */
     public void move(Channel channel, ByteBuf received, BiConsumer<Channel, ByteBuf> then) {
         channel.config().setAutoRead(false);
         channel.deregister()
@@ -51,7 +51,7 @@ public final class GatewayThreads extends MultiThreadIoEventLoopGroup {
                 }));
     }
 
-    /** Ends the threads; returns when they are gone. */
+    /** Stops the threads and waits for them. */
     public void end() {
         shutdownGracefully(0, 1, TimeUnit.SECONDS);
         forEach(thread -> thread.terminationFuture().awaitUninterruptibly());

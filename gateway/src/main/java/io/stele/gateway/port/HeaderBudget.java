@@ -35,7 +35,7 @@ public final class HeaderBudget {
             while (bytes > bytesMax) {
                 Account largest = Collections.max(accounts.values(), CLOSING_ORDER);
                 largest.end();
-                // Past the handlers: gRPC would wait for the calls to finish.
+                // Bypasses the pipeline, where gRPC would wait for the calls to finish.
                 largest.channel.unsafe().close(largest.channel.voidPromise());
             }
         }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.agrona.DirectBuffer;
 
-/** HTTP/1.1: told by the method that every request starts with. */
+/** Detects HTTP/1.1 by the method at the start of the first request. */
 public final class Http1Protocol implements PortProtocol {
     private static final List<byte[]> METHODS = List.of(
             bytes("GET "),

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.BiConsumer;
 import org.agrona.DirectBuffer;
 
-/** HTTP/2 with prior knowledge, which is what gRPC speaks without TLS: told by its preface. */
+/** Detects HTTP/2 with prior knowledge, as plaintext gRPC uses it, by the connection preface. */
 public final class Http2Protocol implements PortProtocol {
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 

@@ -11,23 +11,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Memory for requests that have come in part, of all connections of one thread. Belongs to it.
+ * Limits the memory of partly received requests, over one thread's connections. Not thread-safe.
  *
- * <p>Within the budget everybody is read. Beyond it only the oldest few are that hold a part of it, and those that hold
- * nothing: a request that comes whole with one read is not delayed. Nobody waits for ever, since one that is read and
- * makes no progress is closed; and beyond {@link #CLOSE_FACTOR} budgets the connection that asks for more is sent away
- * when its calls are over. Those may still bring much: beyond {@link #HANG_UP_FACTOR} budgets it is closed at once.
+ * <p>Within the budget, all connections are read. Beyond it, only the oldest few holders are read, and connections that
+ * hold nothing: a request that arrives in one read is not delayed. No connection waits forever, because one that is
+ * read but makes no progress is closed. Beyond {@link #CLOSE_FACTOR} budgets, a connection that grows is shut down
+ * gracefully. Its open calls may still add much, so beyond {@link #ABORT_FACTOR} budgets it is closed immediately.
  *
  * <p>Unauthenticated connections may hold half of the budget together. Beyond that the oldest of them are closed.
  */
 public final class PartialBudget {
-    /** What those bring that still are read when the budget is used up has to fit in between. */
+    /** Leaves space for the connections that are still read when the budget is used up. */
     static final int CLOSE_FACTOR = 2;
-    /** A hundred of the longest requests by one client come to less. */
-    static final int HANG_UP_FACTOR = 5;
-    /** So many are read at once beyond the budget: that one stands still does not stop all. */
+    /** High enough for one client's hundred concurrent requests of the maximum length. */
+    static final int ABORT_FACTOR = 5;
+    /** Connections that are read beyond the budget. More than one, so that a stalled client does not block all. */
     static final int READ_MAX = 16;
-    /** More than a byte now and then: whoever sends less than this in {@link #STALL_NS} stands still. */
+    /** A client that sends less than this in {@link #STALL_NS} is stalled, so trickling bytes does not help. */
     static final long PROGRESS_BYTES = 16 * 1024;
 
     static final long STALL_NS = TimeUnit.SECONDS.toNanos(30);
@@ -36,10 +36,10 @@ public final class PartialBudget {
     private final long bytesMax;
     private final int readMax;
     private final LongSupplier clockNs;
-    /** Those that hold something, the oldest first. */
+    /** The connections that hold memory, oldest first. */
     private final LinkedHashSet<PartialRequests> holders = new LinkedHashSet<>();
 
-    /** What each of those holds that were unauthenticated when they last grew, the oldest first. */
+    /** The bytes of each holder that was unauthenticated when it last grew, oldest first. */
     private final LinkedHashMap<PartialRequests, Long> unauthenticated = new LinkedHashMap<>();
 
     private long unauthenticatedBytes;
@@ -53,7 +53,7 @@ public final class PartialBudget {
         this.clockNs = clockNs;
     }
 
-    /** What a connection of this thread holds, until it is closed. */
+    /** Opens a connection's account, which ends when the channel closes. */
     public PartialRequests open(Channel channel) {
         PartialRequests requests = new PartialRequests(this, channel);
         var unused = channel.closeFuture().addListener(closed -> requests.end());
@@ -82,7 +82,7 @@ public final class PartialBudget {
                 oldest.close();
             }
         }
-        if (bytes > HANG_UP_FACTOR * bytesMax) {
+        if (bytes > ABORT_FACTOR * bytesMax) {
             requests.close();
         } else if (bytes > CLOSE_FACTOR * bytesMax) {
             requests.goAway();
@@ -129,7 +129,7 @@ public final class PartialBudget {
         return true;
     }
 
-    /** Lets those be read who may be by now, and no others. */
+    /** Resumes the connections that may be read now, and pauses the others. */
     private void admit() {
         int number = 0;
         for (PartialRequests holder : holders) {
@@ -149,7 +149,7 @@ public final class PartialBudget {
         }
     }
 
-    /** Closes those that stand still. */
+    /** Closes stalled connections. */
     void sweep() {
         long now = nowNs();
         List<PartialRequests> stalled = new ArrayList<>();

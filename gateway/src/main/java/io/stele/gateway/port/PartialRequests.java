@@ -4,9 +4,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.stele.transport.client.ConnectionSlot;
 
-/** One connection's requests that have come in part, and whether it is read: see {@link PartialBudget}. */
+/** One connection's account in the {@link PartialBudget}. It also decides whether the connection is read. */
 public final class PartialRequests {
-    /** What a piece costs beside its bytes, so that a request in very small ones is not for free. */
+    /** The overhead charged for each piece, so that a request sent in tiny pieces is not free. */
     private static final long PIECE_BYTES = 128;
 
     private final PartialBudget budget;
@@ -17,7 +17,7 @@ public final class PartialRequests {
     private boolean isPaused;
     private boolean isBusy;
     private int checkCount;
-    private boolean isSentAway;
+    private boolean isGoingAway;
     private boolean isOver;
 
     PartialRequests(PartialBudget budget, Channel channel) {
@@ -25,7 +25,7 @@ public final class PartialRequests {
         this.channel = channel;
     }
 
-    /** Another piece of a request is kept. Returns what it counts for, to be released with the request. */
+    /** Charges another piece of a request. Returns the charge, to be released with the request. */
     public long hold(int length) {
         if (isOver) {
             return 0;
@@ -41,7 +41,7 @@ public final class PartialRequests {
         return counted;
     }
 
-    /** A request is whole, or is kept no more. */
+    /** Releases the charge of a request that is complete or was dropped. */
     public void release(long counted) {
         if (!isOver && counted > 0) {
             assert counted <= held;
@@ -51,7 +51,7 @@ public final class PartialRequests {
         }
     }
 
-    /** The connection has a request to answer, before which nothing more is read. */
+    /** Stops reading until the current request has been answered. */
     public void busy() {
         isBusy = true;
         read();
@@ -102,20 +102,22 @@ public final class PartialRequests {
         }
     }
 
-    /** Whether it was read for long and nothing came; while it is not read it cannot show any progress. */
+    /** Whether the client has sent too little for too long. Time in which the server does not read is not counted. */
     boolean isStalled(long nowNs) {
         return !isPaused && !isBusy && checkCount == 0 && nowNs - progressNs > PartialBudget.STALL_NS;
     }
 
-    /** Takes no more calls. By gRPC those under way come to their end first: one client may have many large ones. */
+    /**
+     * Shuts the connection down gracefully: gRPC lets open calls finish, of which a client may have many large ones.
+     */
     void goAway() {
-        if (!isSentAway) {
-            isSentAway = true;
+        if (!isGoingAway) {
+            isGoingAway = true;
             var unused = channel.close();
         }
     }
 
-    /** At once: gRPC would wait until its calls are over, and one whose request never comes whole never is. */
+    /** Bypasses the pipeline, where gRPC would wait forever for a call whose request never completes. */
     void close() {
         channel.unsafe().close(channel.voidPromise());
     }

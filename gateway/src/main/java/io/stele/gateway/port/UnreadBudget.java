@@ -7,30 +7,30 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Memory for answers that are whole and that their callers have not taken yet, of all connections of one thread.
- * Belongs to it. Long lists are on a budget of their own.
+ * Limits the memory of complete responses that clients have not read, over one thread's connections. Long lists have
+ * their own budget. Not thread-safe.
  *
- * <p>What can be asked for again waits while there is no room for it: for a connection that leaves much unread, and
- * beyond the budget for all but those that have been seen to read and leave nothing. Nobody waits for ever, since
- * connections that take nothing for {@link #STILL_SWEEPS_MAX} seconds are closed then. What cannot be asked for again
- * is always sent, and beyond {@link #CLOSE_FACTOR} budgets the connection that leaves most unread is closed.
+ * <p>A response to a repeatable request waits if its connection has much unread data. Beyond the budget, it also waits
+ * unless the client has read all its earlier responses. No response waits forever, because connections that read
+ * nothing for {@link #STALLED_SWEEPS_MAX} seconds are then closed. Other responses are always sent, and beyond
+ * {@link #CLOSE_FACTOR} budgets the connection with the most unread data is closed.
  */
 public final class UnreadBudget {
-    /** So many connections may leave as much unread as one may before others have to wait. */
+    /** One connection may hold the budget divided by this. */
     static final int CONNECTIONS_MIN = 8;
-    /** Those that read wait beyond so many budgets. */
+    /** Beyond this many budgets, even clients that read promptly must wait. */
     static final int READERS_FACTOR = 2;
 
     static final int CLOSE_FACTOR = 3;
-    static final int STILL_SWEEPS_MAX = 10;
-    /** For those that take nothing of a long list, whether or not others wait: less than that budget waits for them. */
-    static final int STILL_LIST_SWEEPS_MAX = 15;
+    static final int STALLED_SWEEPS_MAX = 10;
+    /** Applies to a long list even if nothing waits. Shorter than the time after which a list counts as stalled. */
+    static final int STALLED_LIST_SWEEPS_MAX = 15;
 
     private static final long SWEEP_INTERVAL_SECONDS = 1;
 
     private final long bytesMax;
     private final LinkedHashSet<UnreadResponses> connections = new LinkedHashSet<>();
-    /** Those for which something waits; who was served last is last. */
+    /** Connections with waiting responses, least recently served first. */
     private final LinkedHashSet<UnreadResponses> waiting = new LinkedHashSet<>();
 
     private long bytes;
@@ -40,19 +40,19 @@ public final class UnreadBudget {
         this.bytesMax = bytesMax;
     }
 
-    /** What a connection of this thread has not taken, until it is closed. */
+    /** Opens a connection's account, which ends when the channel closes. */
     public UnreadResponses open(Channel channel) {
-        UnreadResponses answers = new UnreadResponses(this, channel);
-        connections.add(answers);
-        var unused = channel.closeFuture().addListener(closed -> answers.end());
-        return answers;
+        UnreadResponses responses = new UnreadResponses(this, channel);
+        connections.add(responses);
+        var unused = channel.closeFuture().addListener(closed -> responses.end());
+        return responses;
     }
 
     long bytes() {
         return bytes;
     }
 
-    /** Whether a connection that leaves so much unread may be sent more. */
+    /** Whether a connection with {@code held} unread bytes may be sent another response. */
     boolean hasCapacity(long held, boolean isReader) {
         boolean isFirst = held == 0 && isReader;
         return isFirst ? bytes < READERS_FACTOR * bytesMax : bytes < bytesMax && held < bytesMax / CONNECTIONS_MIN;
@@ -61,11 +61,11 @@ public final class UnreadBudget {
     void grown(long length) {
         bytes += length;
         if (bytes > CLOSE_FACTOR * bytesMax) {
-            UnreadResponses most = null;
+            UnreadResponses largest = null;
             for (UnreadResponses connection : connections) {
-                most = most == null || connection.held() > most.held() ? connection : most;
+                largest = largest == null || connection.held() > largest.held() ? connection : largest;
             }
-            most.close();
+            largest.close();
         }
     }
 
@@ -85,13 +85,13 @@ public final class UnreadBudget {
         }
     }
 
-    /** Something waits for this connection. */
+    /** Queues a connection that has a waiting response. */
     void await(UnreadResponses connection) {
         waiting.add(connection);
         sweepLater(connection);
     }
 
-    void awaitNoMore(UnreadResponses connection) {
+    void stopWaiting(UnreadResponses connection) {
         waiting.remove(connection);
     }
 
@@ -100,7 +100,7 @@ public final class UnreadBudget {
         waiting.remove(connection);
     }
 
-    /** Looks after this connection, and the others. */
+    /** Starts the periodic sweep of all connections, unless it is running. */
     void sweepLater(UnreadResponses connection) {
         if (sweeping == null || sweeping.isDone()) {
             sweeping = connection
@@ -110,17 +110,17 @@ public final class UnreadBudget {
         }
     }
 
-    /** Closes those that stand still, if there is need. */
+    /** Closes stalled connections that block others or hold a long list. */
     void sweep() {
         boolean isNeeded = false;
         for (UnreadResponses connection : List.copyOf(connections)) {
-            int still = connection.stillSweeps();
-            boolean isInTheWay = bytes >= bytesMax && !waiting.isEmpty();
-            if ((still >= STILL_SWEEPS_MAX && isInTheWay)
-                    || (still >= STILL_LIST_SWEEPS_MAX && connection.isTakingList())) {
+            int stalled = connection.stalledSweeps();
+            boolean blocksOthers = bytes >= bytesMax && !waiting.isEmpty();
+            if ((stalled >= STALLED_SWEEPS_MAX && blocksOthers)
+                    || (stalled >= STALLED_LIST_SWEEPS_MAX && connection.isReadingList())) {
                 connection.close();
             }
-            isNeeded |= connection.isWaiting() || connection.isTakingList();
+            isNeeded |= connection.isWaiting() || connection.isReadingList();
         }
         if (!isNeeded) {
             sweeping.cancel(false);

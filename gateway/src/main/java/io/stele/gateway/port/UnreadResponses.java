@@ -11,13 +11,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What one connection was answered and has not taken: see {@link UnreadBudget}. As one of the first
- * handlers, it counts the bytes that go to the client.
+ * One connection's account in the {@link UnreadBudget}. It sits near the head of the pipeline, where it counts the
+ * bytes that go to the client.
  */
 public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
-    /** Shorter answers never wait. */
-    private static final int SHORT_ANSWER_BYTES = 16 * 1024;
-    /** Less than this is no part of an answer, but what says that the connection lives. */
+    /** Shorter responses never wait. */
+    private static final int SHORT_RESPONSE_BYTES = 16 * 1024;
+    /** Less than this can be pings and acknowledgements, and does not show that the client reads responses. */
     private static final int PROGRESS_BYTES = 1024;
 
     private final UnreadBudget budget;
@@ -26,80 +26,79 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
     private long held;
     private int listCount;
     private long writtenBytes;
-    private long takenBefore;
-    private int stillSweeps;
-    /** Whether it has taken anything yet. */
+    private long readBytesBefore;
+    private int stalledSweeps;
+    /** Whether the client has read at least one response. */
     private boolean isReader;
 
     private boolean isOver;
 
-    /** Memory for one answer, until the caller has taken it. */
+    /** The memory of one response, held until the client has read it. */
     public final class Reservation {
         private int length;
         private boolean isHeld;
-        private boolean isOfList;
+        private boolean isList;
 
         /**
-         * Whether there is enough for an answer of this length. If not, it is to be asked for again when {@code again}
-         * runs: then there is.
+         * Whether a response of this length may be sent now. If not, the caller drops it and repeats its request when
+         * {@code again} runs, with the memory reserved.
          */
-        public boolean suffices(int answerLength, Runnable again) {
+        public boolean suffices(int responseLength, Runnable again) {
             if (isHeld
-                    || answerLength <= SHORT_ANSWER_BYTES
+                    || responseLength <= SHORT_RESPONSE_BYTES
                     || (waiting.isEmpty() && budget.hasCapacity(held, isReader))) {
                 return true;
             }
-            length = answerLength;
+            length = responseLength;
             waiting.put(this, again);
             budget.await(UnreadResponses.this);
             return false;
         }
 
-        /** The answer is on its way. */
-        public void hold(int answerLength) {
+        /** Charges a response that is being sent. */
+        public void hold(int responseLength) {
             if (!isHeld && !isOver) {
                 isHeld = true;
-                length = answerLength;
+                length = responseLength;
                 held += length;
                 budget.grown(length);
             }
         }
 
-        /** A list is on its way, for whose memory there is another budget. */
+        /** Notes that a long list is being sent. Its memory is charged to the assembly budget. */
         public void holdList() {
-            if (!isOfList && !isOver) {
-                isOfList = true;
+            if (!isList && !isOver) {
+                isList = true;
                 listCount++;
                 budget.sweepLater(UnreadResponses.this);
             }
         }
 
         /**
-         * Ends the connection unless the list is taken by then: nothing else gives its memory back, for even the news
-         * that a call has failed comes behind what was sent before. Not at once: whoever needs the memory may be in the
-         * midst of answering the same client.
+         * Closes the connection unless the list has been read by then. Failing the call would free nothing, since the
+         * error queues behind the list. Runs as a later task, because the caller may be responding to the same client.
          */
         public void closeUnlessRead() {
             channel.eventLoop().execute(() -> {
-                if (isOfList) {
+                if (isList) {
                     close();
                 }
             });
         }
 
-        /** The answer was taken, or is wanted no more; then another one may come. */
+        /** The response was read or cancelled. The reservation can be used again. */
         public void end() {
             if (waiting.remove(this) != null && waiting.isEmpty()) {
-                budget.awaitNoMore(UnreadResponses.this);
+                budget.stopWaiting(UnreadResponses.this);
             }
-            if (isOfList) {
-                isOfList = false;
+            if (isList) {
+                isList = false;
                 listCount--;
             }
             if (isHeld) {
                 isHeld = false;
                 isReader = true;
-                stillSweeps = 0;
+                stalledSweeps = 0;
                 release(length);
             }
         }
@@ -118,7 +117,7 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
         var unused = context.write(message, promise);
     }
 
-    /** For one answer after the other. */
+    /** A reservation for consecutive responses. */
     public Reservation open() {
         return new Reservation();
     }
@@ -133,9 +132,9 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
 
     // ---- called by the budget
 
-    /** Whether anything could go on. */
+    /** Retries the waiting responses that fit now. Returns whether there were any. */
     boolean resume() {
-        boolean hasGoneOn = false;
+        boolean hasResumed = false;
         while (!waiting.isEmpty() && budget.hasCapacity(held, isReader)) {
             Map.Entry<Reservation, Runnable> next =
                     waiting.entrySet().iterator().next();
@@ -144,33 +143,33 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
             waiting.remove(room);
             room.hold(room.length);
             again.run();
-            hasGoneOn = true;
+            hasResumed = true;
         }
-        return hasGoneOn;
+        return hasResumed;
     }
 
     boolean isWaiting() {
         return !waiting.isEmpty();
     }
 
-    boolean isTakingList() {
+    boolean isReadingList() {
         return listCount > 0;
     }
 
-    /** How often this was asked in a row while something was to be taken and nothing was. */
-    int stillSweeps() {
+    /** Called once per sweep. Returns for how many sweeps in a row the client has read none of its responses. */
+    int stalledSweeps() {
         ChannelOutboundBuffer out = channel.unsafe().outboundBuffer();
-        long taken = writtenBytes - (out == null ? 0 : out.totalPendingWriteBytes() - out.currentProgress());
-        if ((held == 0 && listCount == 0) || taken - takenBefore >= PROGRESS_BYTES) {
-            takenBefore = taken;
-            stillSweeps = 0;
+        long readBytes = writtenBytes - (out == null ? 0 : out.totalPendingWriteBytes() - out.currentProgress());
+        if ((held == 0 && listCount == 0) || readBytes - readBytesBefore >= PROGRESS_BYTES) {
+            readBytesBefore = readBytes;
+            stalledSweeps = 0;
         } else {
-            stillSweeps++;
+            stalledSweeps++;
         }
-        return stillSweeps;
+        return stalledSweeps;
     }
 
-    /** At once: gRPC would wait until its calls are over. */
+    /** Bypasses the pipeline, where gRPC would wait for the calls to finish. */
     void close() {
         channel.unsafe().close(channel.voidPromise());
     }

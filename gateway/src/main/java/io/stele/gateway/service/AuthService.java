@@ -111,7 +111,7 @@ public final class AuthService {
                                 .build()));
     }
 
-    /** Those of roles. */
+    /** The methods that manage roles. */
     public List<Method<?, ?>> roleMethods() {
         return List.of(
                 changing(
@@ -160,11 +160,11 @@ public final class AuthService {
             MethodDescriptor<Q, R> descriptor,
             Function<Q, AuthChangeRequest> change,
             Function<AuthReader.Reply, R> response) {
-        return Method.of(descriptor, (request, answer) -> {
+        return Method.of(descriptor, (request, sink) -> {
             NodeCalls node = calls.get();
             node.ask(
                     node.writer().auth(change.apply(request)),
-                    answer,
+                    sink,
                     (reader, reply) -> response.apply(AuthReader.read(reader, reply)));
         });
     }
@@ -174,11 +174,11 @@ public final class AuthService {
             AuthQuestion question,
             Function<Q, String> name,
             Function<AuthReader.Reply, R> response) {
-        return Method.of(descriptor, (request, answer) -> {
+        return Method.of(descriptor, (request, sink) -> {
             NodeCalls node = calls.get();
             node.ask(
                     node.writer().auth(question, name.apply(request)),
-                    answer,
+                    sink,
                     (reader, reply) -> response.apply(AuthReader.read(reader, reply)));
         });
     }
@@ -191,27 +191,27 @@ public final class AuthService {
                 .build();
     }
 
-    private void authenticate(AuthenticateRequest request, ResponseSink<AuthenticateResponse> answer) {
+    private void authenticate(AuthenticateRequest request, ResponseSink<AuthenticateResponse> sink) {
         NodeCalls node = calls.get();
-        node.ask(node.writer().authenticate(request.getName(), request.getPassword()), answer, AuthReader::token);
+        node.ask(node.writer().authenticate(request.getName(), request.getPassword()), sink, AuthReader::token);
     }
 
-    /** A hash that came with the request is not looked at, as at etcd. */
-    private void addUser(AuthUserAddRequest request, ResponseSink<AuthUserAddResponse> answer) {
+    /** As in etcd, a password hash in the request is ignored. */
+    private void addUser(AuthUserAddRequest request, ResponseSink<AuthUserAddResponse> sink) {
         Function<String, AuthChangeRequest> change =
                 hash -> AuthChangeRequest.password(AuthChange.USER_ADD, request.getName(), hash);
         Function<AuthReader.Reply, AuthUserAddResponse> response = reply ->
                 AuthUserAddResponse.newBuilder().setHeader(reply.header()).build();
         if (request.getOptions().getNoPassword()) {
-            send(answer, change.apply(""), response);
+            send(sink, change.apply(""), response);
         } else {
-            withHash(request.getPassword(), answer, change, response);
+            withHash(request.getPassword(), sink, change, response);
         }
     }
 
-    /** Without a password the hash that came with the request is taken, as etcd does; none is one that nothing fits. */
+    /** Without a password, the request's hash is used, as in etcd. An empty hash matches no password. */
     private void changePassword(
-            AuthUserChangePasswordRequest request, ResponseSink<AuthUserChangePasswordResponse> answer) {
+            AuthUserChangePasswordRequest request, ResponseSink<AuthUserChangePasswordResponse> sink) {
         Function<String, AuthChangeRequest> change =
                 hash -> AuthChangeRequest.password(AuthChange.USER_PASSWORD, request.getName(), hash);
         Function<AuthReader.Reply, AuthUserChangePasswordResponse> response =
@@ -219,40 +219,40 @@ public final class AuthService {
                         .setHeader(reply.header())
                         .build();
         if (!request.getPassword().isEmpty()) {
-            withHash(request.getPassword(), answer, change, response);
+            withHash(request.getPassword(), sink, change, response);
             return;
         }
         String hash;
         try {
             hash = new String(Base64.getDecoder().decode(request.getHashedPassword()), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            answer.fail(Status.UNKNOWN.withDescription("illegal base64 data in hashedPassword"));
+            sink.fail(Status.UNKNOWN.withDescription("illegal base64 data in hashedPassword"));
             return;
         }
-        send(answer, change.apply(hash), response);
+        send(sink, change.apply(hash), response);
     }
 
     private <R> void withHash(
             String password,
-            ResponseSink<R> answer,
+            ResponseSink<R> sink,
             Function<String, AuthChangeRequest> change,
             Function<AuthReader.Reply, R> response) {
         NodeCalls node = calls.get();
         // Check first, or anonymous clients could keep the hashing thread busy.
         node.call(
-                answer.caller(),
+                sink.caller(),
                 node.writer().accessCheck(Access.ROOT),
                 allowed -> hashing.hash(
-                        password, node.eventLoop(), hash -> send(answer, change.apply(hash), response), answer::fail),
-                answer::fail);
+                        password, node.eventLoop(), hash -> send(sink, change.apply(hash), response), sink::fail),
+                sink::fail);
     }
 
-    private <R> void send(ResponseSink<R> answer, AuthChangeRequest change, Function<AuthReader.Reply, R> response) {
-        if (!answer.isOver()) {
+    private <R> void send(ResponseSink<R> sink, AuthChangeRequest change, Function<AuthReader.Reply, R> response) {
+        if (!sink.isOver()) {
             NodeCalls node = calls.get();
             node.ask(
                     node.writer().auth(change),
-                    answer,
+                    sink,
                     (reader, reply) -> response.apply(AuthReader.read(reader, reply)));
         }
     }

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** Who the members are. Its headers tell no revision, as etcd's do not. */
+/** etcd's Cluster service. As in etcd, its response headers carry no revision. */
 public final class ClusterService {
     private final Supplier<NodeCalls> calls;
 
@@ -39,14 +39,14 @@ public final class ClusterService {
                 Method.of(ClusterGrpc.getMemberPromoteMethod(), this::promote));
     }
 
-    private void list(MemberListRequest request, ResponseSink<MemberListResponse> answer) {
+    private void list(MemberListRequest request, ResponseSink<MemberListResponse> sink) {
         NodeCalls node = calls.get();
         LearnerGate.pass(
                 node,
-                answer,
+                sink,
                 () -> node.ask(
                         node.writer().memberList(request.getLinearizable()),
-                        answer,
+                        sink,
                         (reader, reply) -> MemberReader.read(
                                 reader,
                                 reply,
@@ -56,12 +56,12 @@ public final class ClusterService {
                                         .build())));
     }
 
-    private void add(MemberAddRequest request, ResponseSink<MemberAddResponse> answer) {
+    private void add(MemberAddRequest request, ResponseSink<MemberAddResponse> sink) {
         NodeCalls node = calls.get();
         MemberChange change = request.getIsLearner() ? MemberChange.ADD_LEARNER : MemberChange.ADD;
         node.ask(
                 node.writer().memberChange(change, 0, request.getPeerURLsList()),
-                answer,
+                sink,
                 (reader, reply) -> MemberReader.read(reader, reply, (header, members, changed) -> {
                     MemberAddResponse.Builder response =
                             MemberAddResponse.newBuilder().setHeader(header).addAllMembers(members);
@@ -70,36 +70,36 @@ public final class ClusterService {
                 }));
     }
 
-    private void remove(MemberRemoveRequest request, ResponseSink<MemberRemoveResponse> answer) {
+    private void remove(MemberRemoveRequest request, ResponseSink<MemberRemoveResponse> sink) {
         change(
                 MemberChange.REMOVE,
                 request.getID(),
                 List.of(),
-                answer,
+                sink,
                 (header, members) -> MemberRemoveResponse.newBuilder()
                         .setHeader(header)
                         .addAllMembers(members)
                         .build());
     }
 
-    private void update(MemberUpdateRequest request, ResponseSink<MemberUpdateResponse> answer) {
+    private void update(MemberUpdateRequest request, ResponseSink<MemberUpdateResponse> sink) {
         change(
                 MemberChange.UPDATE,
                 request.getID(),
                 request.getPeerURLsList(),
-                answer,
+                sink,
                 (header, members) -> MemberUpdateResponse.newBuilder()
                         .setHeader(header)
                         .addAllMembers(members)
                         .build());
     }
 
-    private void promote(MemberPromoteRequest request, ResponseSink<MemberPromoteResponse> answer) {
+    private void promote(MemberPromoteRequest request, ResponseSink<MemberPromoteResponse> sink) {
         change(
                 MemberChange.PROMOTE,
                 request.getID(),
                 List.of(),
-                answer,
+                sink,
                 (header, members) -> MemberPromoteResponse.newBuilder()
                         .setHeader(header)
                         .addAllMembers(members)
@@ -110,12 +110,12 @@ public final class ClusterService {
             MemberChange change,
             long memberId,
             List<String> peerUrls,
-            ResponseSink<R> answer,
+            ResponseSink<R> sink,
             BiFunction<ResponseHeader, List<Member>, R> response) {
         NodeCalls node = calls.get();
         node.ask(
                 node.writer().memberChange(change, memberId, peerUrls),
-                answer,
+                sink,
                 (reader, reply) -> MemberReader.read(
                         reader, reply, (header, members, changed) -> response.apply(header, members)));
     }

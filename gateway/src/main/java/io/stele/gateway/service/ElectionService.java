@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Elections: whoever's key under the name was created first leads, as long as its lease lives. */
+/** etcd's Election service. The candidate with the oldest key under the name leads, while its lease lives. */
 public final class ElectionService {
     private static final Status NO_LEADER = Status.UNKNOWN.withDescription("election: no leader");
     private static final Status NOT_LEADER = Status.UNKNOWN.withDescription("election: not leader");
@@ -46,9 +46,9 @@ public final class ElectionService {
                 Method.of(ElectionGrpc.getResignMethod(), this::resign));
     }
 
-    private void campaign(CampaignRequest request, ResponseSink<CampaignResponse> answer) {
-        Recipe recipe = new Recipe(calls.get(), answer.caller(), answer::fail);
-        answer.onCancel(recipe::abandon);
+    private void campaign(CampaignRequest request, ResponseSink<CampaignResponse> sink) {
+        Recipe recipe = new Recipe(calls.get(), sink.caller(), sink::fail);
+        sink.onCancel(recipe::abandon);
         recipe.lease(request.getLease(), lease -> {
             ByteString key = Prefixes.place(request.getName(), lease);
             ByteString prefix = Prefixes.queue(request.getName());
@@ -65,30 +65,31 @@ public final class ElectionService {
                             .setLeader(leader)
                             .build();
                     if (LockService.isFirst(placed)) {
-                        answer.reply(elected);
+                        sink.reply(elected);
                         return;
                     }
-                    // Whoever leaves from here on stands for election no more. Before, it might be one that leads.
-                    answer.onCancel(() -> {
+                    // From here on, a cancellation withdraws the candidate. Earlier, its key might have been the
+                    // leader's.
+                    sink.onCancel(() -> {
                         recipe.abandon();
-                        new Recipe(calls.get(), answer.caller(), status -> {}).txn(resignation(leader), done -> {});
+                        new Recipe(calls.get(), sink.caller(), status -> {}).txn(resignation(leader), done -> {});
                     });
-                    recipe.awaitTurn(prefix, leader.getRev(), () -> answer.reply(elected));
+                    recipe.awaitTurn(prefix, leader.getRev(), () -> sink.reply(elected));
                 };
-                boolean isOther = !placed.getSucceeded()
+                boolean hasOtherValue = !placed.getSucceeded()
                         && !placed.getResponses(0)
                                 .getResponseRange()
                                 .getKvs(0)
                                 .getValue()
                                 .equals(request.getValue());
-                if (isOther) {
-                    recipe.onFailure(status -> withdraw(leader, answer, status));
+                if (hasOtherValue) {
+                    recipe.onFailure(status -> withdraw(leader, sink, status));
                     recipe.txn(proclamation(leader, request.getValue()), done -> {
                         if (done.getSucceeded()) {
-                            recipe.onFailure(answer::fail);
+                            recipe.onFailure(sink::fail);
                             placedAt.accept(done.getHeader());
                         } else {
-                            withdraw(leader, answer, NOT_LEADER);
+                            withdraw(leader, sink, NOT_LEADER);
                         }
                     });
                 } else {
@@ -98,10 +99,10 @@ public final class ElectionService {
         });
     }
 
-    /** Gives the place in the queue up, if it is still the same one, then answers. */
-    private void withdraw(LeaderKey leader, ResponseSink<CampaignResponse> answer, Status why) {
-        new Recipe(calls.get(), answer.caller(), status -> answer.fail(why))
-                .txn(resignation(leader), done -> answer.fail(why));
+    /** Deletes the candidate's key, unless it was created again, and then fails the call. */
+    private void withdraw(LeaderKey leader, ResponseSink<CampaignResponse> sink, Status why) {
+        new Recipe(calls.get(), sink.caller(), status -> sink.fail(why))
+                .txn(resignation(leader), done -> sink.fail(why));
     }
 
     private static TxnRequest proclamation(LeaderKey leader, ByteString value) {
@@ -115,32 +116,32 @@ public final class ElectionService {
                 .build();
     }
 
-    private void proclaim(ProclaimRequest request, ResponseSink<ProclaimResponse> answer) {
+    private void proclaim(ProclaimRequest request, ResponseSink<ProclaimResponse> sink) {
         if (!request.hasLeader()) {
-            answer.fail(NO_LEADER_GIVEN);
+            sink.fail(NO_LEADER_GIVEN);
             return;
         }
-        new Recipe(calls.get(), answer.caller(), answer::fail)
+        new Recipe(calls.get(), sink.caller(), sink::fail)
                 .txn(proclamation(request.getLeader(), request.getValue()), done -> {
                     if (done.getSucceeded()) {
-                        answer.reply(ProclaimResponse.newBuilder()
+                        sink.reply(ProclaimResponse.newBuilder()
                                 .setHeader(done.getHeader())
                                 .build());
                     } else {
-                        answer.fail(NOT_LEADER);
+                        sink.fail(NOT_LEADER);
                     }
                 });
     }
 
-    private void resign(ResignRequest request, ResponseSink<ResignResponse> answer) {
+    private void resign(ResignRequest request, ResponseSink<ResignResponse> sink) {
         if (!request.hasLeader()) {
-            answer.fail(NO_LEADER_GIVEN);
+            sink.fail(NO_LEADER_GIVEN);
             return;
         }
-        new Recipe(calls.get(), answer.caller(), answer::fail)
+        new Recipe(calls.get(), sink.caller(), sink::fail)
                 .txn(
                         resignation(request.getLeader()),
-                        done -> answer.reply(ResignResponse.newBuilder()
+                        done -> sink.reply(ResignResponse.newBuilder()
                                 .setHeader(done.getHeader())
                                 .build()));
     }
@@ -149,12 +150,12 @@ public final class ElectionService {
         return Recipe.leave(leader.getKey(), leader.getRev());
     }
 
-    private void leader(LeaderRequest request, ResponseSink<LeaderResponse> answer) {
-        new Recipe(calls.get(), answer.caller(), answer::fail).range(first(request.getName()), found -> {
+    private void leader(LeaderRequest request, ResponseSink<LeaderResponse> sink) {
+        new Recipe(calls.get(), sink.caller(), sink::fail).range(first(request.getName()), found -> {
             if (found.getKvsCount() == 0) {
-                answer.fail(NO_LEADER);
+                sink.fail(NO_LEADER);
             } else {
-                answer.reply(response(found.getHeader(), found.getKvs(0)));
+                sink.reply(response(found.getHeader(), found.getKvs(0)));
             }
         });
     }
@@ -167,22 +168,22 @@ public final class ElectionService {
         return LeaderResponse.newBuilder().setHeader(header).setKv(pair).build();
     }
 
-    /** Who leads, then everyone who does, and what each proclaims. */
-    private void observe(LeaderRequest request, ResponseSink<LeaderResponse> answer) {
-        Recipe recipe = new Recipe(calls.get(), answer.caller(), answer::fail);
-        answer.onCancel(recipe::abandon);
-        answer.onReady(recipe::unpause);
-        observeLeader(request.getName(), recipe, answer);
+    /** Streams the current leader, then each later leader and proclamation. */
+    private void observe(LeaderRequest request, ResponseSink<LeaderResponse> sink) {
+        Recipe recipe = new Recipe(calls.get(), sink.caller(), sink::fail);
+        sink.onCancel(recipe::abandon);
+        sink.onReady(recipe::unpause);
+        observeLeader(request.getName(), recipe, sink);
     }
 
-    /** Who does not read is told less: of the changes meanwhile those that came with the last one are kept here. */
-    private static void pauseUnlessReady(Recipe recipe, ResponseSink<LeaderResponse> answer) {
-        if (!answer.isReady()) {
+    /** Applies back pressure: while the client does not read, only the changes of the last frame are buffered. */
+    private static void pauseUnlessReady(Recipe recipe, ResponseSink<LeaderResponse> sink) {
+        if (!sink.isReady()) {
             recipe.pause();
         }
     }
 
-    private static void observeLeader(ByteString name, Recipe recipe, ResponseSink<LeaderResponse> answer) {
+    private static void observeLeader(ByteString name, Recipe recipe, ResponseSink<LeaderResponse> sink) {
         recipe.range(first(name), found -> {
             long next = found.getHeader().getRevision() + 1;
             if (found.getKvsCount() == 0) {
@@ -190,23 +191,23 @@ public final class ElectionService {
                 recipe.changes(prefix, Prefixes.end(prefix), next, change -> {
                     if (!change.isDeletion()) {
                         recipe.stopWaiting();
-                        observeLeader(name, recipe, answer);
+                        observeLeader(name, recipe, sink);
                     }
                 });
                 return;
             }
             KeyValue leader = found.getKvs(0);
-            answer.send(response(found.getHeader(), leader));
+            sink.send(response(found.getHeader(), leader));
             recipe.changes(leader.getKey(), ByteString.EMPTY, next, change -> {
                 if (change.isDeletion()) {
                     recipe.stopWaiting();
-                    observeLeader(name, recipe, answer);
+                    observeLeader(name, recipe, sink);
                 } else {
-                    answer.send(response(change.header(), change.pair()));
-                    pauseUnlessReady(recipe, answer);
+                    sink.send(response(change.header(), change.pair()));
+                    pauseUnlessReady(recipe, sink);
                 }
             });
-            pauseUnlessReady(recipe, answer);
+            pauseUnlessReady(recipe, sink);
         });
     }
 }

@@ -8,7 +8,7 @@ import io.stele.gateway.health.HealthCheckResponse;
 import io.stele.gateway.health.HealthGrpc;
 import java.util.List;
 
-/** gRPC's own health service: whoever answers serves. */
+/** The grpc.health.v1 service. A member that can respond reports SERVING. */
 public final class HealthService {
     private static final HealthCheckResponse SERVING = HealthCheckResponse.newBuilder()
             .setStatus(HealthCheckResponse.ServingStatus.SERVING)
@@ -20,17 +20,17 @@ public final class HealthService {
                 Method.of(HealthGrpc.getWatchMethod(), this::watch));
     }
 
-    private void check(HealthCheckRequest request, ResponseSink<HealthCheckResponse> answer) {
+    private void check(HealthCheckRequest request, ResponseSink<HealthCheckResponse> sink) {
         if (request.getService().isEmpty()) {
-            answer.reply(SERVING);
+            sink.reply(SERVING);
         } else {
-            answer.fail(Status.NOT_FOUND.withDescription("unknown service"));
+            sink.fail(Status.NOT_FOUND.withDescription("unknown service"));
         }
     }
 
-    /** Tells how it is, and would tell when that changes. */
-    private void watch(HealthCheckRequest request, ResponseSink<HealthCheckResponse> answer) {
-        answer.send(
+    /** Sends the status once and keeps the stream open, since the status never changes. */
+    private void watch(HealthCheckRequest request, ResponseSink<HealthCheckResponse> sink) {
+        sink.send(
                 request.getService().isEmpty()
                         ? SERVING
                         : HealthCheckResponse.newBuilder()

@@ -33,37 +33,37 @@ public final class IndexService {
                 Method.of(WireMarshaller.of(LabelIndexGrpc.getSelectMethod()), this::select));
     }
 
-    /** Apart from the others, because a watch is not for the {@link LeaderGate}. */
+    /** Separate from the other methods, because the {@link LeaderGate} does not guard watches. */
     public List<Method<?, ?>> watchMethods() {
         return List.of(Method.of(WireMarshaller.of(LabelIndexGrpc.getSelectWatchMethod()), this::watch));
     }
 
-    private void create(IndexCreateRequest request, ResponseSink<IndexResponse> answer) {
+    private void create(IndexCreateRequest request, ResponseSink<IndexResponse> sink) {
         NodeCalls node = calls.get();
-        node.ask(IndexMessages.create(node.writer(), request), answer, IndexMessages::indexes);
+        node.ask(IndexMessages.create(node.writer(), request), sink, IndexMessages::indexes);
     }
 
-    private void drop(IndexDropRequest request, ResponseSink<IndexResponse> answer) {
+    private void drop(IndexDropRequest request, ResponseSink<IndexResponse> sink) {
         NodeCalls node = calls.get();
-        node.ask(IndexMessages.drop(node.writer(), request), answer, IndexMessages::indexes);
+        node.ask(IndexMessages.drop(node.writer(), request), sink, IndexMessages::indexes);
     }
 
-    private void list(IndexListRequest unused, ResponseSink<IndexResponse> answer) {
+    private void list(IndexListRequest unused, ResponseSink<IndexResponse> sink) {
         NodeCalls node = calls.get();
-        node.ask(IndexMessages.list(node.writer()), answer, IndexMessages::indexes);
+        node.ask(IndexMessages.list(node.writer()), sink, IndexMessages::indexes);
     }
 
-    private void select(SelectRequest request, ResponseSink<WireMessage> answer) {
+    private void select(SelectRequest request, ResponseSink<WireMessage> sink) {
         RangeRequest extent = RangeRequest.newBuilder()
                 .setRangeEnd(request.getRangeEnd())
                 .setLimit(request.getLimit())
                 .setCountOnly(request.getCountOnly())
                 .build();
-        new RangeCall(calls.get(), answer).start(extent, out -> IndexMessages.select(out, request));
+        new RangeCall(calls.get(), sink).start(extent, out -> IndexMessages.select(out, request));
     }
 
-    private void watch(SelectWatchRequest request, ResponseSink<WireMessage> answer) {
-        new WatchCall(calls.get(), answer)
+    private void watch(SelectWatchRequest request, ResponseSink<WireMessage> sink) {
+        new WatchCall(calls.get(), sink)
                 .createOnly((out, requireLeader) -> IndexMessages.watch(out, request, requireLeader));
     }
 }

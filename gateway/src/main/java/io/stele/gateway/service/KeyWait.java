@@ -20,12 +20,12 @@ import io.stele.transport.codec.WatchEventsDecoder;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 
-/** A watch of the gateway's own, on a connection of its own. */
+/** A watch that the gateway opens for itself, on a dedicated connection. */
 public final class KeyWait implements LocalHandler {
     /**
-     * One change.
+     * One watch event.
      *
-     * @param previous the pair before, where that was asked for and there was one; else null
+     * @param previous the previous pair if it was requested and exists, else null
      */
     public record Change(boolean isDeletion, KeyValue pair, KeyValue previous, ResponseHeader header) {}
 
@@ -56,7 +56,7 @@ public final class KeyWait implements LocalHandler {
         start(request, header -> {}, then);
     }
 
-    /** {@code onCreated}: hears how far the member was when the watch began. */
+    /** {@code onCreated} receives the header with the revision at which the watch was created. */
     public void start(WatchCreateRequest request, Consumer<ResponseHeader> onCreated, Consumer<Change> then) {
         onChange = then;
         var unused = dedicated.call(caller, node.writer().watchCreate(request, false), new ReplyHandler() {
@@ -83,7 +83,7 @@ public final class KeyWait implements LocalHandler {
         dedicated.close();
     }
 
-    /** From here on changes stay with the node, but for those that came with the last one. */
+    /** Stops the node from sending events. Those of the last frame are still delivered. */
     public void pause() {
         dedicated.pause();
     }

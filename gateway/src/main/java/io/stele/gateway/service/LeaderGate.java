@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Refuses calls at once while the member knows no leader, and ends streams when it knows none any more, where the
- * client asks for that. Watches are not for it: the node ends them, and {@link WatchCall} refuses them.
+ * Implements etcd's "require leader" option: fails a call immediately while the member knows no leader, and ends a
+ * stream when it loses the leader. Watches bypass it: the node ends them, and {@link WatchCall} refuses them.
  */
 public final class LeaderGate {
-    /** What the caller sends to ask for that. */
-    static final Metadata.Key<String> WANTED = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+    /** The metadata with which a client requires a leader. */
+    static final Metadata.Key<String> REQUIRE_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     private final Supplier<NodeCalls> calls;
     private final Supplier<LeaderMonitor> monitor;
@@ -35,48 +35,48 @@ public final class LeaderGate {
     }
 
     private <Q, R> Method<Q, R> guard(Method<Q, R> method) {
-        return new Method<>(method.descriptor(), answer -> open(method, answer));
+        return new Method<>(method.descriptor(), sink -> open(method, sink));
     }
 
-    private <Q, R> Requests<Q> open(Method<Q, R> method, ResponseSink<R> answer) {
-        Requests<Q> requests = method.opener().apply(answer);
-        if (!"true".equals(answer.metadata(WANTED))) {
+    private <Q, R> Requests<Q> open(Method<Q, R> method, ResponseSink<R> sink) {
+        Requests<Q> requests = method.opener().apply(sink);
+        if (!"true".equals(sink.metadata(REQUIRE_LEADER))) {
             return requests;
         }
         MethodType type = method.descriptor().getType();
         if (type != MethodType.UNARY) {
-            monitor.get().add(answer);
+            monitor.get().add(sink);
         }
         if (type.clientSendsOneMessage()) {
-            return new Guarded<>(requests, answer);
+            return new Guarded<>(requests, sink);
         }
-        // What it sends meanwhile waits for a leader by itself.
-        LeaderMonitor.ask(calls.get(), failure -> {
+        // Requests that arrive during this check wait for a leader in the node.
+        LeaderMonitor.checkLeader(calls.get(), failure -> {
             if (failure != null) {
-                answer.abort(failure);
+                sink.abort(failure);
             }
         });
         return requests;
     }
 
-    /** Holds the request back until a leader is known. */
+    /** Delays the request until the leader check has passed. */
     private final class Guarded<Q, R> implements Requests<Q> {
         private final Requests<Q> requests;
-        private final ResponseSink<R> answer;
+        private final ResponseSink<R> sink;
         private boolean hasRequest;
 
-        Guarded(Requests<Q> requests, ResponseSink<R> answer) {
+        Guarded(Requests<Q> requests, ResponseSink<R> sink) {
             this.requests = requests;
-            this.answer = answer;
+            this.sink = sink;
         }
 
         @Override
         public void onRequest(Q request) {
             hasRequest = true;
-            LeaderMonitor.ask(calls.get(), failure -> {
+            LeaderMonitor.checkLeader(calls.get(), failure -> {
                 if (failure != null) {
-                    answer.fail(failure);
-                } else if (!answer.isOver()) {
+                    sink.fail(failure);
+                } else if (!sink.isOver()) {
                     requests.onRequest(request);
                 }
             });
@@ -85,7 +85,7 @@ public final class LeaderGate {
         @Override
         public void onEnd() {
             if (!hasRequest) {
-                requests.onEnd(); // which says so; else it comes while the request is still held back
+                requests.onEnd(); // fails the call; with a request, the end could overtake it
             }
         }
     }

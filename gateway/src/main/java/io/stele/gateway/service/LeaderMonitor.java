@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Ends streams whose callers want a leader, when the member has known none for three election timeouts. One for each
- * thread: it asks once in an election timeout, however many streams there are, and not at all when there is none.
+ * Ends streams that require a leader once the member has known none for three election timeouts. Each thread has one,
+ * which polls the node once per election timeout while it has any streams.
  */
 public final class LeaderMonitor {
     private static final int MISSES_MAX = 3;
@@ -32,7 +32,7 @@ public final class LeaderMonitor {
         this.electionTimeoutMs = electionTimeoutMs;
     }
 
-    /** Looks after a stream until it is over. */
+    /** Monitors a stream until it ends. */
     void add(ResponseSink<?> stream) {
         streams.add(stream);
         schedule();
@@ -41,18 +41,18 @@ public final class LeaderMonitor {
     private void schedule() {
         if (!isScheduled) {
             isScheduled = true;
-            var unused = node.eventLoop().schedule(this::look, electionTimeoutMs, TimeUnit.MILLISECONDS);
+            var unused = node.eventLoop().schedule(this::poll, electionTimeoutMs, TimeUnit.MILLISECONDS);
         }
     }
 
-    private void look() {
+    private void poll() {
         isScheduled = false;
         streams.removeIf(ResponseSink::isOver);
         if (streams.isEmpty()) {
             misses = 0;
             return;
         }
-        ask(node, failure -> {
+        checkLeader(node, failure -> {
             misses = failure == null ? 0 : misses + 1;
             if (misses >= MISSES_MAX) {
                 List<ResponseSink<?>> ended = List.copyOf(streams);
@@ -63,8 +63,8 @@ public final class LeaderMonitor {
         });
     }
 
-    /** Hands on null where the member knows a leader, else what to tell the caller. */
-    static void ask(NodeCalls node, Consumer<Status> then) {
+    /** Calls back with null if the member knows a leader, else with the error for the client. */
+    static void checkLeader(NodeCalls node, Consumer<Status> then) {
         var unused = node.connection().call(Caller.PROBE, node.writer().status(), new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {

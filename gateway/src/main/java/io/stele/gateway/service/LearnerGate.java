@@ -11,29 +11,29 @@ import io.stele.transport.client.Caller;
 import io.stele.transport.codec.StatusReplyDecoder;
 
 /**
- * What a learner does not do for etcd's clients, though its node would, or is not asked: the node's own clients find
- * the other members through it, those of etcd are told to ask another one.
+ * Refuses calls that an etcd learner refuses but the node would serve. Native clients may use a learner to discover the
+ * other members, while etcd's clients expect an error.
  */
 final class LearnerGate {
     private LearnerGate() {}
 
-    /** Goes on where this member is no learner, else refuses. */
-    static void pass(NodeCalls node, ResponseSink<?> answer, Runnable then) {
+    /** Runs {@code then} unless this member is a learner, in which case the call fails. */
+    static void pass(NodeCalls node, ResponseSink<?> sink, Runnable then) {
         var unused = node.connection().call(Caller.PROBE, node.writer().status(), new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
                 StatusReplyDecoder status = new StatusReplyDecoder()
                         .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
                 if (status.flags().learner()) {
-                    answer.fail(Statuses.of(ApiError.NOT_FOR_LEARNER));
-                } else if (!answer.isOver()) {
+                    sink.fail(Statuses.of(ApiError.NOT_FOR_LEARNER));
+                } else if (!sink.isOver()) {
                     then.run();
                 }
             }
 
             @Override
             public void onFailure(Status status) {
-                answer.fail(status);
+                sink.fail(status);
             }
         });
     }

@@ -22,9 +22,9 @@ import io.stele.transport.MessageSequence;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Leases. */
+/** etcd's Lease service. */
 public final class LeaseService {
-    /** Of one stream, before the first of them is answered: as many requests as a connection to the node may have. */
+    /** Unanswered keep-alives of one stream: as many as a connection to the node may have in flight. */
     private static final int RENEWALS_MAX = 1_000;
 
     private final Supplier<NodeCalls> calls;
@@ -42,51 +42,51 @@ public final class LeaseService {
                 Method.of(LeaseGrpc.getLeaseLeasesMethod(), this::leases));
     }
 
-    private void grant(LeaseGrantRequest request, ResponseSink<LeaseGrantResponse> answer) {
+    private void grant(LeaseGrantRequest request, ResponseSink<LeaseGrantResponse> sink) {
         NodeCalls node = calls.get();
-        node.ask(node.writer().leaseGrant(request.getID(), request.getTTL()), answer, LeaseReader::grant);
+        node.ask(node.writer().leaseGrant(request.getID(), request.getTTL()), sink, LeaseReader::grant);
     }
 
-    private void revoke(LeaseRevokeRequest request, ResponseSink<LeaseRevokeResponse> answer) {
+    private void revoke(LeaseRevokeRequest request, ResponseSink<LeaseRevokeResponse> sink) {
         NodeCalls node = calls.get();
-        node.ask(node.writer().leaseRevoke(request.getID()), answer, LeaseReader::revoke);
+        node.ask(node.writer().leaseRevoke(request.getID()), sink, LeaseReader::revoke);
     }
 
-    private void timeToLive(LeaseTimeToLiveRequest request, ResponseSink<LeaseTimeToLiveResponse> answer) {
+    private void timeToLive(LeaseTimeToLiveRequest request, ResponseSink<LeaseTimeToLiveResponse> sink) {
         NodeCalls node = calls.get();
-        node.ask(node.writer().leaseTimeToLive(request.getID(), request.getKeys()), answer, LeaseReader::timeToLive);
+        node.ask(node.writer().leaseTimeToLive(request.getID(), request.getKeys()), sink, LeaseReader::timeToLive);
     }
 
-    private void leases(LeaseLeasesRequest request, ResponseSink<LeaseLeasesResponse> answer) {
+    private void leases(LeaseLeasesRequest request, ResponseSink<LeaseLeasesResponse> sink) {
         NodeCalls node = calls.get();
-        node.ask(node.writer().leases(), answer, LeaseReader::leases);
+        node.ask(node.writer().leases(), sink, LeaseReader::leases);
     }
 
-    /** One stream of renewals: an answer for each request, in whatever order the node answers. */
+    /** One keep-alive stream. Each request gets a response, in the order of the node's replies. */
     private final class KeepAlives implements Requests<LeaseKeepAliveRequest> {
-        private final ResponseSink<LeaseKeepAliveResponse> answer;
+        private final ResponseSink<LeaseKeepAliveResponse> sink;
         private int openCount;
         private boolean hasEnded;
 
-        KeepAlives(ResponseSink<LeaseKeepAliveResponse> answer) {
-            this.answer = answer;
+        KeepAlives(ResponseSink<LeaseKeepAliveResponse> sink) {
+            this.sink = sink;
         }
 
         @Override
         public void onRequest(LeaseKeepAliveRequest request) {
             NodeCalls node = calls.get();
             openCount++;
-            node.connection().call(answer.caller(), node.writer().leaseKeepAlive(request.getID()), new ReplyHandler() {
+            node.connection().call(sink.caller(), node.writer().leaseKeepAlive(request.getID()), new ReplyHandler() {
                 @Override
                 public void onReply(MessageSequence reply) {
                     openCount--;
-                    answer.send(LeaseReader.keepAlive(node.reader(), reply));
+                    sink.send(LeaseReader.keepAlive(node.reader(), reply));
                     endWhenDone();
                 }
 
                 @Override
                 public void onFailure(Status status) {
-                    answer.fail(status);
+                    sink.fail(status);
                 }
             });
         }
@@ -104,7 +104,7 @@ public final class LeaseService {
 
         private void endWhenDone() {
             if (hasEnded && openCount == 0) {
-                answer.end();
+                sink.end();
             }
         }
     }

@@ -16,7 +16,7 @@ import io.stele.gateway.v3lockpb.UnlockResponse;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Locks: whoever's key under the name was created first holds it, as long as its lease lives. */
+/** etcd's Lock service. The client with the oldest key under the name holds the lock, while its lease lives. */
 public final class LockService {
     private final Supplier<NodeCalls> calls;
 
@@ -29,69 +29,69 @@ public final class LockService {
                 Method.of(LockGrpc.getLockMethod(), this::lock), Method.of(LockGrpc.getUnlockMethod(), this::unlock));
     }
 
-    private void lock(LockRequest request, ResponseSink<LockResponse> answer) {
-        Recipe recipe = new Recipe(calls.get(), answer.caller(), answer::fail);
-        answer.onCancel(recipe::abandon);
+    private void lock(LockRequest request, ResponseSink<LockResponse> sink) {
+        Recipe recipe = new Recipe(calls.get(), sink.caller(), sink::fail);
+        sink.onCancel(recipe::abandon);
         recipe.lease(request.getLease(), lease -> {
             ByteString key = Prefixes.place(request.getName(), lease);
             ByteString prefix = Prefixes.queue(request.getName());
             recipe.txn(Recipe.enqueue(prefix, key, ByteString.EMPTY, lease), placed -> {
                 long createRevision = createRevision(placed);
                 if (isFirst(placed)) {
-                    locked(answer, placed.getHeader(), key);
+                    locked(sink, placed.getHeader(), key);
                 } else {
-                    // Whoever leaves from here on gives its place in the queue up. Before, it might be one that is
-                    // held.
-                    answer.onCancel(() -> {
+                    // From here on, a cancellation deletes the waiter's key. Earlier, that key might have held the
+                    // lock.
+                    sink.onCancel(() -> {
                         recipe.abandon();
-                        new Recipe(calls.get(), answer.caller(), status -> {})
+                        new Recipe(calls.get(), sink.caller(), status -> {})
                                 .txn(Recipe.leave(key, createRevision), done -> {});
                     });
-                    recipe.onFailure(status -> leave(key, createRevision, answer, status));
-                    recipe.awaitTurn(prefix, createRevision, () -> confirm(recipe, answer, key));
+                    recipe.onFailure(status -> leave(key, createRevision, sink, status));
+                    recipe.awaitTurn(prefix, createRevision, () -> confirm(recipe, sink, key));
                 }
             });
         });
     }
 
-    /** Who cannot wait any longer stands in nobody's way: first the place in the queue goes, then the answer. */
-    private void leave(ByteString key, long createRevision, ResponseSink<LockResponse> answer, Status why) {
-        new Recipe(calls.get(), answer.caller(), status -> answer.fail(why))
-                .txn(Recipe.leave(key, createRevision), done -> answer.fail(why));
+    /** Deletes the waiter's key before failing the call, so that it does not block later waiters. */
+    private void leave(ByteString key, long createRevision, ResponseSink<LockResponse> sink, Status why) {
+        new Recipe(calls.get(), sink.caller(), status -> sink.fail(why))
+                .txn(Recipe.leave(key, createRevision), done -> sink.fail(why));
     }
 
-    /** Revision at which the key was created, now or before. */
+    /** The create revision of the key, whether this transaction or an earlier one created it. */
     static long createRevision(TxnResponse placed) {
         return placed.getSucceeded()
                 ? placed.getHeader().getRevision()
                 : placed.getResponses(0).getResponseRange().getKvs(0).getCreateRevision();
     }
 
-    /** Whether nobody in the queue is before the key. */
+    /** Whether the key is first in the queue. */
     static boolean isFirst(TxnResponse placed) {
         return placed.getResponses(1).getResponseRange().getKvs(0).getCreateRevision() == createRevision(placed);
     }
 
-    /** The lease may have ended while it waited. */
-    private static void confirm(Recipe recipe, ResponseSink<LockResponse> answer, ByteString key) {
+    /** Checks that the key still exists, because its lease may have expired during the wait. */
+    private static void confirm(Recipe recipe, ResponseSink<LockResponse> sink, ByteString key) {
         recipe.range(RangeRequest.newBuilder().setKey(key).build(), own -> {
             if (own.getKvsCount() == 0) {
-                answer.fail(Status.UNKNOWN.withDescription("mutex: session is expired"));
+                sink.fail(Status.UNKNOWN.withDescription("mutex: session is expired"));
             } else {
-                locked(answer, own.getHeader(), key);
+                locked(sink, own.getHeader(), key);
             }
         });
     }
 
-    private static void locked(ResponseSink<LockResponse> answer, ResponseHeader header, ByteString key) {
-        answer.reply(LockResponse.newBuilder().setHeader(header).setKey(key).build());
+    private static void locked(ResponseSink<LockResponse> sink, ResponseHeader header, ByteString key) {
+        sink.reply(LockResponse.newBuilder().setHeader(header).setKey(key).build());
     }
 
-    private void unlock(UnlockRequest request, ResponseSink<UnlockResponse> answer) {
-        new Recipe(calls.get(), answer.caller(), answer::fail)
+    private void unlock(UnlockRequest request, ResponseSink<UnlockResponse> sink) {
+        new Recipe(calls.get(), sink.caller(), sink::fail)
                 .delete(
                         request.getKey(),
-                        header -> answer.reply(
+                        header -> sink.reply(
                                 UnlockResponse.newBuilder().setHeader(header).build()));
     }
 }

@@ -30,7 +30,7 @@ import io.stele.transport.client.FrontEndContext;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The member's health, and what an operator does about it. */
+/** etcd's Maintenance service. */
 public final class MaintenanceService {
     private final Supplier<NodeCalls> calls;
     private final String version;
@@ -52,63 +52,63 @@ public final class MaintenanceService {
                 Method.of(MaintenanceGrpc.getDowngradeMethod(), this::downgrade));
     }
 
-    private void status(StatusRequest request, ResponseSink<StatusResponse> answer) {
+    private void status(StatusRequest request, ResponseSink<StatusResponse> sink) {
         NodeCalls node = calls.get();
-        node.ask(node.writer().status(), answer, (reader, reply) -> StatusReader.read(reader, reply, version));
+        node.ask(node.writer().status(), sink, (reader, reply) -> StatusReader.read(reader, reply, version));
     }
 
-    private void alarm(AlarmRequest request, ResponseSink<AlarmResponse> answer) {
+    private void alarm(AlarmRequest request, ResponseSink<AlarmResponse> sink) {
         if (request.getAction() == AlarmRequest.AlarmAction.UNRECOGNIZED
                 || request.getAlarm() == AlarmType.UNRECOGNIZED) {
-            answer.fail(Statuses.of(ApiError.UNIMPLEMENTED));
+            sink.fail(Statuses.of(ApiError.UNIMPLEMENTED));
             return;
         }
         NodeCalls node = calls.get();
         node.ask(
                 node.writer().alarm(request.getActionValue(), request.getMemberID(), request.getAlarmValue()),
-                answer,
+                sink,
                 MaintenanceReader::alarms);
     }
 
-    /** Space is given back while the node serves: there is nothing to wait for. Has no header, as etcd's has none. */
-    private void defragment(DefragmentRequest request, ResponseSink<DefragmentResponse> answer) {
+    /** Returns at once, because space is reclaimed in the background. As in etcd, the response has no header. */
+    private void defragment(DefragmentRequest request, ResponseSink<DefragmentResponse> sink) {
         NodeCalls node = calls.get();
-        node.ask(node.writer().defragment(), answer, (reader, reply) -> DefragmentResponse.getDefaultInstance());
+        node.ask(node.writer().defragment(), sink, (reader, reply) -> DefragmentResponse.getDefaultInstance());
     }
 
-    /** Over all versions that are kept, as of now: equal wherever the state is, whatever its pages look like. */
-    private void hash(HashRequest request, ResponseSink<HashResponse> answer) {
+    /** Hashes all retained versions at the current revision. The result does not depend on the page layout. */
+    private void hash(HashRequest request, ResponseSink<HashResponse> sink) {
         NodeCalls node = calls.get();
-        node.ask(node.writer().hashKv(0), answer, MaintenanceReader::hash);
+        node.ask(node.writer().hashKv(0), sink, MaintenanceReader::hash);
     }
 
-    private void hashKv(HashKVRequest request, ResponseSink<HashKVResponse> answer) {
+    private void hashKv(HashKVRequest request, ResponseSink<HashKVResponse> sink) {
         NodeCalls node = calls.get();
-        node.ask(node.writer().hashKv(request.getRevision()), answer, MaintenanceReader::hashKv);
+        node.ask(node.writer().hashKv(request.getRevision()), sink, MaintenanceReader::hashKv);
     }
 
-    private void snapshot(SnapshotRequest request, ResponseSink<SnapshotResponse> answer) {
-        new SnapshotCall(calls.get(), answer, StatusReader.minor(version)).start();
+    private void snapshot(SnapshotRequest request, ResponseSink<SnapshotResponse> sink) {
+        new SnapshotCall(calls.get(), sink, StatusReader.minor(version)).start();
     }
 
-    private void moveLeader(MoveLeaderRequest request, ResponseSink<MoveLeaderResponse> answer) {
+    private void moveLeader(MoveLeaderRequest request, ResponseSink<MoveLeaderResponse> sink) {
         NodeCalls node = calls.get();
         node.ask(
                 node.writer().moveLeader(request.getTargetID()),
-                answer,
+                sink,
                 (reader, reply) -> MoveLeaderResponse.getDefaultInstance());
     }
 
     /** The node refuses to validate or enable a downgrade. Cancel clears one that an earlier release recorded. */
-    private void downgrade(DowngradeRequest request, ResponseSink<DowngradeResponse> answer) {
+    private void downgrade(DowngradeRequest request, ResponseSink<DowngradeResponse> sink) {
         if (request.getAction() == DowngradeRequest.DowngradeAction.UNRECOGNIZED) {
-            answer.fail(Status.UNKNOWN.withDescription("etcdserver: unknown method"));
+            sink.fail(Status.UNKNOWN.withDescription("etcdserver: unknown method"));
             return;
         }
         NodeCalls node = calls.get();
         node.ask(
                 node.writer().downgrade(request.getActionValue(), request.getVersion()),
-                answer,
+                sink,
                 MaintenanceReader::downgrade);
     }
 }

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Hashes passwords on a thread of its own, one after the other: a hash is meant to be slow, and nobody else is to wait
- * for it. Beyond {@link #WAITING_MAX} that wait, there is no room.
+ * Hashes passwords one at a time on its own thread, because bcrypt is slow and must not block an event loop. Beyond
+ * {@link #WAITING_MAX} waiting passwords, requests are refused.
  */
 public final class PasswordHashing implements AutoCloseable {
     private static final int WAITING_MAX = 64;
@@ -33,7 +33,7 @@ public final class PasswordHashing implements AutoCloseable {
         executor.allowCoreThreadTimeOut(true);
     }
 
-    /** Calls one of the two, on the caller's thread. */
+    /** Calls exactly one of the callbacks, on the {@code caller} executor. */
     void hash(String password, Executor caller, Consumer<String> hashed, Consumer<Status> failed) {
         if (PasswordHash.isTooLong(password)) {
             failed.accept(Status.UNKNOWN.withDescription(PasswordHash.TOO_LONG));

@@ -2,11 +2,11 @@ package io.stele.gateway.service;
 
 import com.google.protobuf.ByteString;
 
-/** Ranges of all keys that begin alike. */
+/** Key prefixes and the keys of lock and election queues. */
 final class Prefixes {
     private Prefixes() {}
 
-    /** The first key behind all that begin so. */
+    /** The range end of a prefix: the first key after all keys that start with it. */
     static ByteString end(ByteString prefix) {
         byte[] bytes = prefix.toByteArray();
         for (int i = bytes.length - 1; i >= 0; i--) {
@@ -18,7 +18,7 @@ final class Prefixes {
         return ByteString.copyFrom(new byte[1]);
     }
 
-    /** The queue under a name, and one lease's place in it. */
+    /** The prefix of the queue with this name. */
     static ByteString queue(ByteString name) {
         return name.concat(ByteString.copyFromUtf8("/"));
     }

@@ -19,15 +19,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * One range, put together from what the node sends in slices.
+ * One unary range call, assembled from the slices that the node sends.
  *
- * <p>What may be long has a connection of its own, so that it can be held back alone, and its memory is on a budget
- * until the caller has taken it. A single long value that there is no memory for is asked for again when there is.
+ * <p>A range that may be long gets a dedicated connection, so that it can be paused alone, and its memory is charged to
+ * a budget until the client has read it. A single long value that does not fit is requested again when it does.
  */
 final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
-    /** Longer answers count against the budget until they have left. */
-    private static final int SMALL_ANSWER_BYTES = 64 * 1024;
-    /** A limit on pairs up to which a range is taken for short, until a second slice comes. */
+    /** Longer responses count against the budget until they have been sent. */
+    private static final int SMALL_RESPONSE_BYTES = 64 * 1024;
+    /** A range with a limit of at most this many pairs is treated as short, until a second slice arrives. */
     private static final long SHORT_RANGE_PAIRS = 100;
 
     /** Longer lists are refused: a response is assembled in full. */
@@ -36,32 +36,32 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
     private static final Status TOO_LONG = Status.RESOURCE_EXHAUSTED.withDescription(
             "stele: range response exceeds " + (LENGTH_MAX >> 20) + " MiB; page with a limit or use RangeStream");
 
-    /** After so long the others do not wait any more for an answer that its caller takes slowly. */
+    /** After this time, other responses stop waiting for one that its client reads slowly. */
     static final long STALLED_SECONDS = 20;
 
     private final NodeCalls node;
-    private final ResponseSink<WireMessage> answer;
+    private final ResponseSink<WireMessage> sink;
     private final RangeWriter writer = new RangeWriter(ByteBufAllocator.DEFAULT);
     private final RangeReplyDecoder decoder = new RangeReplyDecoder();
     private RangeRequest request;
     private UnaryOperator<RequestWriter> write;
-    private NodeConnection asked;
+    private NodeConnection usedConnection;
     private long correlationId;
     private NodeConnection dedicated;
     private AssemblyBudget.Share share;
     private ScheduledFuture<?> stalling;
     private int budgeted;
 
-    RangeCall(NodeCalls node, ResponseSink<WireMessage> answer) {
+    RangeCall(NodeCalls node, ResponseSink<WireMessage> sink) {
         this.node = node;
-        this.answer = answer;
+        this.sink = sink;
     }
 
     void start(RangeRequest range) {
         start(range, out -> out.range(range));
     }
 
-    /** For any request that is answered like a range. {@code range} tells how long the answer may be. */
+    /** Starts any request whose reply is a range. {@code range} is used to estimate the reply's length. */
     void start(RangeRequest range, UnaryOperator<RequestWriter> writeRequest) {
         write = writeRequest;
         request = range;
@@ -69,8 +69,8 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
                 || range.getCountOnly()
                 || (range.getLimit() > 0 && range.getLimit() <= SHORT_RANGE_PAIRS);
         ask(isShort);
-        answer.onCancel(() -> {
-            asked.forget(correlationId, true);
+        sink.onCancel(() -> {
+            usedConnection.forget(correlationId, true);
             writer.release();
             leave();
         });
@@ -80,9 +80,9 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
         if (!isShort) {
             dedicated = node.openDedicatedConnection();
         }
-        asked = isShort ? node.connection() : dedicated;
-        correlationId = asked.call(answer.caller(), write.apply(node.writer()), this);
-        if (dedicated != null && !answer.isOver()) {
+        usedConnection = isShort ? node.connection() : dedicated;
+        correlationId = usedConnection.call(sink.caller(), write.apply(node.writer()), this);
+        if (dedicated != null && !sink.isOver()) {
             share = node.budget().begin(this);
         }
     }
@@ -103,14 +103,14 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
 
     @Override
     public void giveUp() {
-        answer.reservation().closeUnlessRead();
+        sink.reservation().closeUnlessRead();
     }
 
     @Override
     public void onRangePart(MessageSequence part) {
         if (dedicated == null && !request.getRangeEnd().isEmpty()) {
-            // A few pairs, but long ones: it begins again where it can be held back.
-            asked.forget(correlationId, true);
+            // Few pairs, but long ones: restart on a dedicated connection, which can be paused.
+            usedConnection.forget(correlationId, true);
             ask(false);
             return;
         }
@@ -139,34 +139,34 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
         writer.pairs(reply, decoder.kvCount());
         grown();
         WireMessage message = writer.end(header, more, count);
-        if (dedicated == null && !answer.reservation().suffices(message.length(), () -> ask(true))) {
+        if (dedicated == null && !sink.reservation().suffices(message.length(), () -> ask(true))) {
             message.close();
             return;
         }
-        if (dedicated == null || message.length() <= SMALL_ANSWER_BYTES) {
-            answer.reply(message);
+        if (dedicated == null || message.length() <= SMALL_RESPONSE_BYTES) {
+            sink.reply(message);
             leave();
             return;
         }
-        answer.reservation().holdList();
-        answer.send(message);
-        answer.onReady(this::sent);
-        answer.onCancel(this::leave);
+        sink.reservation().holdList();
+        sink.send(message);
+        sink.onReady(this::sent);
+        sink.onCancel(this::leave);
         if (share != null) {
             stalling = node.eventLoop().schedule(share::stall, STALLED_SECONDS, TimeUnit.SECONDS);
             share.complete();
         }
-        if (answer.isReady() || answer.isOver()) {
+        if (sink.isReady() || sink.isOver()) {
             sent();
         }
     }
 
     private void sent() {
-        answer.end();
+        sink.end();
         leave();
     }
 
-    /** Gives connection and budget back; once. */
+    /** Releases the connection and the budget share, once. */
     private void leave() {
         if (dedicated != null) {
             NodeConnection left = dedicated;
@@ -184,7 +184,7 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
     @Override
     public void onFailure(Status status) {
         writer.release();
-        answer.fail(status);
+        sink.fail(status);
         leave();
     }
 }

@@ -15,37 +15,37 @@ import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.RangeReplyDecoder;
 
 /**
- * One range, passed on slice by slice. What the caller does not take stays with the node: no more than a slice or two
- * is in memory here.
+ * One RangeStream call, forwarded slice by slice. The node is paused while the client does not read, so at most two
+ * slices are in memory here.
  */
 final class RangeStreamCall implements ReplyHandler {
     private final NodeCalls node;
-    private final ResponseSink<WireMessage> answer;
+    private final ResponseSink<WireMessage> sink;
     private final ByteBufAllocator allocator = ByteBufAllocator.DEFAULT;
     private final RangeWriter writer = new RangeWriter(allocator);
     private final RangeReplyDecoder decoder = new RangeReplyDecoder();
     private NodeConnection dedicated;
 
-    RangeStreamCall(NodeCalls node, ResponseSink<WireMessage> answer) {
+    RangeStreamCall(NodeCalls node, ResponseSink<WireMessage> sink) {
         this.node = node;
-        this.answer = answer;
+        this.sink = sink;
     }
 
     void start(RangeRequest request) {
         Status refusal = refusal(request);
         if (refusal != null) {
-            answer.fail(refusal);
+            sink.fail(refusal);
             return;
         }
 
         NodeConnection opened = node.openDedicatedConnection();
         dedicated = opened;
-        answer.onCancel(opened::close);
-        answer.onReady(opened::unpause);
-        var unused = opened.call(answer.caller(), node.writer().range(request), this);
+        sink.onCancel(opened::close);
+        sink.onReady(opened::unpause);
+        var unused = opened.call(sink.caller(), node.writer().range(request), this);
     }
 
-    /** What makes no sense as a range comes first, then what does not as a stream. */
+    /** Validates the request as a range first, then as a stream. Returns null if it is valid. */
     private static Status refusal(RangeRequest request) {
         RangeRequest.SortOrder order = request.getSortOrder();
         RangeRequest.SortTarget target = request.getSortTarget();
@@ -72,8 +72,8 @@ final class RangeStreamCall implements ReplyHandler {
     public void onRangePart(MessageSequence part) {
         decoder.wrap(part.buffer(), part.bodyOffset(), part.blockLength(), part.version());
         writer.pairs(part, decoder.kvCount());
-        answer.send(writer.part().nested(allocator));
-        if (!answer.isReady()) {
+        sink.send(writer.part().nested(allocator));
+        if (!sink.isReady()) {
             dedicated.pause();
         }
     }
@@ -85,13 +85,13 @@ final class RangeStreamCall implements ReplyHandler {
         long count = decoder.count();
         var header = node.reader().header(decoder.revision(), decoder.raftTerm());
         writer.pairs(reply, decoder.kvCount());
-        answer.reply(writer.end(header, more, count).nested(allocator));
+        sink.reply(writer.end(header, more, count).nested(allocator));
         dedicated.close();
     }
 
     @Override
     public void onFailure(Status status) {
-        answer.fail(status);
+        sink.fail(status);
         dedicated.close();
     }
 }

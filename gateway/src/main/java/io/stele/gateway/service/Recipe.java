@@ -22,8 +22,8 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * One call that takes several requests, one after the other. Keys under {@code name/} queue by their creation revision;
- * the one with the least has its turn.
+ * Runs a lock or election call as a sequence of requests to the node. Keys under {@code name/} form a queue in the
+ * order of their create revisions, and the oldest is the holder.
  */
 final class Recipe {
     private static final long ORPHAN_TTL_SECONDS = 60;
@@ -40,12 +40,12 @@ final class Recipe {
         this.failure = failure;
     }
 
-    /** From now on this hears of failures. */
+    /** Replaces the failure handler. */
     void onFailure(Consumer<Status> value) {
         failure = value;
     }
 
-    /** Nobody waits for it any more: what it still gets is dropped. */
+    /** The call was cancelled: later replies are dropped. */
     void abandon() {
         isOver = true;
         if (wait != null) {
@@ -72,7 +72,7 @@ final class Recipe {
                         handler(ReplyReader::deleteRange, response -> then.accept(response.getHeader())));
     }
 
-    /** A lease of the caller's, or one that nobody keeps alive. */
+    /** Uses the client's lease, or without one grants a lease that is never renewed. */
     void lease(long wanted, Consumer<Long> then) {
         if (wanted != 0) {
             then.accept(wanted);
@@ -105,7 +105,7 @@ final class Recipe {
 
     // ---- the queue under a name
 
-    /** Puts the key if it is not there, and tells both its pair, if it was, and the first of the queue. */
+    /** Puts the key if it is absent. The response holds the existing pair, if any, and the first key of the queue. */
     static TxnRequest enqueue(ByteString prefix, ByteString key, ByteString value, long lease) {
         RequestOp first = RequestOp.newBuilder()
                 .setRequestRange(edge(prefix, RangeRequest.SortOrder.ASCEND))
@@ -124,7 +124,7 @@ final class Recipe {
                 .build();
     }
 
-    /** Gives a place in the queue up, if it is still the same one. */
+    /** Deletes a key from the queue, unless it was created again since. */
     static TxnRequest leave(ByteString key, long createRevision) {
         return TxnRequest.newBuilder()
                 .addCompare(isCreatedAt(key, createRevision))
@@ -142,7 +142,7 @@ final class Recipe {
                 .build();
     }
 
-    /** The key of the queue that was created first, or last. */
+    /** Reads the oldest or the newest key of the queue. */
     static RangeRequest.Builder edge(ByteString prefix, RangeRequest.SortOrder order) {
         return RangeRequest.newBuilder()
                 .setKey(prefix)
@@ -152,7 +152,7 @@ final class Recipe {
                 .setLimit(1);
     }
 
-    /** Goes on when no key of the queue is left that was created before. */
+    /** Runs {@code then} when no older key remains in the queue. */
     void awaitTurn(ByteString prefix, long createRevision, Runnable then) {
         RangeRequest before = edge(prefix, RangeRequest.SortOrder.DESCEND)
                 .setMaxCreateRevision(createRevision - 1)
@@ -177,12 +177,12 @@ final class Recipe {
         });
     }
 
-    /** Ends the {@link #changes} that are waited for. */
+    /** Ends the watch that {@link #changes} started. */
     void stopWaiting() {
         wait.close();
     }
 
-    /** From here on {@link #changes} stay with the node, but for those that came with the last one. */
+    /** Pauses the watch of {@link #changes}. The events of the last frame are still delivered. */
     void pause() {
         wait.pause();
     }
@@ -193,7 +193,7 @@ final class Recipe {
         }
     }
 
-    /** Every change of a key, or of a prefix, from a revision on; until the next wait. */
+    /** Watches a key or prefix from a revision on, replacing any earlier watch. */
     void changes(ByteString key, ByteString rangeEnd, long fromRevision, Consumer<KeyWait.Change> then) {
         if (wait != null) {
             wait.close();

@@ -11,35 +11,35 @@ import io.stele.gateway.node.ReplyHandler;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.SnapshotReplyDecoder;
 
-/** One snapshot, passed on piece by piece. What the caller does not take stays with the node. */
+/** One Snapshot call, forwarded chunk by chunk. The node is paused while the client does not read. */
 final class SnapshotCall implements ReplyHandler {
-    /** SHA-256 of all that came before: the end of what the node sends. */
+    /** The snapshot ends with the SHA-256 of its contents. */
     private static final int DIGEST_BYTES = 32;
 
     private final NodeCalls node;
-    private final ResponseSink<SnapshotResponse> answer;
+    private final ResponseSink<SnapshotResponse> sink;
     private final String version;
     private final SnapshotReplyDecoder decoder = new SnapshotReplyDecoder();
     private NodeConnection dedicated;
 
-    SnapshotCall(NodeCalls node, ResponseSink<SnapshotResponse> answer, String version) {
+    SnapshotCall(NodeCalls node, ResponseSink<SnapshotResponse> sink, String version) {
         this.node = node;
-        this.answer = answer;
+        this.sink = sink;
         this.version = version;
     }
 
     void start() {
         NodeConnection opened = node.openDedicatedConnection();
         dedicated = opened;
-        answer.onCancel(opened::close);
-        answer.onReady(opened::unpause);
-        var unused = opened.call(answer.caller(), node.writer().snapshot(), this);
+        sink.onCancel(opened::close);
+        sink.onReady(opened::unpause);
+        var unused = opened.call(sink.caller(), node.writer().snapshot(), this);
     }
 
     @Override
     public void onRangePart(MessageSequence part) {
-        answer.send(response(part));
-        if (!answer.isReady()) {
+        sink.send(response(part));
+        if (!sink.isReady()) {
             dedicated.pause();
         }
     }
@@ -48,12 +48,12 @@ final class SnapshotCall implements ReplyHandler {
     public void onReply(MessageSequence reply) {
         SnapshotResponse last = response(reply);
         int digestAt = last.getBlob().size() - DIGEST_BYTES;
-        if (digestAt > 0) { // the digest comes by itself, as etcd sends it
-            answer.send(last.toBuilder()
+        if (digestAt > 0) { // as in etcd, the digest is a message of its own
+            sink.send(last.toBuilder()
                     .setBlob(last.getBlob().substring(0, digestAt))
                     .build());
         }
-        answer.reply(last.toBuilder()
+        sink.reply(last.toBuilder()
                 .setBlob(last.getBlob().substring(Math.max(0, digestAt)))
                 .build());
         dedicated.close();
@@ -74,7 +74,7 @@ final class SnapshotCall implements ReplyHandler {
 
     @Override
     public void onFailure(Status status) {
-        answer.fail(status);
+        sink.fail(status);
         dedicated.close();
     }
 }

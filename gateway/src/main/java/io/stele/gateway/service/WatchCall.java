@@ -32,27 +32,27 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * One stream of watches: a connection to the node of its own, whose watches have the stream's ids. While the caller
- * does not read, replies stay with the node, where a watch that is behind costs nothing.
+ * One Watch stream. It has a dedicated connection to the node, whose watch IDs are the stream's. While the client does
+ * not read, that connection is paused: an unsynced watcher costs the node no memory.
  *
- * <p>The node may cut the events of one revision in pieces, and those of several watches come in turns. They are kept
- * here until the revision is whole. A watch that has asked for fragments then gets the pieces, in a row: etcd's client
- * drops what comes between them, and with it what is missing. Any other gets one response, unless that is longer than
- * its caller can take. What is kept is on a budget: see {@link WatchFlow}.
+ * <p>The node may split one revision's events into fragments, and interleave those of several watches. They are
+ * buffered here until the revision is complete. A watch that requested fragments then gets them consecutively, because
+ * etcd's client loses events if another response comes between them. Any other watch gets one response, unless that
+ * exceeds its client's limit. {@link WatchFlow} charges the buffered fragments to a budget.
  */
 final class WatchCall implements Requests<WatchRequest>, LocalHandler {
-    /** Stands for a watch that never was, and for all of the stream. */
+    /** The watch ID in responses for the whole stream, or for a watch that could not be created. */
     private static final long NO_WATCH = -1;
-    /** Watches that are asked for before the first of them is there. */
+    /** Create requests that may await the node's reply at once. */
     private static final int CREATING_MAX = 1_000;
-    /** Longer revisions end the watch: two of them leave memory for everybody else. */
+    /** A longer revision ends the watch. Two of this length still leave memory for other calls. */
     private static final long REVISION_BYTES_MAX = DirectMemory.budget(192 * 1024 * 1024);
 
     private static final String TOO_LONG = "stele: the events of one revision exceed " + (REVISION_BYTES_MAX >> 20)
             + " MiB; list the keys again and restart the watch";
 
     private final NodeCalls node;
-    private final ResponseSink<WireMessage> answer;
+    private final ResponseSink<WireMessage> sink;
     private final boolean requireLeader;
     private final NodeConnection dedicated;
     private final Long2ObjectHashMap<Watch> watches = new Long2ObjectHashMap<>();
@@ -62,9 +62,9 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
 
     private int creatingCount;
     private boolean hasHadWatch;
-    /** Whether the stream is for one watch, and ends with it. */
-    private boolean isForOne;
-    /** Of all watches; what several of them wait for counts for each. */
+    /** Whether the stream carries a single watch and ends with it. */
+    private boolean isSingleWatch;
+    /** Buffered fragments of all watches. A shared fragment counts once for each watch. */
     private long pendingBytes;
 
     /** One watch of the stream. */
@@ -72,12 +72,12 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         final boolean fragment;
         /** The store's revision at its creation. As in etcd, responses from history have that in their header. */
         long createdRevision;
-        /** Pieces of a revision that is not whole yet; else null. */
+        /** The fragments of an incomplete revision, or null. */
         ArrayDeque<WireMessage> pending;
 
         long pendingRevision;
         long pendingBytes;
-        /** It is being ended for that. */
+        /** The watch is being cancelled because a revision was too long. */
         boolean isTooLong;
 
         Watch(boolean fragment) {
@@ -85,19 +85,19 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         }
     }
 
-    WatchCall(NodeCalls node, ResponseSink<WireMessage> answer) {
+    WatchCall(NodeCalls node, ResponseSink<WireMessage> sink) {
         this.node = node;
-        this.answer = answer;
-        requireLeader = "true".equals(answer.metadata(LeaderGate.WANTED));
+        this.sink = sink;
+        requireLeader = "true".equals(sink.metadata(LeaderGate.REQUIRE_LEADER));
         dedicated = node.openDedicatedConnection(this);
-        flow = new WatchFlow(node, answer, dedicated);
-        answer.onReady(() -> {
+        flow = new WatchFlow(node, sink, dedicated);
+        sink.onReady(() -> {
             flow.resume(pendingBytes);
             endIfOver();
         });
-        answer.onCancel(this::leave);
+        sink.onCancel(this::leave);
         if (requireLeader) {
-            LeaderMonitor.ask(node, failure -> {
+            LeaderMonitor.checkLeader(node, failure -> {
                 if (failure != null) {
                     fail(failure);
                 }
@@ -112,7 +112,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         flow.end();
     }
 
-    // ---- what the caller wants
+    // ---- requests from the client
 
     @Override
     public void onRequest(WatchRequest request) {
@@ -121,7 +121,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
             case CREATE_REQUEST -> create(request.getCreateRequest());
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
             case PROGRESS_REQUEST ->
-                dedicated.call(answer.caller(), node.writer().watchProgress(), onReply(this::onProgress));
+                dedicated.call(sink.caller(), node.writer().watchProgress(), onReply(this::onProgress));
             case REQUESTUNION_NOT_SET -> {
                 // ignored, as etcd does
             }
@@ -133,7 +133,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         return flow.takesRequest() && creatingCount < CREATING_MAX;
     }
 
-    /** Watches go on when the caller has nothing more to ask for. */
+    /** Watches continue after the client half-closes the stream. */
     @Override
     public void onEnd() {}
 
@@ -143,15 +143,15 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
 
     /** Creates the stream's only watch. The function writes its request, given whether it requires a leader. */
     void createOnly(BiFunction<RequestWriter, Boolean, RequestWriter> write) {
-        isForOne = true;
-        if (!answer.isOver()) {
+        isSingleWatch = true;
+        if (!sink.isOver()) {
             create(write.apply(node.writer(), requireLeader), new Watch(false));
         }
     }
 
     private void create(RequestWriter request, Watch watch) {
         creatingCount++;
-        dedicated.call(answer.caller(), request, new ReplyHandler() {
+        dedicated.call(sink.caller(), request, new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
                 creatingCount--;
@@ -173,9 +173,9 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         });
     }
 
-    /** The watch may be on its way still: the node takes both in their order, and what it never had is ignored. */
+    /** The watch may not exist yet. The node handles both requests in order, and ignores an unknown ID. */
     private void cancel(long watchId) {
-        dedicated.call(answer.caller(), node.writer().watchCancel(watchId), onReply(this::onCanceled));
+        dedicated.call(sink.caller(), node.writer().watchCancel(watchId), onReply(this::onCanceled));
     }
 
     /** A client that may not watch must not use up the node's connections. The next request opens a new one. */
@@ -185,7 +185,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         }
     }
 
-    /** A reply whose failure ends the stream. */
+    /** A reply handler that ends the stream on a failure. */
     private ReplyHandler onReply(Consumer<MessageSequence> handler) {
         return new ReplyHandler() {
             @Override
@@ -201,7 +201,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         };
     }
 
-    // ---- what the node answers
+    // ---- replies from the node
 
     private void onCreated(MessageSequence reply, Watch watch) {
         if (reply.templateId() == WatchCanceledReplyDecoder.TEMPLATE_ID) {
@@ -223,7 +223,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
 
     /** A watch that is denied, or is one too many, does not end the other watches of the stream. */
     private void onNotCreated(Status status, long revision, long raftTerm) {
-        if (isForOne || (status.getCode() != Status.Code.RESOURCE_EXHAUSTED && !Statuses.isAuthFailure(status))) {
+        if (isSingleWatch || (status.getCode() != Status.Code.RESOURCE_EXHAUSTED && !Statuses.isAuthFailure(status))) {
             fail(status);
             return;
         }
@@ -251,12 +251,12 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         drop(watch);
         flow.settle(pendingBytes);
         String reason = watch.isTooLong ? TOO_LONG : canceled.reason();
-        // A canceled watch is over for etcd's clients; with a stream that is unavailable they go to another member.
+        // etcd's clients give up a cancelled watch, but retry on another member if the stream is UNAVAILABLE.
         if (reason.equals(ApiError.UNHEALTHY.text()) || (requireLeader && reason.equals(ApiError.NO_LEADER.text()))) {
             fail(Status.UNAVAILABLE.withDescription(reason));
             return;
         }
-        // etcd tells no revision where history is gone: there is none that the caller could go on after
+        // etcd reports no revision with a compaction, since the client cannot resume from one.
         long revision = canceled.compactRevision() > 0 ? 0 : canceled.revision();
         send(response(revision, canceled.raftTerm(), canceled.watchId())
                 .setCanceled(true)
@@ -277,7 +277,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
     }
 
-    // ---- what the node pushes
+    // ---- messages that the node pushes
 
     @Override
     public void onReply(DirectBuffer buffer, int offset, int length) {
@@ -344,7 +344,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         pendingBytes += piece.length();
     }
 
-    /** What was kept for the watch, which is the caller's from here on. */
+    /** Removes the watch's buffered fragments. The caller owns them. */
     private ArrayDeque<WireMessage> takePending(Watch watch) {
         ArrayDeque<WireMessage> pieces = watch.pending;
         watch.pending = null;
@@ -360,7 +360,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     }
 
     private void sendPending(long watchId, Watch watch, long raftTerm) {
-        long lengthMax = watch.fragment ? 0 : answer.lengthMax();
+        long lengthMax = watch.fragment ? 0 : sink.lengthMax();
         ArrayDeque<WireMessage> pieces = takePending(watch);
         WireMessage next = pieces.poll();
         while (!pieces.isEmpty()) {
@@ -394,14 +394,14 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     }
 
     private void endIfOver() {
-        if (isForOne && creatingCount == 0 && watches.isEmpty() && flow.isAllSent() && !answer.isOver()) {
-            answer.end();
+        if (isSingleWatch && creatingCount == 0 && watches.isEmpty() && flow.isAllSent() && !sink.isOver()) {
+            sink.end();
             leave();
         }
     }
 
     private void fail(Status status) {
-        answer.fail(status);
+        sink.fail(status);
         leave();
     }
 

@@ -10,34 +10,34 @@ import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends what one stream of watches is told as its caller takes it, and holds the node back meanwhile.
+ * Sends one Watch stream's responses as fast as the client reads, and pauses the node meanwhile.
  *
- * <p>Revisions that come in pieces are on the budget of long answers, from the first piece until the caller has taken
- * them. A stream can be at both: one watch's revision leaves, another's is not whole. Then it goes on with the second
- * when the first was taken, as if it had only begun.
+ * <p>Fragmented revisions are charged to the {@link AssemblyBudget} from the first fragment until the client has read
+ * them. One watch's revision can be sent while another's is incomplete. The second then continues once the first has
+ * been read, with a new share of the budget.
  */
 final class WatchFlow implements AssemblyBudget.Assembly {
-    /** Requests that a caller may send while it is behind, beyond one for each response that it takes. */
+    /** Requests that a client may send while it is behind, beyond one for each response that it reads. */
     private static final int REQUESTS_AHEAD_MAX = 256;
 
     private final NodeCalls node;
-    private final ResponseSink<WireMessage> answer;
+    private final ResponseSink<WireMessage> sink;
     private final NodeConnection dedicated;
-    /** What the caller was not ready for. One frame of the node's may be for thousands of watches. */
+    /** Responses that the client is not ready for. One frame from the node can serve thousands of watches. */
     private final ArrayDeque<WireMessage> unsent = new ArrayDeque<>();
 
-    /** While there is a revision in pieces; else null. */
+    /** Null unless a fragmented revision is buffered or being sent. */
     private AssemblyBudget.Share share;
 
     private long keptBytes;
     private int requestsAhead;
-    private boolean isHeldBack;
-    /** While the caller is to take what the share is for; else null. */
-    private ScheduledFuture<?> stalling;
+    private boolean isPausedByBudget;
+    /** Marks the share as stalled if sending takes too long. Null unless the share is being sent. */
+    private ScheduledFuture<?> stallTimer;
 
-    WatchFlow(NodeCalls node, ResponseSink<WireMessage> answer, NodeConnection dedicated) {
+    WatchFlow(NodeCalls node, ResponseSink<WireMessage> sink, NodeConnection dedicated) {
         this.node = node;
-        this.answer = answer;
+        this.sink = sink;
         this.dedicated = dedicated;
     }
 
@@ -45,44 +45,44 @@ final class WatchFlow implements AssemblyBudget.Assembly {
         return unsent.isEmpty();
     }
 
-    /** A caller that is behind can still cancel and create watches, but cannot pile up responses by asking. */
+    /** A client that is behind can still cancel and create watches, but cannot pile up responses with requests. */
     boolean takesRequest() {
-        return isTaken() || requestsAhead < REQUESTS_AHEAD_MAX;
+        return isClientCaughtUp() || requestsAhead < REQUESTS_AHEAD_MAX;
     }
 
     void onRequest() {
-        requestsAhead += isTaken() ? 0 : 1;
+        requestsAhead += isClientCaughtUp() ? 0 : 1;
     }
 
-    private void hand(WireMessage message) {
+    private void sendNow(WireMessage message) {
         requestsAhead = Math.max(0, requestsAhead - 1);
-        answer.send(message);
+        sink.send(message);
     }
 
-    private boolean isTaken() {
-        return unsent.isEmpty() && answer.isReady();
+    private boolean isClientCaughtUp() {
+        return unsent.isEmpty() && sink.isReady();
     }
 
     void send(WireMessage message) {
-        if (answer.isOver() || isTaken()) {
-            hand(message);
+        if (sink.isOver() || isClientCaughtUp()) {
+            sendNow(message);
         } else {
             unsent.add(message);
             dedicated.pause();
         }
     }
 
-    /** The caller is ready for more. */
+    /** The client is ready for more. */
     void resume(long pendingBytes) {
-        while (!unsent.isEmpty() && answer.isReady()) {
-            hand(unsent.poll());
+        while (!unsent.isEmpty() && sink.isReady()) {
+            sendNow(unsent.poll());
         }
         settle(pendingBytes);
     }
 
-    /** A piece of a revision is kept until that is whole. */
+    /** Charges a fragment that is buffered until its revision is complete. */
     void keep(long bytes) {
-        if (!answer.isOver()) {
+        if (!sink.isOver()) {
             if (share == null) {
                 share = node.budget().begin(this);
             }
@@ -91,14 +91,14 @@ final class WatchFlow implements AssemblyBudget.Assembly {
         }
     }
 
-    /** After anything was sent, kept or dropped. {@code pendingBytes}: of revisions that are not whole. */
+    /** Updates the budget and back pressure after any change. {@code pendingBytes}: the incomplete revisions. */
     void settle(long pendingBytes) {
-        if (share != null && !isTaken()) {
-            leave();
-        } else if (share != null && (stalling != null || pendingBytes == 0)) {
+        if (share != null && !isClientCaughtUp()) {
+            startSending();
+        } else if (share != null && (stallTimer != null || pendingBytes == 0)) {
             long rest = Math.min(keptBytes, pendingBytes);
-            answer.reservation().end();
-            giveBack();
+            sink.reservation().end();
+            releaseShare();
             if (rest > 0) {
                 keep(rest);
             }
@@ -106,57 +106,57 @@ final class WatchFlow implements AssemblyBudget.Assembly {
         updateBackPressure();
     }
 
-    private void leave() {
-        if (stalling == null) {
-            stalling = node.eventLoop().schedule(share::stall, RangeCall.STALLED_SECONDS, TimeUnit.SECONDS);
-            answer.reservation().holdList();
+    private void startSending() {
+        if (stallTimer == null) {
+            stallTimer = node.eventLoop().schedule(share::stall, RangeCall.STALLED_SECONDS, TimeUnit.SECONDS);
+            sink.reservation().holdList();
             share.complete();
         }
     }
 
     private void updateBackPressure() {
-        if (isHeldBack || stalling != null || !unsent.isEmpty()) {
+        if (isPausedByBudget || stallTimer != null || !unsent.isEmpty()) {
             dedicated.pause();
         } else {
             dedicated.unpause();
         }
     }
 
-    private void giveBack() {
-        if (stalling != null) {
-            stalling.cancel(false);
-            stalling = null;
+    private void releaseShare() {
+        if (stallTimer != null) {
+            stallTimer.cancel(false);
+            stallTimer = null;
         }
-        AssemblyBudget.Share left = share;
+        AssemblyBudget.Share ended = share;
         share = null;
         keptBytes = 0;
-        isHeldBack = false;
-        if (left != null) {
-            left.end();
+        isPausedByBudget = false;
+        if (ended != null) {
+            ended.end();
         }
     }
 
-    /** The stream is over. */
+    /** The stream has ended. */
     void end() {
         unsent.forEach(WireMessage::close);
         unsent.clear();
-        giveBack();
+        releaseShare();
     }
 
     @Override
     public void pause() {
-        isHeldBack = true;
+        isPausedByBudget = true;
         dedicated.pause();
     }
 
     @Override
     public void unpause() {
-        isHeldBack = false;
+        isPausedByBudget = false;
         updateBackPressure();
     }
 
     @Override
     public void giveUp() {
-        answer.reservation().closeUnlessRead();
+        sink.reservation().closeUnlessRead();
     }
 }

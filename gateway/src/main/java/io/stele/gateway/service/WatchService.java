@@ -7,7 +7,7 @@ import io.stele.gateway.wire.WireMarshaller;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Watches: any number of them share a stream. */
+/** etcd's Watch service. Any number of watches share a stream. */
 public final class WatchService {
     private final Supplier<NodeCalls> calls;
 
@@ -17,6 +17,6 @@ public final class WatchService {
 
     public List<Method<?, ?>> methods() {
         return List.of(Method.streaming(
-                WireMarshaller.of(WatchGrpc.getWatchMethod()), answer -> new WatchCall(calls.get(), answer)));
+                WireMarshaller.of(WatchGrpc.getWatchMethod()), sink -> new WatchCall(calls.get(), sink)));
     }
 }

@@ -25,17 +25,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The way to a running etcd, as a user where one is named. What etcd gives for a password is good for some minutes, or
- * until anybody changes a user; a large store takes longer to read, so the password is said again when need be.
+ * A gRPC connection to a running etcd, optionally logged in. A token expires after some minutes or when any user
+ * changes, and reading a large store takes longer, so the connection logs in again when necessary.
  */
 final class EtcdConnection implements AutoCloseable {
-    /** For one call. */
+    /** The deadline of one call. */
     static final long TIMEOUT_SECONDS = 30;
 
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
     private final ManagedChannel connection;
-    /** Null: nobody in particular. */
+    /** Null for anonymous access. */
     private final AuthenticateRequest user;
 
     private Channel channel;
@@ -46,7 +46,7 @@ final class EtcdConnection implements AutoCloseable {
         channel = connection;
     }
 
-    /** Does not connect yet. User: {@code name:password}, or null. */
+    /** Does not connect yet. {@code user} is {@code name:password}, or null. */
     static EtcdConnection open(String endpoint, String user, TlsSettings tls) {
         AuthenticateRequest credentials = user == null ? null : credentials(user);
         NettyChannelBuilder builder = address(endpoint);
@@ -90,7 +90,7 @@ final class EtcdConnection implements AutoCloseable {
         if (uri.getHost() != null) {
             return NettyChannelBuilder.forAddress(named.host(), named.port());
         }
-        try { // gRPC takes no name that is none to Java's URI, such as one with an underscore
+        try { // grpc-java refuses host names that java.net.URI refuses, such as with an underscore
             byte[] found = InetAddress.getByName(named.host()).getAddress();
             return NettyChannelBuilder.forAddress(new InetSocketAddress(InetAddress.getByAddress(found), named.port()));
         } catch (UnknownHostException e) {
@@ -106,7 +106,7 @@ final class EtcdConnection implements AutoCloseable {
         }
     }
 
-    /** Says who is asking, where that was named. */
+    /** Logs in, if a user was given. */
     void authenticate() {
         if (user == null) {
             return;
@@ -121,13 +121,13 @@ final class EtcdConnection implements AutoCloseable {
         channel = ClientInterceptors.intercept(connection, MetadataUtils.newAttachHeadersInterceptor(metadata));
     }
 
-    /** What to send on, until {@link #ask} has had to authenticate again. */
+    /** The channel with the current token. It is replaced when {@link #callWithLogin} logs in again. */
     Channel channel() {
         return channel;
     }
 
-    /** Makes a call; where only the token was out of date, once more with a new one. */
-    <T> T ask(Function<Channel, T> call) {
+    /** Makes a call, and repeats it once with a new token if the old one has expired. */
+    <T> T callWithLogin(Function<Channel, T> call) {
         try {
             return call.apply(channel);
         } catch (StatusRuntimeException e) {
@@ -139,7 +139,7 @@ final class EtcdConnection implements AutoCloseable {
         return call.apply(channel);
     }
 
-    /** Whether to authenticate again helps. */
+    /** Whether a new login would fix this failure. */
     boolean isOutOfDate(Status failure) {
         return user != null && ApiError.needsNewToken(failure.getDescription());
     }

@@ -28,7 +28,7 @@ import java.util.Queue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** Reads a running etcd page by page, in the order of keys; pages are of some megabytes, whatever values are like. */
+/** Reads a running etcd in key order, in pages that are sized to a few megabytes whatever the values' length. */
 final class EtcdSource implements KeySource {
     private static final long PAGE_BYTES = 4L * 1024 * 1024;
     private static final int PAGE_KEYS_FIRST = 64;
@@ -65,7 +65,7 @@ final class EtcdSource implements KeySource {
 
     private void connect(long wantedRevision) {
         connection.authenticate();
-        status = connection.ask(channel -> MaintenanceGrpc.newBlockingStub(channel)
+        status = connection.callWithLogin(channel -> MaintenanceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(EtcdConnection.TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .status(StatusRequest.getDefaultInstance()));
         RangeResponse count = range(RangeRequest.newBuilder()
@@ -74,7 +74,7 @@ final class EtcdSource implements KeySource {
                 .setCountOnly(true)
                 .setRevision(wantedRevision));
         revision = wantedRevision == 0 ? count.getHeader().getRevision() : wantedRevision;
-        // A count at the newest revision and the revision in its header need not be of one moment.
+        // Count at a fixed revision: a count at the newest one need not match the revision in its header.
         keyCount = range(RangeRequest.newBuilder()
                         .setKey(ALL)
                         .setRangeEnd(ALL)
@@ -84,12 +84,12 @@ final class EtcdSource implements KeySource {
     }
 
     private RangeResponse range(RangeRequest.Builder request) {
-        return connection.ask(channel -> KVGrpc.newBlockingStub(channel)
+        return connection.callWithLogin(channel -> KVGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(EtcdConnection.TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .range(request.build()));
     }
 
-    /** What is wrong, for people. */
+    /** Turns a gRPC failure into a message for the operator. */
     private KeySourceException explain(Status failure) {
         String text = failure.getDescription() == null ? failure.getCode().toString() : failure.getDescription();
         if (text.contains("required revision has been compacted")) {
@@ -142,47 +142,47 @@ final class EtcdSource implements KeySource {
         List<LeaseStatus> all;
         try {
             all = connection
-                    .ask(channel -> LeaseGrpc.newBlockingStub(channel)
+                    .callWithLogin(channel -> LeaseGrpc.newBlockingStub(channel)
                             .withDeadlineAfter(EtcdConnection.TIMEOUT_SECONDS, TimeUnit.SECONDS)
                             .leaseLeases(LeaseLeasesRequest.getDefaultInstance()))
                     .getLeasesList();
         } catch (StatusRuntimeException e) {
             throw explain(e.getStatus());
         }
-        Queue<Asked> asked = new ArrayDeque<>();
+        Queue<LeaseLookup> lookups = new ArrayDeque<>();
         for (LeaseStatus lease : all) {
-            if (asked.size() == LEASES_IN_FLIGHT_MAX) {
-                tell(asked.remove(), leases);
+            if (lookups.size() == LEASES_IN_FLIGHT_MAX) {
+                report(lookups.remove(), leases);
             }
-            asked.add(ask(lease.getID()));
+            lookups.add(startLookup(lease.getID()));
         }
-        while (!asked.isEmpty()) {
-            tell(asked.remove(), leases);
+        while (!lookups.isEmpty()) {
+            report(lookups.remove(), leases);
         }
     }
 
     @Override
     public void lease(long leaseId, Leases leases) {
-        tell(ask(leaseId), leases);
+        report(startLookup(leaseId), leases);
     }
 
-    /** A lease that was asked for, beside others. */
-    private record Asked(LeaseTimeToLiveRequest request, ListenableFuture<LeaseTimeToLiveResponse> answer) {}
+    /** One of several concurrent lease lookups. */
+    private record LeaseLookup(LeaseTimeToLiveRequest request, ListenableFuture<LeaseTimeToLiveResponse> response) {}
 
-    private Asked ask(long leaseId) {
+    private LeaseLookup startLookup(long leaseId) {
         LeaseTimeToLiveRequest request =
                 LeaseTimeToLiveRequest.newBuilder().setID(leaseId).build();
-        return new Asked(
+        return new LeaseLookup(
                 request,
                 LeaseGrpc.newFutureStub(connection.channel())
                         .withDeadlineAfter(EtcdConnection.TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .leaseTimeToLive(request));
     }
 
-    private void tell(Asked asked, Leases leases) {
+    private void report(LeaseLookup lookup, Leases leases) {
         LeaseTimeToLiveResponse lease;
         try {
-            lease = answer(asked);
+            lease = awaitResponse(lookup);
         } catch (StatusRuntimeException e) {
             throw explain(e.getStatus());
         }
@@ -191,17 +191,17 @@ final class EtcdSource implements KeySource {
         }
     }
 
-    private LeaseTimeToLiveResponse answer(Asked asked) {
+    private LeaseTimeToLiveResponse awaitResponse(LeaseLookup lookup) {
         try {
-            return asked.answer.get();
+            return lookup.response.get();
         } catch (ExecutionException e) {
             Status failure = Status.fromThrowable(e);
             if (!connection.isOutOfDate(failure)) {
                 throw failure.asRuntimeException();
             }
-            return connection.ask(channel -> LeaseGrpc.newBlockingStub(channel)
+            return connection.callWithLogin(channel -> LeaseGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(EtcdConnection.TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                    .leaseTimeToLive(asked.request));
+                    .leaseTimeToLive(lookup.request));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new KeySourceException("interrupted");

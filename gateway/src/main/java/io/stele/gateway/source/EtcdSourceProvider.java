@@ -4,7 +4,7 @@ import io.stele.transport.source.KeySource;
 import io.stele.transport.source.KeySourceProvider;
 import io.stele.transport.tls.TlsSettings;
 
-/** Reads from whatever speaks etcd's v3 API. */
+/** Opens any server with etcd's v3 API as a source of keys. */
 public final class EtcdSourceProvider implements KeySourceProvider {
     @Override
     public String name() {

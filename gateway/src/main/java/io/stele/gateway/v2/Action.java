@@ -1,8 +1,8 @@
 package io.stele.gateway.v2;
 
-/** What was done to a node, in the words of version 2. The codes are in values that are kept. */
+/** The v2 actions. Their codes are stored in values, so they must not change. */
 enum Action {
-    /** A directory that came to be because something in it did: nobody is told. */
+    /** A parent directory that was created implicitly. Watchers get no event for it. */
     IMPLIED(0, ""),
     GET(1, "get"),
     SET(2, "set"),

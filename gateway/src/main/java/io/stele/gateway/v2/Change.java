@@ -8,8 +8,8 @@ import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 
 /**
- * How a request changes a state: decided from what was read, as one transaction on condition that it is still so. When
- * it is not, the transaction reads anew, and all is decided again.
+ * Turns a v2 write into one v3 transaction, conditional on the {@link State} that was read. If a condition fails, the
+ * transaction reads the state again and the caller decides anew.
  */
 final class Change {
     private final KeysRequest request;
@@ -29,7 +29,7 @@ final class Change {
         this.expiresMs = expiresMs;
     }
 
-    /** Throws when the state speaks against it. {@code lease}: ends the node, at {@code expiresMs}; or 0. */
+    /** Throws if the state does not allow the request. {@code lease} expires the node at {@code expiresMs}, or is 0. */
     static Change of(KeysRequest request, State state, long lease, long expiresMs) throws KeysException {
         Change change = new Change(request, state, lease, expiresMs);
         change.decide();
@@ -45,17 +45,17 @@ final class Change {
         return previous;
     }
 
-    /** What the node is then; of one that was removed, what it was. */
+    /** The node after the change, or before it for a deletion. */
     Node after() {
         return after;
     }
 
-    /** What is in the way: nodes below one whose time is up. They have to go first. Null: nothing. */
+    /** An expired directory whose children must be deleted before this change, or null. */
     KeyPath leftover() {
         return leftover;
     }
 
-    /** Takes away what a directory left behind when its time was up, unless there is one again. */
+    /** Deletes the children of an expired directory, unless the directory has been created again. */
     static TxnRequest sweep(KeyPath directory) {
         return TxnRequest.newBuilder()
                 .addCompare(isAbsent(directory.key()))
@@ -67,19 +67,19 @@ final class Change {
 
     private void decide() throws KeysException {
         KeyPath path = request.path();
-        boolean isQueued = request.method().name().equals("POST");
-        if (path.isRoot() && !isQueued) {
+        boolean isInOrderKey = request.method().name().equals("POST");
+        if (path.isRoot() && !isInOrderKey) {
             throw failure(KeysError.ROOT_READ_ONLY, "/");
         }
         int present = state.presentDepth();
-        for (int depth = 1; depth <= Math.min(present, path.depth() - (isQueued ? 0 : 1)); depth++) {
+        for (int depth = 1; depth <= Math.min(present, path.depth() - (isInOrderKey ? 0 : 1)); depth++) {
             Node directory = state.node(depth);
             if (!directory.isDirectory()) {
                 throw failure(KeysError.NOT_A_DIRECTORY, directory.path().toString());
             }
-            txn.addCompare(isStill(directory));
+            txn.addCompare(stillExists(directory));
         }
-        if (isQueued) {
+        if (isInOrderKey) {
             target = path.child(String.format("%020d", state.revision() + 1));
             txn.addCompare(isAt(path.guard(), state.guardRevision()));
             txn.addSuccess(put(path.guard(), ByteString.EMPTY, 0));
@@ -107,8 +107,8 @@ final class Change {
             }
             case DELETE -> {
                 exists(present);
-                boolean isMeant = request.isDirectory() || request.recursive();
-                if (previous.isDirectory() && !isMeant) {
+                boolean allowsDirectory = request.isDirectory() || request.recursive();
+                if (previous.isDirectory() && !allowsDirectory) {
                     throw failure(KeysError.NOT_A_FILE, target.toString());
                 }
                 if (previous.isDirectory() && !request.recursive() && state.countBelow(target.depth()) > 0) {
@@ -176,7 +176,7 @@ final class Change {
         }
     }
 
-    /** The node, and the directories on the way that are not there. */
+    /** Writes the node and any missing parent directories. */
     private void write(int present, boolean isDirectory, long createdIndex, String value) {
         if (previous == null && present < request.path().depth() && state.countBelow(present + 1) > 0) {
             leftover = target.prefix(present + 1);
@@ -226,8 +226,8 @@ final class Change {
                 .build();
     }
 
-    /** A directory stays one until it is removed. */
-    private static Compare isStill(Node directory) {
+    /** Checks only that the key exists, because a directory cannot become a file without being deleted. */
+    private static Compare stillExists(Node directory) {
         return Compare.newBuilder()
                 .setKey(directory.path().key())
                 .setTarget(Compare.CompareTarget.CREATE)

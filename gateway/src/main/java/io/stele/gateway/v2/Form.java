@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** The parameters of a request: those of its body, then those of its address. */
+/** The parameters of a request. Those in the body take precedence over those in the query string. */
 final class Form {
     private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
     private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
@@ -17,7 +17,7 @@ final class Form {
 
     private final Map<String, String> fields = new HashMap<>();
 
-    /** Adds those that are not there yet. */
+    /** Adds the parameters that are not set yet. */
     void add(String encoded) throws KeysException {
         String[] pairs = encoded.split("&", FIELDS_MAX + 1);
         if (pairs.length > FIELDS_MAX) {
@@ -60,7 +60,7 @@ final class Form {
         return fields.getOrDefault(name, "");
     }
 
-    /** False when it is not there. */
+    /** False if the parameter is absent. */
     boolean flag(String name) throws KeysException {
         return flag(name, "invalid value for \"" + name + '"');
     }
@@ -76,7 +76,7 @@ final class Form {
         return true;
     }
 
-    /** 0 when it is not there. */
+    /** 0 if the parameter is absent. */
     long number(String name, KeysError error) throws KeysException {
         String text = fields.get(name);
         if (text == null) {

@@ -7,13 +7,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A place in the tree of version 2, and the keys that it has in the key space of version 3.
+ * A path in the v2 tree, and its keys in the v3 key space.
  *
  * <pre>
- *   /a/b          0 v 2 0 n 0 a 0 b            the node itself
- *   all below     0 v 2 0 n 0 a 0 b 0 .. 1     one range, names in order; with the node itself: one range, too
+ *   /a/b          0 v 2 0 n 0 a 0 b            the node's key
+ *   descendants   0 v 2 0 n 0 a 0 b 0 .. 1     one range in name order, right after the node's key
  *   its guard     0 v 2 0 g 0 a 0 b            changed by each POST to this directory
- *   last removal  0 v 2 0 a                    changed with everything that is removed on somebody's word
+ *   last removal  0 v 2 0 a                    changed by each explicit deletion
  * </pre>
  */
 record KeyPath(List<String> names) {
@@ -26,7 +26,7 @@ record KeyPath(List<String> names) {
         names = List.copyOf(names);
     }
 
-    /** Of what stands behind {@code /v2/keys}; empty names go, as do dots. */
+    /** Parses the path after {@code /v2/keys}, dropping empty and dot segments. */
     static KeyPath parse(String text) {
         List<String> names = new ArrayList<>();
         for (String name : text.split("/", -1)) {
@@ -41,7 +41,7 @@ record KeyPath(List<String> names) {
         return new KeyPath(names);
     }
 
-    /** Of a node's key. */
+    /** The path of a node's v3 key. */
     static KeyPath ofNode(ByteString key) {
         String text = key.substring(PREFIX_LENGTH).toStringUtf8();
         return text.isEmpty()
@@ -57,7 +57,7 @@ record KeyPath(List<String> names) {
         return names.size();
     }
 
-    /** The first names of this one. */
+    /** The ancestor with this many segments. */
     KeyPath prefix(int depth) {
         return new KeyPath(names.subList(0, depth));
     }
@@ -76,7 +76,7 @@ record KeyPath(List<String> names) {
         return depth() < other.depth() && other.prefix(depth()).equals(this);
     }
 
-    /** Whether lists and watches of this directory leave the other out: a name below this one begins with _. */
+    /** Whether lists and watches of this directory omit {@code other}, because a segment below it starts with _. */
     boolean hides(KeyPath other) {
         for (String name : other.names().subList(Math.min(depth(), other.depth()), other.depth())) {
             if (name.startsWith("_")) {
@@ -90,12 +90,12 @@ record KeyPath(List<String> names) {
         return key(NODES, -1);
     }
 
-    /** Where the nodes below begin. */
+    /** The start of the descendants' key range. */
     ByteString below() {
         return key(NODES, 0);
     }
 
-    /** Where they end. */
+    /** The end of the descendants' key range. */
     ByteString end() {
         return key(NODES, 1);
     }
@@ -104,7 +104,7 @@ record KeyPath(List<String> names) {
         return key(GUARDS, -1);
     }
 
-    /** Behind the guards of this directory and of all below. */
+    /** The end of the range with the guards of this directory and its descendants. */
     ByteString guardsEnd() {
         return key(GUARDS, 1);
     }
@@ -122,7 +122,7 @@ record KeyPath(List<String> names) {
         return ByteString.copyFrom(bytes.toByteArray());
     }
 
-    /** As clients write it. */
+    /** The path as clients write it. */
     @Override
     public String toString() {
         return "/" + String.join("/", names);

@@ -15,15 +15,15 @@ import io.stele.transport.client.Caller;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** One request of {@code /v2/keys}: a read, a change, or a wait for one. */
+/** One request to {@code /v2/keys}: a read, a write, or a long poll for a change. */
 final class KeysCall implements HttpSite.Opened {
-    /** Others may come first so long. */
+    /** How long a write is retried after conflicts with other writers. */
     private static final long CHANGE_NS_MAX = TimeUnit.SECONDS.toNanos(5);
 
     private static final long TTL_SECONDS_MAX = 9_000_000_000L;
 
     private final KeysRequest request;
-    private final KeysSink answer;
+    private final KeysSink sink;
     private final KeysStats stats;
     private final NodeCalls node;
     private final Caller caller;
@@ -36,9 +36,9 @@ final class KeysCall implements HttpSite.Opened {
     private KeyWait wait;
     private boolean hasBegun;
 
-    KeysCall(KeysRequest request, KeysSink answer, KeysStats stats, NodeCalls node, Caller caller, String version) {
+    KeysCall(KeysRequest request, KeysSink sink, KeysStats stats, NodeCalls node, Caller caller, String version) {
         this.request = request;
-        this.answer = answer;
+        this.sink = sink;
         this.stats = stats;
         this.node = node;
         this.caller = caller;
@@ -57,16 +57,16 @@ final class KeysCall implements HttpSite.Opened {
             requests.grant(Math.max(1, seconds), granted -> {
                 lease = granted;
                 expiresMs = System.currentTimeMillis() + TimeUnit.SECONDS.toMillis(seconds);
-                look();
+                readAndDecide();
             });
         } else {
-            look();
+            readAndDecide();
         }
     }
 
     @Override
     public void cancel() {
-        answer.cancel();
+        sink.cancel();
         requests.abandon();
         if (wait != null) {
             endWait();
@@ -74,8 +74,8 @@ final class KeysCall implements HttpSite.Opened {
     }
 
     private void onFailure(Status status) {
-        if (answer.isOver()) {
-            return; // one of several changes was told, and more was asked about the next
+        if (sink.isOver()) {
+            return; // a lookup for a later event failed after the response was sent
         }
         if (wait != null) {
             endWait();
@@ -84,7 +84,7 @@ final class KeysCall implements HttpSite.Opened {
             requests.revoke(lease); // the write was refused, so no key is attached
         }
         if (hasBegun) {
-            answer.finish("");
+            sink.finish("");
         } else {
             fail(KeysException.of(status));
         }
@@ -92,13 +92,13 @@ final class KeysCall implements HttpSite.Opened {
 
     private void fail(KeysException failure) {
         stats.onDone(request.action(), false);
-        answer.fail(failure, Long.toHexString(node.reader().header(0, 0).getClusterId()));
+        sink.fail(failure, Long.toHexString(node.reader().header(0, 0).getClusterId()));
     }
 
-    /** Answers, with where the cluster is by then. */
+    /** Sends the response, after fetching the member's status for its headers. */
     private void send(int status, String json, long index) {
         stats.onDone(request.action(), true);
-        requests.responseHeaders(version, member -> answer.send(status, json, index, member));
+        requests.responseHeaders(version, member -> sink.send(status, json, index, member));
     }
 
     // ---- reads
@@ -138,7 +138,7 @@ final class KeysCall implements HttpSite.Opened {
         onPage(response.getResponses(response.getResponsesCount() - 1).getResponseRange(), revision);
     }
 
-    /** Lists what came of a page, unless it becomes too much: then nothing more is to come. */
+    /** Adds part of a page to the listing. Returns false, after failing the request, if the listing gets too long. */
     private boolean list(RangeResponse part, long revision) {
         listing.add(part.getKvsList());
         if (listing.isTooLong()) {
@@ -166,9 +166,9 @@ final class KeysCall implements HttpSite.Opened {
         }
     }
 
-    // ---- changes
+    // ---- writes
 
-    private void look() {
+    private void readAndDecide() {
         TxnRequest reads = TxnRequest.newBuilder()
                 .addAllSuccess(State.reads(request.path()))
                 .build();
@@ -191,7 +191,7 @@ final class KeysCall implements HttpSite.Opened {
             return;
         }
         if (change.leftover() != null) {
-            requests.txn(Change.sweep(change.leftover()), swept -> look());
+            requests.txn(Change.sweep(change.leftover()), swept -> readAndDecide());
         } else {
             requests.txn(change.txn(), done -> {
                 if (done.getSucceeded()) {
@@ -216,7 +216,7 @@ final class KeysCall implements HttpSite.Opened {
         send(isNew ? 201 : 200, json, revision);
     }
 
-    // ---- waits
+    // ---- long polls
 
     private void await() {
         requests.history(version, (member, compacted) -> {
@@ -237,15 +237,15 @@ final class KeysCall implements HttpSite.Opened {
                 events.watch(),
                 created -> {
                     hasBegun = true;
-                    answer.begin(created.getRevision(), member);
+                    sink.begin(created.getRevision(), member);
                 },
                 events::onChange);
     }
 
     private void onEvent(String json) {
-        if (!answer.isOver()) {
+        if (!sink.isOver()) {
             endWait();
-            answer.finish(json);
+            sink.finish(json);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.stele.gateway.v2;
 
-/** What can be wrong, in the numbers and words of version 2. */
+/** The v2 error codes and messages. */
 enum KeysError {
     KEY_NOT_FOUND(100, "Key not found", 404),
     COMPARE_FAILED(101, "Compare failed", 412),

@@ -4,7 +4,7 @@ import io.grpc.Status;
 import io.stele.gateway.node.Statuses;
 import io.stele.transport.ApiError;
 
-/** A request that is answered with an error. */
+/** A v2 error response. */
 final class KeysException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -12,7 +12,7 @@ final class KeysException extends Exception {
     final String cause;
     final long index;
 
-    /** {@code index}: newest index when it was found out; 0 when nobody looked. */
+    /** {@code index}: the revision at which the error was found, or 0 if the store was not read. */
     KeysException(KeysError error, String cause, long index) {
         super(error.text + " (" + cause + ")", null, false, false);
         this.error = error;
@@ -20,7 +20,7 @@ final class KeysException extends Exception {
         this.index = index;
     }
 
-    /** What the node refuses. */
+    /** Translates an error from the node. */
     static KeysException of(Status status) {
         String text = status.getDescription() == null ? status.getCode().name() : status.getDescription();
         if (Statuses.isAuthFailure(status)) {

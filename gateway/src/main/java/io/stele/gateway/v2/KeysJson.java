@@ -2,14 +2,14 @@ package io.stele.gateway.v2;
 
 import java.time.Instant;
 
-/** Answers as etcd 2 writes them: its names, in its order, escaped its way. */
+/** Writes v2 responses with etcd's field names, field order and escaping. */
 final class KeysJson {
     private static final long MS_PER_SECOND = 1000;
 
     private final StringBuilder out = new StringBuilder(256);
     private final long nowMs;
 
-    /** {@code nowMs}: since the epoch; what the time that is left is counted from. */
+    /** {@code nowMs}: the Unix time from which remaining TTLs are computed. */
     KeysJson(long nowMs) {
         this.nowMs = nowMs;
     }
@@ -23,7 +23,7 @@ final class KeysJson {
         return json.out.toString();
     }
 
-    /** A change. {@code previous}: or null. */
+    /** An event with its node. {@code previous} may be null. */
     static String event(Action action, Node node, Node previous, long nowMs) {
         KeysJson json = new KeysJson(nowMs);
         json.begin(action).append(",\"node\":");
@@ -43,7 +43,7 @@ final class KeysJson {
         return json.end();
     }
 
-    /** A change of which nothing but that it was done is wanted. */
+    /** An event with only its action, for {@code noValueOnSuccess}. */
     static String done(Action action) {
         KeysJson json = new KeysJson(0);
         json.begin(action);
@@ -54,7 +54,7 @@ final class KeysJson {
         return out.append("{\"action\":\"").append(action.text).append('"');
     }
 
-    /** Begins a node; its children and {@link #close} are to follow. */
+    /** Starts a node. Its children and {@link #close} must follow. */
     void open(Node node) {
         key(node.path());
         if (node.isDirectory()) {
@@ -76,7 +76,7 @@ final class KeysJson {
         out.append("{\"key\":").append(quoted(path.toString()));
     }
 
-    /** The root is no node. */
+    /** Starts the root directory, which has no stored node. */
     void openRoot() {
         out.append(",\"node\":{\"dir\":true");
     }
@@ -102,7 +102,7 @@ final class KeysJson {
         return out.append('}').toString();
     }
 
-    /** As Go's encoder does: also what could end a script in a page of HTML. */
+    /** Quotes as Go's encoder does, which also escapes the characters that could end an HTML script. */
     static String quoted(String text) {
         StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');
         for (int i = 0; i < text.length(); i++) {

@@ -3,10 +3,10 @@ package io.stele.gateway.v2;
 import io.netty.handler.codec.http.HttpMethod;
 
 /**
- * What a client wants of {@code /v2/keys}, checked as etcd does, in its order.
+ * A parsed request to {@code /v2/keys}, validated in the same order as in etcd.
  *
- * @param previousExists null: does not matter
- * @param ttlSeconds negative: for ever
+ * @param previousExists null if the request has no such condition
+ * @param ttlSeconds negative for no TTL
  */
 record KeysRequest(
         HttpMethod method,
@@ -23,7 +23,7 @@ record KeysRequest(
         boolean recursive,
         boolean quorum,
         boolean noValueOnSuccess) {
-    /** One condition and one read for each name, within what a transaction may hold by default. */
+    /** Each path segment takes one compare and one read, which must fit the default --max-txn-ops. */
     static final int DEPTH_MAX = 60;
 
     static KeysRequest parse(HttpMethod method, KeyPath path, Form form) throws KeysException {
@@ -36,7 +36,7 @@ record KeysRequest(
         long previousIndex = index(form, "prevIndex");
         long waitIndex = index(form, "waitIndex");
         boolean recursive = form.flag("recursive");
-        form.flag("sorted"); // they always are
+        form.flag("sorted"); // only validated: listings are always sorted
         boolean wait = form.flag("wait");
         boolean isDirectory = form.flag("dir");
         boolean quorum = form.flag("quorum");
@@ -75,7 +75,7 @@ record KeysRequest(
                 noValueOnSuccess);
     }
 
-    /** Those beyond what there can be stand for the last. */
+    /** Parses an index. Values beyond the possible range count as the highest. */
     private static long index(Form form, String name) throws KeysException {
         long index = form.number(name, KeysError.INDEX_NOT_A_NUMBER);
         return index < 0 ? Long.MAX_VALUE : index;
@@ -85,7 +85,7 @@ record KeysRequest(
         return previousIndex != 0 || !previousValue.isEmpty();
     }
 
-    /** What is to be done. */
+    /** The action that the method and parameters select. */
     Action action() {
         if (method.equals(HttpMethod.POST)) {
             return Action.CREATE;

@@ -16,8 +16,8 @@ import io.stele.gateway.etcdserverpb.StatusResponse;
 import io.stele.gateway.http.HttpCall;
 import io.stele.gateway.http.HttpReplies;
 
-/** Where the answer to one request goes, with the headers of version 2. */
-@SuppressWarnings("FutureReturnValueIgnored") // what became of a write comes as an event
+/** Sends the response to one v2 request, with the v2 headers. */
+@SuppressWarnings("FutureReturnValueIgnored") // a failed write is reported as a channel event
 final class KeysSink {
     private static final String JSON = "application/json";
     private static final String TEXT = "text/plain; charset=utf-8";
@@ -41,7 +41,7 @@ final class KeysSink {
         isOver = true;
     }
 
-    /** An answer that tells how far member and cluster are: {@code index} is the newest that it knows of. */
+    /** A response with the etcd index and Raft headers. {@code index} is the newest revision that the request saw. */
     void send(int status, String json, long index, StatusResponse member) {
         HttpResponse response = whole(status, JSON, json + '\n');
         indexes(response, index, member);
@@ -97,7 +97,7 @@ final class KeysSink {
                 .set("X-Raft-Term", member.getRaftTerm());
     }
 
-    /** The beginning of an answer that will come some time. */
+    /** Sends the headers of a long poll, whose body follows later. */
     void begin(long index, StatusResponse member) {
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         response.headers()
@@ -107,7 +107,7 @@ final class KeysSink {
         channel.writeAndFlush(response);
     }
 
-    /** Its rest: an object, or nothing. */
+    /** Ends a long poll with an event, or with an empty body. */
     void finish(String json) {
         if (!json.isEmpty()) {
             channel.write(new DefaultHttpContent(HttpReplies.bytes(channel, json + '\n')));

@@ -4,9 +4,9 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What this member's clients did in the tree of version 2; from any thread. */
+/** Counts this member's v2 operations for {@code /v2/stats}. Thread-safe. */
 final class KeysStats {
-    /** In etcd's order and words. */
+    /** etcd's counter names, in its order. */
     private static final Map<Action, String> NAMES = new EnumMap<>(Map.of(
             Action.GET, "gets",
             Action.SET, "sets",

@@ -7,25 +7,25 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * A directory as JSON, out of its nodes as they come, page by page, in the order of their keys: each directory before
- * what is in it. What is deeper than wanted is passed over, and jumped over where a page ends within it.
+ * Builds a directory's JSON from pages of nodes in key order, in which each directory precedes its children. A
+ * non-recursive listing ignores deeper nodes, and skips the rest of a subtree in which a page ends.
  */
 final class Listing {
     static final int PAGE_NODES = 1000;
-    /** Longer lists are refused: one is on the heap several times before it leaves. */
+    /** Longer listings are refused, because the text is copied several times on the heap. */
     static final int LENGTH_MAX = 8 * 1024 * 1024;
 
     private final KeysJson json;
     private final KeyPath root;
     private final boolean recursive;
     private final ArrayDeque<Node> open = new ArrayDeque<>();
-    /** How many nodes were written in each that is open. */
+    /** The number of children written so far in each open directory. */
     private final ArrayDeque<Integer> counts = new ArrayDeque<>();
 
     private KeyPath leftover;
     private KeyPath last;
 
-    /** {@code top}: what is listed; null for the root of all. */
+    /** {@code top}: the directory to list, or null for the root. */
     Listing(KeyPath root, Node top, boolean recursive, long nowMs) {
         this.root = root;
         this.recursive = recursive;
@@ -42,7 +42,7 @@ final class Listing {
         last = root;
     }
 
-    /** A page from a place on. */
+    /** The request for a page that starts at {@code from}. */
     static RangeRequest.Builder page(ByteString from, KeyPath root) {
         return RangeRequest.newBuilder().setKey(from).setRangeEnd(root.end()).setLimit(PAGE_NODES);
     }
@@ -85,11 +85,11 @@ final class Listing {
         json.close(open.pop());
     }
 
-    /** Where the next page begins. */
+    /** The request for the next page. */
     RangeRequest.Builder next() {
         boolean isDeep = !recursive && last.depth() > root.depth() + 1;
         KeyPath passed = isDeep ? last.prefix(root.depth() + 1) : last;
-        // Behind the key, or behind all that is below it.
+        // Continue after the last key, or after its whole subtree.
         return page(isDeep ? passed.end() : passed.key().concat(ByteString.copyFrom(new byte[1])), root);
     }
 
@@ -97,7 +97,7 @@ final class Listing {
         return json.length() > LENGTH_MAX;
     }
 
-    /** A directory whose time is up and that has left something behind, or null. */
+    /** An expired directory whose children are still stored, or null. */
     KeyPath leftover() {
         return leftover;
     }

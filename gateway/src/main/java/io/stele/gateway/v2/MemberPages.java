@@ -13,16 +13,16 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Who the members are and how they are, as version 2 tells it: to be read only. */
+/** The read-only v2 routes for members and statistics. */
 final class MemberPages {
-    private final KeysSink answer;
+    private final KeysSink sink;
     private final KeysStats stats;
     private final String memberName;
     private final String version;
     private final NodeRequests requests;
 
-    MemberPages(NodeCalls node, Caller caller, KeysSink answer, KeysStats stats, String memberName, String version) {
-        this.answer = answer;
+    MemberPages(NodeCalls node, Caller caller, KeysSink sink, KeysStats stats, String memberName, String version) {
+        this.sink = sink;
         this.stats = stats;
         this.memberName = memberName;
         this.version = version;
@@ -30,13 +30,13 @@ final class MemberPages {
     }
 
     private void onFailure(Status status) {
-        answer.json(
+        sink.json(
                 Statuses.isAuthFailure(status) ? 401 : 503,
                 "{\"message\":" + KeysJson.quoted(String.valueOf(status.getDescription())) + "}\n");
     }
 
     HttpSite.Opened open(HttpMethod method, String path) {
-        return VersionTwo.begin(answer, () -> {
+        return VersionTwo.begin(sink, () -> {
             if (!List.of(
                             "/v2/members",
                             "/v2/members/",
@@ -46,9 +46,9 @@ final class MemberPages {
                             "/v2/stats/leader",
                             "/v2/stats/store")
                     .contains(path)) {
-                answer.text(404, "404 page not found\n");
+                sink.text(404, "404 page not found\n");
             } else if (!method.equals(HttpMethod.GET)) {
-                answer.notAllowed(HttpMethod.GET);
+                sink.notAllowed(HttpMethod.GET);
             } else {
                 answer(path);
             }
@@ -57,20 +57,20 @@ final class MemberPages {
 
     private void answer(String path) {
         switch (path) {
-            case "/v2/stats/store" -> requests.status(version, allowed -> answer.json(200, stats.json()));
-            case "/v2/stats/self" -> requests.status(version, status -> answer.json(200, self(status)));
+            case "/v2/stats/store" -> requests.status(version, allowed -> sink.json(200, stats.json()));
+            case "/v2/stats/self" -> requests.status(version, status -> sink.json(200, self(status)));
             case "/v2/stats/leader" ->
                 requests.status(version, status -> requests.members(members -> leader(status, members)));
             case "/v2/members/leader" ->
                 requests.status(version, status -> requests.members(members -> leading(status, members)));
             case "/v2/machines" ->
-                requests.members(members -> answer.text(
+                requests.members(members -> sink.text(
                         200,
                         members.stream()
                                 .flatMap(member -> member.getClientURLsList().stream())
                                 .collect(Collectors.joining(", "))));
             default ->
-                requests.members(members -> answer.json(
+                requests.members(members -> sink.json(
                         200,
                         members.stream()
                                 .map(MemberPages::member)
@@ -92,11 +92,11 @@ final class MemberPages {
 
     private void leader(StatusResponse status, List<Member> members) {
         if (!leads(status)) {
-            answer.json(403, "{\"message\":\"not current leader\"}");
+            sink.json(403, "{\"message\":\"not current leader\"}");
             return;
         }
         String leader = Long.toHexString(status.getLeader());
-        answer.json(
+        sink.json(
                 200,
                 members.stream()
                         .filter(member -> member.getID() != status.getLeader())
@@ -107,11 +107,11 @@ final class MemberPages {
     private void leading(StatusResponse status, List<Member> members) {
         for (Member member : members) {
             if (member.getID() == status.getLeader()) {
-                answer.json(200, member(member) + '\n');
+                sink.json(200, member(member) + '\n');
                 return;
             }
         }
-        answer.json(503, "{\"message\":\"During election\"}\n");
+        sink.json(503, "{\"message\":\"During election\"}\n");
     }
 
     private static String member(Member member) {

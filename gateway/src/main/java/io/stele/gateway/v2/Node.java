@@ -5,22 +5,22 @@ import io.stele.gateway.mvccpb.KeyValue;
 import java.nio.ByteBuffer;
 
 /**
- * A file or directory. Its value in the key space of version 3:
+ * A v2 file or directory. Its value in the v3 key space:
  *
  * <pre>
  *   | 0 format | 1 action | 2 flags | 3 created index, 0: this revision | 11 expires, ms, 0: never | 19 value ... |
  * </pre>
  *
- * @param path where it is
- * @param action what made it as it is
- * @param isDirectory or a file
- * @param isRefreshed only its time was changed: nobody is told
- * @param createdIndex when it came to be
- * @param modifiedIndex when it was changed last; a directory never is
- * @param expiresMs since the epoch; 0: never
- * @param value of a file
- * @param lease what ends it, or 0
- * @param revision of its key
+ * @param path the node's path
+ * @param action the action that last wrote it
+ * @param isDirectory false for a file
+ * @param isRefreshed whether the last write only renewed the TTL, which watchers do not see
+ * @param createdIndex the revision of its creation
+ * @param modifiedIndex the revision of its last change; a directory's never changes
+ * @param expiresMs the Unix time of its expiry, or 0 for never
+ * @param value a file's content
+ * @param lease the lease that expires it, or 0
+ * @param revision the mod revision of its key
  */
 record Node(
         KeyPath path,
@@ -38,17 +38,17 @@ record Node(
     private static final int REFRESHED = 2;
     private static final int HEADER_LENGTH = 19;
 
-    /** One that is about to be written. {@code created}: 0 for now. */
+    /** A node that is about to be written. {@code created} is 0 if this write creates it. */
     static Node of(KeyPath path, Action action, boolean isDirectory, long created, ByteString value) {
         return new Node(path, action, isDirectory, false, created, 0, 0, value, 0, 0);
     }
 
-    /** The same with an end. */
+    /** A copy with an expiry. */
     Node expiring(long atMs, long byLease, boolean isRefresh) {
         return new Node(path, action, isDirectory, isRefresh, createdIndex, 0, atMs, value, byLease, 0);
     }
 
-    /** The same as it is once it has been written. */
+    /** A copy as it reads after being written at this revision. */
     Node written(long atRevision) {
         long created = createdIndex == 0 ? atRevision : createdIndex;
         return new Node(

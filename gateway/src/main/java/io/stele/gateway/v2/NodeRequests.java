@@ -20,17 +20,17 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** What one request asks of the node, one after the other. Nothing comes of it any more once it is abandoned. */
+/** Sends the native requests of one v2 call. After {@link #abandon}, their replies are dropped. */
 final class NodeRequests {
     private static final ReplyHandler IGNORE_REPLY = new ReplyHandler() {
         @Override
         public void onReply(MessageSequence reply) {
-            // nobody waits for it
+            // the result is not needed
         }
 
         @Override
         public void onFailure(Status status) {
-            // it ends by itself, or is tried again when somebody comes across it
+            // the lease expires anyway, and the next request that finds the leftover keys deletes them
         }
     };
 
@@ -38,7 +38,7 @@ final class NodeRequests {
     private final Caller caller;
     private final Consumer<Status> failure;
     private boolean isAbandoned;
-    /** The last range that was asked for. */
+    /** The correlation ID of the last range request. */
     private long range;
 
     NodeRequests(NodeCalls node, Caller caller, Consumer<Status> failure) {
@@ -53,34 +53,34 @@ final class NodeRequests {
     }
 
     void txn(TxnRequest request, Consumer<TxnResponse> then) {
-        ask(node.writer().txn(request), node.reader()::txn, then);
+        send(node.writer().txn(request), node.reader()::txn, then);
     }
 
     void key(RangeRequest request, Consumer<RangeResponse> then) {
-        ask(node.writer().range(request), node.reader()::range, then);
+        send(node.writer().range(request), node.reader()::range, then);
     }
 
-    /** {@code onPart}: takes the pairs of what comes before the last part. */
+    /** {@code onPart} receives the pairs of each frame but the last. */
     void range(RangeRequest request, Consumer<RangeResponse> onPart, Consumer<RangeResponse> then) {
-        range = ask(node.writer().range(request), node.reader()::range, onPart, then);
+        range = send(node.writer().range(request), node.reader()::range, onPart, then);
     }
 
     void grant(long seconds, Consumer<Long> then) {
-        ask(
+        send(
                 node.writer().leaseGrant(0, seconds),
                 reply -> LeaseReader.grant(node.reader(), reply).getID(),
                 then);
     }
 
     void members(Consumer<List<Member>> then) {
-        ask(
+        send(
                 node.writer().memberList(false),
                 reply -> MemberReader.<List<Member>>read(node.reader(), reply, (header, all, changed) -> all),
                 then);
     }
 
     void status(String version, Consumer<StatusResponse> then) {
-        ask(node.writer().status(), reply -> StatusReader.read(node.reader(), reply, version), then);
+        send(node.writer().status(), reply -> StatusReader.read(node.reader(), reply, version), then);
     }
 
     /** For the headers of a request that has succeeded: a token that expires now must not turn that into an error. */
@@ -96,10 +96,10 @@ final class NodeRequests {
                 failure);
     }
 
-    /** The member, and up to where its history is gone. */
+    /** Fetches the member's status and its compact revision. */
     void history(String version, BiConsumer<StatusResponse, Long> then) {
         long[] compacted = new long[1];
-        ask(
+        send(
                 node.writer().status(),
                 reply -> {
                     compacted[0] = StatusReader.compactRevision(reply);
@@ -108,8 +108,8 @@ final class NodeRequests {
                 member -> then.accept(member, compacted[0]));
     }
 
-    private <R> void ask(RequestWriter request, Function<MessageSequence, R> read, Consumer<R> then) {
-        var unused = ask(
+    private <R> void send(RequestWriter request, Function<MessageSequence, R> read, Consumer<R> then) {
+        var unused = send(
                 request,
                 read,
                 part -> {
@@ -118,27 +118,27 @@ final class NodeRequests {
                 then);
     }
 
-    private <R> long ask(
+    private <R> long send(
             RequestWriter request, Function<MessageSequence, R> read, Consumer<R> onPart, Consumer<R> then) {
         return node.connection().call(caller, request, new ReplyHandler() {
             @Override
             public void onRangePart(MessageSequence part) {
-                take(part, onPart);
+                deliver(part, onPart);
             }
 
             @Override
             public void onReply(MessageSequence reply) {
-                take(reply, then);
+                deliver(reply, then);
             }
 
-            private void take(MessageSequence reply, Consumer<R> taker) {
+            private void deliver(MessageSequence reply, Consumer<R> consumer) {
                 if (isAbandoned) {
                     return;
                 }
                 try {
-                    taker.accept(read.apply(reply));
-                } catch (IllegalArgumentException e) { // a key of ours that somebody else has written
-                    isAbandoned = true; // whatever else comes of it
+                    consumer.accept(read.apply(reply));
+                } catch (IllegalArgumentException e) { // a v3 client has written an invalid value under the v2 prefix
+                    isAbandoned = true; // drop the remaining frames
                     failure.accept(Status.DATA_LOSS.withDescription(e.getMessage()));
                 }
             }
@@ -152,12 +152,12 @@ final class NodeRequests {
         });
     }
 
-    /** Ends a lease that nothing is attached to, whoever waits for what. */
+    /** Revokes a lease without keys, even if the call was abandoned. */
     void revoke(long lease) {
         var unused = node.connection().call(caller, node.writer().leaseRevoke(lease), IGNORE_REPLY);
     }
 
-    /** Carried out whoever waits for what. */
+    /** Runs a clean-up transaction, even if the call was abandoned. */
     void execute(TxnRequest request) {
         var unused = node.connection().call(caller, node.writer().txn(request), IGNORE_REPLY);
     }

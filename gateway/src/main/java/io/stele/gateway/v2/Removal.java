@@ -3,8 +3,8 @@ package io.stele.gateway.v2;
 import com.google.protobuf.ByteString;
 
 /**
- * What was removed, and how: a removed key cannot say so itself. Written in the transaction that removes; a node that
- * goes without was ended by its lease.
+ * Records which path a transaction deleted and by which action, since a deleted key has no value to tell watchers. A
+ * node that disappears without this record has expired with its lease.
  */
 record Removal(Action action, KeyPath path) {
     static ByteString encode(Action action, KeyPath path) {

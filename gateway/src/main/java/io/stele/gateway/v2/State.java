@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * All that matters for a change, at one revision: each name of the path from the root on, how much there is below it,
- * and the guard of the last.
+ * What a v2 write depends on, read at one revision: the node at each depth of the path, the number of its descendants,
+ * and the guard of the last one.
  */
 final class State {
     private final KeyPath path;
@@ -18,16 +18,17 @@ final class State {
     private final long guardRevision;
     private final long revision;
 
-    /** Reads what {@link #reads} asked for. */
-    State(KeyPath path, List<ResponseOp> answers, long revision) {
+    /** Parses the responses to {@link #reads}. */
+    State(KeyPath path, List<ResponseOp> responses, long revision) {
         this.path = path;
         this.revision = revision;
         for (int i = 0; i < path.depth(); i++) {
-            List<KeyValue> pairs = answers.get(2 * i).getResponseRange().getKvsList();
+            List<KeyValue> pairs = responses.get(2 * i).getResponseRange().getKvsList();
             nodes.add(pairs.isEmpty() ? null : Node.decode(pairs.get(0)));
-            below.add(answers.get(2 * i + 1).getResponseRange().getCount());
+            below.add(responses.get(2 * i + 1).getResponseRange().getCount());
         }
-        List<KeyValue> guard = answers.get(2 * path.depth()).getResponseRange().getKvsList();
+        List<KeyValue> guard =
+                responses.get(2 * path.depth()).getResponseRange().getKvsList();
         guardRevision = guard.isEmpty() ? 0 : guard.get(0).getModRevision();
     }
 
@@ -49,7 +50,7 @@ final class State {
         return RequestOp.newBuilder().setRequestRange(range).build();
     }
 
-    /** Newest index. */
+    /** The revision of the reads, which is the v2 index. */
     long revision() {
         return revision;
     }
@@ -58,7 +59,7 @@ final class State {
         return guardRevision;
     }
 
-    /** Names that are there, from the root on; throws where one on the way is a file. */
+    /** How many leading segments of the path exist. Throws if a parent is a file. */
     int presentDepth() throws KeysException {
         for (int i = 0; i < path.depth(); i++) {
             Node node = nodes.get(i);
@@ -73,12 +74,12 @@ final class State {
         return path.depth();
     }
 
-    /** The node with so many names. */
+    /** The node at this depth of the path. */
     Node node(int depth) {
         return nodes.get(depth - 1);
     }
 
-    /** How many nodes there are below it; below one that is not there, what it left behind when its time was up. */
+    /** The number of descendants at this depth. For an absent node, those that an expired directory left behind. */
     long countBelow(int depth) {
         return below.get(depth - 1);
     }

@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * etcd's API of version 2, for clients that know no other: a tree of files and directories in the key space of version
- * 3, each change one transaction there, each index a revision. It keeps no state.
+ * Serves etcd's v2 API as a tree of files and directories in the v3 key space. Each write is one transaction, and each
+ * index is a revision. It keeps no state.
  */
 public final class VersionTwo implements HttpSite {
     private static final String KEYS = "/v2/keys";
@@ -36,52 +36,51 @@ public final class VersionTwo implements HttpSite {
 
     @Override
     public Opened open(HttpCall call) {
-        KeysSink answer = new KeysSink(call);
+        KeysSink sink = new KeysSink(call);
         String path = call.uri().path();
         String clean = clean(path);
         if (!clean.equals(path)) {
             String query = call.uri().rawQuery();
-            return begin(answer, () -> answer.redirect(query.isEmpty() ? clean : clean + '?' + query));
+            return begin(sink, () -> sink.redirect(query.isEmpty() ? clean : clean + '?' + query));
         }
         if (path.equals(KEYS) || path.startsWith(KEYS + '/')) {
-            return keys(call, answer, path.substring(KEYS.length()));
+            return keys(call, sink, path.substring(KEYS.length()));
         }
         HttpMethod method = call.request().method();
         return afterLogin(
                 call,
-                answer,
-                caller -> new MemberPages(calls.get(), caller, answer, stats, memberName, version).open(method, path));
+                sink,
+                caller -> new MemberPages(calls.get(), caller, sink, stats, memberName, version).open(method, path));
     }
 
     @Override
     public Opened refuse(HttpCall call, Status failure) {
-        KeysSink answer = new KeysSink(call);
-        return begin(answer, () -> answer.fail(KeysException.of(failure), clusterId()));
+        KeysSink sink = new KeysSink(call);
+        return begin(sink, () -> sink.fail(KeysException.of(failure), clusterId()));
     }
 
-    private Opened keys(HttpCall call, KeysSink answer, String path) {
+    private Opened keys(HttpCall call, KeysSink sink, String path) {
         HttpMethod method = call.request().method();
         if (method.equals(HttpMethod.OPTIONS)) {
-            return begin(answer, () -> answer.text(200, ""));
+            return begin(sink, () -> sink.text(200, ""));
         }
         if (!isKnown(method)) {
             return begin(
-                    answer,
-                    () -> answer.notAllowed(
+                    sink,
+                    () -> sink.notAllowed(
                             HttpMethod.HEAD, HttpMethod.GET, HttpMethod.PUT, HttpMethod.POST, HttpMethod.DELETE));
         }
         try {
             KeysRequest request = KeysRequest.parse(method, KeyPath.parse(path), form(call));
-            return afterLogin(
-                    call, answer, caller -> new KeysCall(request, answer, stats, calls.get(), caller, version));
+            return afterLogin(call, sink, caller -> new KeysCall(request, sink, stats, calls.get(), caller, version));
         } catch (KeysException e) {
 
-            return begin(answer, () -> answer.fail(e, clusterId()));
+            return begin(sink, () -> sink.fail(e, clusterId()));
         }
     }
 
     /** Every step of the request, its clean-up included, runs with the caller's own permissions. */
-    private Opened afterLogin(HttpCall call, KeysSink answer, Function<Caller, Opened> open) {
+    private Opened afterLogin(HttpCall call, KeysSink sink, Function<Caller, Opened> open) {
         HttpLogin login = new HttpLogin(calls.get(), call);
         return new Opened() {
             private Opened request;
@@ -89,14 +88,14 @@ public final class VersionTwo implements HttpSite {
             @Override
             public void start() {
                 login.resolve(this::startAs, failure -> {
-                    if (!answer.isOver()) {
-                        answer.fail(KeysException.of(failure), clusterId());
+                    if (!sink.isOver()) {
+                        sink.fail(KeysException.of(failure), clusterId());
                     }
                 });
             }
 
             private void startAs(Caller caller) {
-                if (!answer.isOver()) {
+                if (!sink.isOver()) {
                     request = open.apply(caller);
                     request.start();
                 }
@@ -104,7 +103,7 @@ public final class VersionTwo implements HttpSite {
 
             @Override
             public void cancel() {
-                answer.cancel();
+                sink.cancel();
                 if (request != null) {
                     request.cancel();
                 }
@@ -136,13 +135,13 @@ public final class VersionTwo implements HttpSite {
         return form;
     }
 
-    /** Without empty names and dots, but for a slash at the end. */
+    /** The path without empty and dot segments. A trailing slash is kept. */
     private static String clean(String path) {
         String clean = KeyPath.parse(path).toString();
         return path.endsWith("/") && clean.length() > 1 ? clean + '/' : clean;
     }
 
-    static Opened begin(KeysSink answer, Runnable task) {
+    static Opened begin(KeysSink sink, Runnable task) {
         return new Opened() {
             @Override
             public void start() {
@@ -151,7 +150,7 @@ public final class VersionTwo implements HttpSite {
 
             @Override
             public void cancel() {
-                answer.cancel();
+                sink.cancel();
             }
         };
     }

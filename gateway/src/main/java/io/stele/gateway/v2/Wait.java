@@ -8,8 +8,8 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /**
- * Makes of the changes of keys what version 2 tells: of each request one change, of a directory that goes that alone,
- * and nothing of what is hidden.
+ * Translates v3 watch events into v2 events: one for each request, one for a deleted directory with all its children,
+ * and none for hidden nodes.
  */
 final class Wait {
     private final KeysRequest request;
@@ -17,7 +17,7 @@ final class Wait {
     private final KeyWait changes;
     private final Consumer<String> onEvent;
     private final ArrayDeque<KeyWait.Change> waiting = new ArrayDeque<>();
-    private boolean isAsking;
+    private boolean isLookingUp;
 
     Wait(KeysRequest request, NodeRequests requests, KeyWait changes, Consumer<String> onEvent) {
         this.request = request;
@@ -37,16 +37,16 @@ final class Wait {
 
     void onChange(KeyWait.Change change) {
         waiting.add(change);
-        if (!isAsking) {
+        if (!isLookingUp) {
             next();
         }
     }
 
     private void next() {
-        while (!isAsking && !waiting.isEmpty()) {
+        while (!isLookingUp && !waiting.isEmpty()) {
             KeyWait.Change change = waiting.poll();
             if (change.isDeletion()) {
-                isAsking = true;
+                isLookingUp = true;
                 changes.pause();
                 removed(change);
             } else {
@@ -63,19 +63,20 @@ final class Wait {
             return;
         }
         Node previous = change.previous() == null ? null : Node.decode(change.previous());
-        tell(node.action(), node.written(node.revision()), previous);
+        emit(node.action(), node.written(node.revision()), previous);
     }
 
     private void removed(KeyWait.Change change) {
         long revision = change.pair().getModRevision();
         requests.key(at(KeyPath.REMOVAL_KEY, revision), response -> {
-            boolean isMeant = response.getKvsCount() > 0 && response.getKvs(0).getModRevision() == revision;
+            boolean isExplicit =
+                    response.getKvsCount() > 0 && response.getKvs(0).getModRevision() == revision;
             KeyPath path = KeyPath.ofNode(change.pair().getKey());
             Removal removal =
-                    isMeant ? Removal.decode(response.getKvs(0).getValue()) : new Removal(Action.EXPIRE, path);
-            boolean isSwept = isMeant && removal.action() == Action.EXPIRE;
+                    isExplicit ? Removal.decode(response.getKvs(0).getValue()) : new Removal(Action.EXPIRE, path);
+            boolean isSwept = isExplicit && removal.action() == Action.EXPIRE;
             if (isSwept && !removal.path().isAbove(request.path())) {
-                asked(); // that the directory is over was told when it was
+                endLookup(); // the directory's expiry was reported earlier
             } else if (isSwept || removal.path().equals(path) || revision == 1) {
                 Action action = isSwept ? Action.EXPIRE : removal.action();
                 removed(action, change.previous() == null ? null : Node.decode(change.previous()), revision);
@@ -98,20 +99,20 @@ final class Wait {
 
     private void removed(Action action, Node node, long revision) {
         if (node != null && !request.path().hides(node.path())) {
-            tell(action, node.written(revision), node);
+            emit(action, node.written(revision), node);
         }
-        asked();
+        endLookup();
     }
 
-    private void asked() {
-        isAsking = false;
+    private void endLookup() {
+        isLookingUp = false;
         next();
-        if (!isAsking) {
+        if (!isLookingUp) {
             changes.unpause();
         }
     }
 
-    private void tell(Action action, Node node, Node previous) {
+    private void emit(Action action, Node node, Node previous) {
         onEvent.accept(KeysJson.event(action, node, previous, System.currentTimeMillis()));
     }
 }

@@ -7,11 +7,11 @@ import io.stele.transport.codec.KeyValueDecoder;
 import io.stele.transport.codec.WatchEventDecoder;
 
 /**
- * Writes the events of a WatchResponse as they come from the node, once for however many watches they are.
+ * Encodes the events of a WatchResponse straight from the node's frame, once for all watches that receive them.
  *
  * <pre>
  *   | 0x5A length Event | 0x5A length Event | ...
- *   Event:  | 0x08 type | 0x12 length KeyValue | 0x1A length KeyValue before | 0x20 transition, of selector watches |
+ *   Event:  | 0x08 type | 0x12 length KeyValue | 0x1A length prev KeyValue | 0x20 transition, of selector watches |
  * </pre>
  */
 public final class EventsWriter {
@@ -36,9 +36,9 @@ public final class EventsWriter {
     }
 
     /**
-     * The next {@code count} events of the sequence, each with its parts. The result is the caller's.
+     * Encodes the next {@code count} events of the sequence. The caller owns the result.
      *
-     * @param length bytes of the frame that they came in: here they are a little shorter
+     * @param length the length of the node's frame, which is slightly more than the encoded events take
      */
     public WireMessage events(MessageSequence reply, long count, int length) {
         out.expect(length);
@@ -49,7 +49,7 @@ public final class EventsWriter {
         return out.take();
     }
 
-    /** Revision of the first of the events written last; 0 when there were none. */
+    /** The revision of the first event in the last result, or 0 if it had none. */
     public long firstRevision() {
         return firstRevision;
     }
@@ -94,7 +94,7 @@ public final class EventsWriter {
                 + WireBuffer.fieldLength(transition)
                 + WireBuffer.bytesLength(pairLength)
                 + WireBuffer.bytesLength(previousLength);
-        out.reservation(1 + WireBuffer.varintLength(length) + length);
+        out.reserve(1 + WireBuffer.varintLength(length) + length);
         out.tag(TAG_EVENT);
         out.varint(length);
         out.field(TAG_TYPE, type);

@@ -9,7 +9,7 @@ import io.stele.transport.codec.KeyValueDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * Writes one KeyValue, straight from the reply's memory.
+ * Encodes one KeyValue straight from the reply's buffer.
  *
  * <pre>
  *   | 0x0A length key | 0x10 create | 0x18 mod | 0x20 version | 0x2A length value | 0x30 lease |
@@ -17,7 +17,7 @@ import org.agrona.DirectBuffer;
  */
 final class PairWriter {
     private static final int LENGTH_LENGTH = KeyValueDecoder.keyHeaderLength();
-    /** Of a pair in a RangeResponse or a PutResponse. */
+    /** The field tag of a pair in a RangeResponse or a PutResponse. */
     private static final int TAG_PAIR = 0x12;
 
     private static final int TAG_KEY = 0x0A;
@@ -38,7 +38,7 @@ final class PairWriter {
     private long version;
     private long lease;
 
-    /** Writes the next message of the reply, which has to be a pair, as a field of the answer. */
+    /** Encodes the reply's next message, which must be a pair, as a field of the response. */
     void writeNext(MessageSequence reply, WireBuffer out) {
         reply.next(KeyValueDecoder.TEMPLATE_ID);
         decoder.wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
@@ -50,13 +50,13 @@ final class PairWriter {
                 decoder.version(),
                 decoder.lease());
         int length = length();
-        out.reservation(1 + varintLength(length) + length);
+        out.reserve(1 + varintLength(length) + length);
         out.tag(TAG_PAIR);
         out.varint(length);
         write(out);
     }
 
-    /** Takes up a pair; {@code bytesOffset} is where its key's length stands, and its value's behind. */
+    /** Selects a pair. Its length-prefixed key starts at {@code bytesOffset}, and its value follows. */
     void wrap(DirectBuffer buffer, int bytesOffset, long created, long modified, long versionNumber, long leaseId) {
         source = buffer;
         keyLength = buffer.getInt(bytesOffset, java.nio.ByteOrder.LITTLE_ENDIAN);

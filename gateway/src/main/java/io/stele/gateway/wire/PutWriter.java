@@ -7,11 +7,11 @@ import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.PutReplyDecoder;
 
 /**
- * Writes a PutResponse.
+ * Encodes a PutResponse.
  *
  * <pre>
  *   | 0x0A length | 0x08 cluster | 0x10 member | 0x18 revision | 0x20 term |   0x12 length KeyValue |
- *                                                                              if it was asked for
+ *                                                                              only with prev_kv
  * </pre>
  */
 public final class PutWriter {
@@ -24,14 +24,14 @@ public final class PutWriter {
 
     private PutWriter() {}
 
-    /** Expects the sequence on the reply and leaves it behind the reply's parts. */
+    /** Expects the sequence at the reply and leaves it after the reply's parts. */
     public static WireMessage write(long clusterId, long memberId, MessageSequence reply) {
         PutReplyDecoder decoder =
                 new PutReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         long revision = decoder.revision();
         long raftTerm = decoder.raftTerm();
         WireBuffer out = new WireBuffer(ByteBufAllocator.DEFAULT);
-        out.reservation(HEADER_LENGTH_MAX);
+        out.reserve(HEADER_LENGTH_MAX);
         out.tag(TAG_HEADER);
         out.varint(fieldLength(clusterId) + fieldLength(memberId) + fieldLength(revision) + fieldLength(raftTerm));
         out.field(TAG_CLUSTER_ID, clusterId);

@@ -5,7 +5,7 @@ import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.transport.MessageSequence;
 
 /**
- * Writes a RangeResponse as its pairs come from the node.
+ * Encodes a RangeResponse as its pairs arrive from the node.
  *
  * <pre>
  *   | 0x12 length KeyValue | 0x12 length KeyValue | ... | 0x0A length header | 0x18 more | 0x20 count |
@@ -24,33 +24,33 @@ public final class RangeWriter {
         out = new WireBuffer(allocator);
     }
 
-    /** Bytes so far. */
+    /** The bytes encoded so far. */
     public int length() {
         return out.length();
     }
 
-    /** The next {@code count} messages of the sequence, all pairs. */
+    /** Encodes the next {@code count} messages of the sequence, which must be pairs. */
     public void pairs(MessageSequence reply, long count) {
         for (long remaining = count; remaining > 0; remaining--) {
             pair.writeNext(reply, out);
         }
     }
 
-    /** Ends the message, which is the caller's from here on. */
+    /** Completes the message. The caller owns it. */
     public WireMessage end(ResponseHeader header, boolean more, long count) {
-        out.reservation(TAIL_LENGTH_MAX);
+        out.reserve(TAIL_LENGTH_MAX);
         out.message(TAG_HEADER, header.toByteArray());
         out.field(TAG_MORE, more ? 1 : 0);
         out.field(TAG_COUNT, count);
         return out.take();
     }
 
-    /** What there is so far, which is the caller's from here on; pairs alone, no header. */
+    /** Takes the pairs encoded so far, without a header. The caller owns them. */
     public WireMessage part() {
         return out.take();
     }
 
-    /** Nobody wants it. */
+    /** Discards the message. */
     public void release() {
         out.take().close();
     }

@@ -6,8 +6,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Protobuf's form of fields, written into pieces of memory. What is 0 or empty is left out, as protobuf does.
- * {@link #reservation} comes before what it makes room for, which is then in one piece.
+ * Encodes protobuf fields into a list of buffers, omitting default values as protobuf does. Call {@link #reserve}
+ * before writing: the bytes that it reserves are contiguous.
  */
 final class WireBuffer {
     private static final int PIECE_LENGTH_MIN = 512;
@@ -23,12 +23,12 @@ final class WireBuffer {
         this.allocator = allocator;
     }
 
-    /** Bytes since the last {@link #take}. */
+    /** The bytes written since the last {@link #take}. */
     int length() {
         return message.length() + (piece == null ? 0 : piece.readableBytes());
     }
 
-    /** What was written, which is the caller's from here on. */
+    /** Takes what was written. The caller owns it. */
     WireMessage take() {
         if (piece != null) {
             message.add(piece);
@@ -39,12 +39,12 @@ final class WireBuffer {
         return done;
     }
 
-    /** About so many bytes come before the next {@link #take}: what is kept should not be much more than that. */
+    /** Hints at the length of the next {@link #take}, so that its buffers are not much larger than their content. */
     void expect(int length) {
         pieceLength = Math.min(PIECE_LENGTH_MAX, Math.max(PIECE_LENGTH_MIN, length));
     }
 
-    void reservation(int length) {
+    void reserve(int length) {
         if (piece != null && piece.writableBytes() >= length) {
             return;
         }

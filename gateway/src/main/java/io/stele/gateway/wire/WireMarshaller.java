@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import java.io.InputStream;
 
-/** For answers that are written by hand. */
+/** The marshaller of responses that are already encoded. */
 public final class WireMarshaller implements MethodDescriptor.Marshaller<WireMessage> {
     private final Message prototype;
 
@@ -12,7 +12,7 @@ public final class WireMarshaller implements MethodDescriptor.Marshaller<WireMes
         this.prototype = prototype;
     }
 
-    /** An empty message of the kind that is written. */
+    /** The default instance of the response type. */
     public Message prototype() {
         return prototype;
     }
@@ -27,7 +27,7 @@ public final class WireMarshaller implements MethodDescriptor.Marshaller<WireMes
         throw new UnsupportedOperationException("answers are sent, not received");
     }
 
-    /** A method's description with its answers written by hand. */
+    /** The method's descriptor, with {@link WireMessage} as its response type. */
     public static <Q> MethodDescriptor<Q, WireMessage> of(MethodDescriptor<Q, ?> method) {
         var messages = (MethodDescriptor.PrototypeMarshaller<?>) method.getResponseMarshaller();
         return MethodDescriptor.<Q, WireMessage>newBuilder()

@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 
 /**
- * A message already in its form on the wire, in pieces of memory that are given back one by one as they are sent. Has
- * one owner, who sends it or releases it.
+ * An encoded message, in buffers that are released one by one as they are sent. It has one owner, which must send or
+ * release it.
  */
 public final class WireMessage extends InputStream {
     private final ArrayDeque<ByteBuf> pieces = new ArrayDeque<>();
@@ -22,13 +22,13 @@ public final class WireMessage extends InputStream {
 
     WireMessage() {}
 
-    /** Takes a piece over. */
+    /** Appends a buffer and takes ownership of it. */
     void add(ByteBuf piece) {
         pieces.add(piece);
         remaining += piece.readableBytes();
     }
 
-    /** The same as the first field of another message; takes this one over. */
+    /** Wraps this message as the first field of a new one, which takes ownership of it. */
     public WireMessage nested(ByteBufAllocator allocator) {
         ByteBuf prefix = allocator.directBuffer(8);
         prefix.writeByte(0x0A);
@@ -43,14 +43,14 @@ public final class WireMessage extends InputStream {
         return this;
     }
 
-    /** A message that was made otherwise. */
+    /** Encodes a protobuf message. */
     public static WireMessage of(MessageLite message) {
         WireMessage wire = new WireMessage();
         wire.add(Unpooled.wrappedBuffer(message.toByteArray()));
         return wire;
     }
 
-    /** The same bytes once more, in the same memory. */
+    /** A second reference to the same bytes, without a copy. */
     public WireMessage share() {
         WireMessage shared = new WireMessage();
         for (ByteBuf piece : pieces) {
@@ -59,7 +59,7 @@ public final class WireMessage extends InputStream {
         return shared;
     }
 
-    /** This one's bytes and then those of the other, which is taken over. */
+    /** Appends the other message's bytes and takes ownership of them. */
     public WireMessage append(WireMessage other) {
         other.pieces.forEach(this::add);
         other.pieces.clear();
@@ -67,19 +67,19 @@ public final class WireMessage extends InputStream {
         return this;
     }
 
-    /** Of an answer, whoever has written it. */
+    /** The encoded length of a WireMessage or a protobuf message. */
     public static int lengthOf(Object message) {
         return message instanceof WireMessage wire ? wire.length() : ((MessageLite) message).getSerializedSize();
     }
 
-    /** Gives back the memory of an answer that is not sent, whoever has written it. */
+    /** Releases an unsent response if it is a WireMessage. */
     public static void release(Object message) {
         if (message instanceof AutoCloseable resource) {
             CloseHelper.close(resource);
         }
     }
 
-    /** Appends a response of either kind to {@code target}, which has room for it, and releases the response. */
+    /** Appends a response of either kind to {@code target}, which must have the capacity, and releases the response. */
     public static void copy(Object message, ByteBuf target) {
         if (message instanceof WireMessage wire) {
             wire.takePieces(piece -> {
@@ -112,7 +112,7 @@ public final class WireMessage extends InputStream {
         return remaining;
     }
 
-    /** A key-value pair is never cut, so none is longer than this. */
+    /** A key-value pair is never split, so none is longer than this. */
     public int longestPieceLength() {
         return pieces.stream().mapToInt(ByteBuf::readableBytes).max().orElse(0);
     }

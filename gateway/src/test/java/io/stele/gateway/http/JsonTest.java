@@ -10,7 +10,7 @@ import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import org.junit.jupiter.api.Test;
 
-/** The messages are those of etcd 3.7.1. */
+/** The expected error texts are those of etcd 3.7.1. */
 class JsonTest {
     private static final String[][] NO_JSON = {
         {"{\"key\":", "unexpected EOF"},
@@ -68,7 +68,7 @@ class JsonTest {
     };
 
     @Test
-    void shouldSayWhatIsWrongInTheWordsOfEtcd() {
+    void shouldReportErrorsWithEtcdsTexts() {
         assertMessages(NO_JSON, RangeRequest.getDefaultInstance());
         assertMessages(NO_RANGES, RangeRequest.getDefaultInstance());
         assertMessages(NO_TRANSACTIONS, TxnRequest.getDefaultInstance());
@@ -90,7 +90,7 @@ class JsonTest {
     }
 
     @Test
-    void shouldTakeWhatIsWellWrittenForNoMistake() {
+    void shouldAcceptValidJson() {
         String written =
                 "{\"key\":\"YQ\\u003d\\u003d\",\"range_end\":\"\\/w==\",\"limit\":\"1e2\",\"sort_order\":\"UP\",";
         assertEquals(
@@ -98,9 +98,9 @@ class JsonTest {
                 message(written + "\"count_only\":null,\"keys_only\":1}", RangeRequest.getDefaultInstance()));
     }
 
-    /** The parser behind it would be busy with it for a quarter of a minute. */
+    /** protobuf's parser would take 15 seconds for this number. */
     @Test
-    void shouldNotCountAMillionDigits() {
+    void shouldRefuseAMillionDigitsQuickly() {
         String digits = "9".repeat(1_000_000);
         for (String number : new String[] {digits, '"' + digits + '"'}) {
             assertEquals(
@@ -110,7 +110,7 @@ class JsonTest {
     }
 
     @Test
-    void shouldReadWhatIsDeepWithoutGoingDeep() {
+    void shouldReadDeepNestingWithoutRecursion() {
         int depth = 100_000;
         assertEquals("unexpected EOF", message("{\"a\":" + "[".repeat(depth), RangeRequest.getDefaultInstance()));
         String nested = "{\"success\":[{\"request_txn\":".repeat(depth) + "{}" + "}]}".repeat(depth);

@@ -49,7 +49,7 @@ class LongValuesTest {
     }
 
     @Test
-    void shouldRefuseALongTextThatIsNoValue() {
+    void shouldRefuseALongTextOutsideAValueField() {
         String text = "A".repeat(100_000);
         for (String json : List.of(
                 "{\"key\":\"" + text + "\"}",

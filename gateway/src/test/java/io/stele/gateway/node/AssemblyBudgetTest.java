@@ -38,7 +38,7 @@ class AssemblyBudgetTest {
     private final AssemblyBudget.Share secondShare = budget.begin(second);
 
     @Test
-    void shouldLetAllGoOnWithinTheBudget() {
+    void shouldLetAllContinueWithinTheBudget() {
         firstShare.grow(50);
         secondShare.grow(50);
         assertFalse(first.isPaused);
@@ -46,7 +46,7 @@ class AssemblyBudgetTest {
     }
 
     @Test
-    void shouldLetOnlyTheOldestGoOnBeyondIt() {
+    void shouldLetOnlyTheOldestContinueBeyondTheBudget() {
         secondShare.grow(101);
         assertFalse(first.isPaused);
         assertTrue(second.isPaused);
@@ -54,9 +54,9 @@ class AssemblyBudgetTest {
         assertFalse(first.isPaused);
     }
 
-    /** Most answers are over with their first frame. */
+    /** Most responses end with their first frame. */
     @Test
-    void shouldLetAnyBeginBeyondIt() {
+    void shouldLetNewAssembliesStartBeyondTheBudget() {
         firstShare.grow(250);
         firstShare.complete();
         assertFalse(second.isPaused);
@@ -67,7 +67,7 @@ class AssemblyBudgetTest {
     }
 
     @Test
-    void shouldNotLetTooManyBegin() {
+    void shouldLimitTheFirstFramesHeld() {
         List<ResponseSink> begun = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
             ResponseSink answer = new ResponseSink();
@@ -84,7 +84,7 @@ class AssemblyBudgetTest {
     }
 
     @Test
-    void shouldNotPileUpAnswersThatAreTakenSlowly() {
+    void shouldNotPileUpResponsesBehindSlowReaders() {
         firstShare.grow(150);
         firstShare.complete();
         assertFalse(second.isPaused);
@@ -98,7 +98,7 @@ class AssemblyBudgetTest {
     }
 
     @Test
-    void shouldNotWaitForeverForOneThatNobodyTakes() {
+    void shouldNotWaitForeverForAnUnreadResponse() {
         firstShare.grow(250);
         firstShare.complete();
         secondShare.grow(1);
@@ -111,7 +111,7 @@ class AssemblyBudgetTest {
     }
 
     @Test
-    void shouldNotPileUpWhatIsTakenVerySlowly() {
+    void shouldNotPileUpStalledResponses() {
         List<ResponseSink> slow = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             ResponseSink answer = new ResponseSink();
@@ -127,7 +127,7 @@ class AssemblyBudgetTest {
     }
 
     @Test
-    void shouldLetThemTakeTheirTimeWhileNobodyNeedsTheMemory() {
+    void shouldKeepStalledResponsesWhileMemoryIsFree() {
         firstShare.grow(150);
         firstShare.complete();
         firstShare.stall();
@@ -145,7 +145,7 @@ class AssemblyBudgetTest {
     }
 
     @Test
-    void shouldGoOnWhenTheOldestIsNotWantedAnyMore() {
+    void shouldResumeTheNextWhenTheOldestIsCancelled() {
         secondShare.grow(1);
         firstShare.grow(150);
         assertTrue(second.isPaused);

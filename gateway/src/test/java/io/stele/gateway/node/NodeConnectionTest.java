@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Callers who share a connection to the node, some of whom cannot take what they are told. The test is the node. */
+/** Callers share a connection to the node, and some of their handlers throw. The test plays the node. */
 @Timeout(60)
 class NodeConnectionTest implements ClientHandler {
     private final NettyClientLink link = new NettyClientLink(
@@ -36,9 +36,9 @@ class NodeConnectionTest implements ClientHandler {
     private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final EventLoop thread = threads.next();
     private final NodeConnection connection = new NodeConnection(link, thread, new WaitingBudget(1 << 20));
-    private final List<String> told = new CopyOnWriteArrayList<>();
-    /** Connection and correlation id of each request. */
-    private final List<long[]> asked = new ArrayList<>();
+    private final List<String> results = new CopyOnWriteArrayList<>();
+    /** The connection ID and correlation ID of each request. */
+    private final List<long[]> requests = new ArrayList<>();
 
     @AfterEach
     void close() {
@@ -55,7 +55,7 @@ class NodeConnectionTest implements ClientHandler {
 
             @Override
             public void onFailure(Status status) {
-                told.add(name + " " + status.getCode());
+                results.add(name + " " + status.getCode());
                 if (fails) {
                     throw new IllegalStateException("I do not understand");
                 }
@@ -70,22 +70,22 @@ class NodeConnectionTest implements ClientHandler {
             call("failing " + i, true);
             call("patient " + i, false);
         }
-        while (asked.size() < 6) {
+        while (requests.size() < 6) {
             link.poll(this, 10);
         }
     }
 
-    private void awaitTold(int count) {
-        while (told.size() < count) {
+    private void awaitResults(int count) {
+        while (results.size() < count) {
             link.poll(this, 10);
         }
     }
 
     @Test
-    void shouldAnswerAllThoughSomeCannotTakeIt() throws Exception {
+    void shouldDeliverAllRepliesThoughSomeHandlersThrow() throws Exception {
         callAll();
         ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
-        for (long[] request : asked) {
+        for (long[] request : requests) {
             ErrorReplyEncoder error = new ErrorReplyEncoder().wrapAndApplyHeader(reply, 0, new MessageHeaderEncoder());
             error.correlationId(request[1]).revision(0).raftTerm(0).code(ErrorCode.NOT_FOUND);
             error.flags().clear();
@@ -93,43 +93,43 @@ class NodeConnectionTest implements ClientHandler {
             link.send(request[0], reply, 0, error.limit());
             link.flush();
         }
-        awaitTold(9);
+        awaitResults(9);
         assertEquals(
                 3,
-                told.stream()
+                results.stream()
                         .filter(line -> line.matches("patient . NOT_FOUND"))
                         .count(),
-                told.toString());
+                results.toString());
         assertEquals(1, link.openCount(), "the connection is as good as before");
     }
 
     @Test
-    void shouldTellAllThatTheConnectionHasEnded() throws Exception {
+    void shouldFailAllRequestsWhenTheConnectionCloses() throws Exception {
         callAll();
-        link.close(asked.get(0)[0], 1, "over");
-        awaitTold(6);
+        link.close(requests.get(0)[0], 1, "over");
+        awaitResults(6);
         assertEquals(
                 3,
-                told.stream()
+                results.stream()
                         .filter(line -> line.matches("patient . UNAVAILABLE"))
                         .count(),
-                told.toString());
+                results.toString());
     }
 
     // ---- the node
 
     @Override
     public void onConnected(long connectionId) {
-        // it is going to ask
+        // only requests matter
     }
 
     @Override
     public void onRequest(long connectionId, DirectBuffer buffer, int offset, int length) {
-        asked.add(new long[] {connectionId, ReplySplitter.correlationId(buffer, offset)});
+        requests.add(new long[] {connectionId, ReplySplitter.correlationId(buffer, offset)});
     }
 
     @Override
     public void onDisconnected(long connectionId) {
-        // it is not asked for
+        // only requests matter
     }
 }

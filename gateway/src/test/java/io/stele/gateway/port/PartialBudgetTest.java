@@ -21,7 +21,7 @@ class PartialBudgetTest {
     private final PartialRequests firstRequests = budget.open(first);
     private final PartialRequests secondRequests = budget.open(second);
 
-    /** Like gRPC, which closes a connection when its calls are over: one that is stuck never is. */
+    /** Ignores a close, like gRPC while a call is open. A stalled call never ends. */
     private final class Lingering extends ChannelOutboundHandlerAdapter {
         @Override
         public void close(ChannelHandlerContext context, ChannelPromise promise) {
@@ -35,7 +35,7 @@ class PartialBudgetTest {
     }
 
     @Test
-    void shouldReadOnlyTheOldestBeyondTheBudgetUntilThereIsRoom() {
+    void shouldReadOnlyTheOldestWhileOverTheBudget() {
         long held = firstRequests.hold(REQUEST_LENGTH);
         secondRequests.hold(REQUEST_LENGTH);
         assertTrue(isRead(first));
@@ -45,7 +45,7 @@ class PartialBudgetTest {
     }
 
     @Test
-    void shouldCloseOneThatStandsStillAndGoOnWithTheNext() {
+    void shouldCloseAStalledConnectionAndResumeTheNext() {
         firstRequests.hold(REQUEST_LENGTH);
         secondRequests.hold(REQUEST_LENGTH);
         nowNs += PartialBudget.STALL_NS + 1;
@@ -57,7 +57,7 @@ class PartialBudgetTest {
     }
 
     @Test
-    void shouldSendWhoeverAsksForMoreThanTwiceTheBudgetAwayWhenItsCallsAreOver() {
+    void shouldShutAConnectionDownGracefullyBeyondTwiceTheBudget() {
         firstRequests.hold(REQUEST_LENGTH);
         assertEquals(0, farewells);
         secondRequests.hold(150_000);
@@ -67,9 +67,9 @@ class PartialBudgetTest {
     }
 
     @Test
-    void shouldCloseWhoeverGoesOnFarBeyondThatAtOnce() {
+    void shouldCloseAConnectionImmediatelyFarBeyondTheBudget() {
         firstRequests.hold(REQUEST_LENGTH);
-        secondRequests.hold(PartialBudget.HANG_UP_FACTOR * 100_000);
+        secondRequests.hold(PartialBudget.ABORT_FACTOR * 100_000);
         assertFalse(second.isOpen());
         assertTrue(first.isOpen());
         assertTrue(budget.bytes() < 100_000);

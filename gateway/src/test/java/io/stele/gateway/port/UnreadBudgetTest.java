@@ -17,24 +17,24 @@ class UnreadBudgetTest {
     private final UnreadBudget budget = new UnreadBudget(BUDGET);
     private final EmbeddedChannel first = new EmbeddedChannel();
     private final EmbeddedChannel second = new EmbeddedChannel();
-    private final UnreadResponses firstAnswers = open(first);
-    private final UnreadResponses secondAnswers = open(second);
-    private final List<String> asked = new ArrayList<>();
+    private final UnreadResponses firstResponses = open(first);
+    private final UnreadResponses secondResponses = open(second);
+    private final List<String> retries = new ArrayList<>();
 
     private UnreadResponses open(EmbeddedChannel channel) {
-        UnreadResponses answers = budget.open(channel);
-        channel.pipeline().addLast(answers);
-        return answers;
+        UnreadResponses responses = budget.open(channel);
+        channel.pipeline().addLast(responses);
+        return responses;
     }
 
-    private static UnreadResponses.Reservation hold(UnreadResponses answers, int length) {
-        UnreadResponses.Reservation room = answers.open();
+    private static UnreadResponses.Reservation hold(UnreadResponses responses, int length) {
+        UnreadResponses.Reservation room = responses.open();
         room.hold(length);
         return room;
     }
 
-    private boolean suffices(UnreadResponses answers, int length, String name) {
-        return answers.open().suffices(length, () -> asked.add(name));
+    private boolean suffices(UnreadResponses responses, int length, String name) {
+        return responses.open().suffices(length, () -> retries.add(name));
     }
 
     private void sweep(int count) {
@@ -44,68 +44,68 @@ class UnreadBudgetTest {
     }
 
     @Test
-    void shouldLetOnlyThoseWaitWhoLeaveMuchUnread() {
-        UnreadResponses.Reservation held = hold(firstAnswers, LONG);
-        assertFalse(suffices(firstAnswers, LONG, "again"));
-        assertFalse(suffices(firstAnswers, LONG, "and again"));
-        assertTrue(suffices(firstAnswers, 100, ""), "short answers do not wait");
-        assertTrue(suffices(secondAnswers, LONG, ""));
-        assertEquals(List.of(), asked);
+    void shouldDelayOnlyConnectionsWithMuchUnreadData() {
+        UnreadResponses.Reservation held = hold(firstResponses, LONG);
+        assertFalse(suffices(firstResponses, LONG, "again"));
+        assertFalse(suffices(firstResponses, LONG, "and again"));
+        assertTrue(suffices(firstResponses, 100, ""), "short answers do not wait");
+        assertTrue(suffices(secondResponses, LONG, ""));
+        assertEquals(List.of(), retries);
         held.end();
-        assertEquals(List.of("again"), asked);
+        assertEquals(List.of("again"), retries);
         assertEquals(LONG, budget.bytes());
     }
 
     @Test
-    void shouldNotAskAgainForWhatIsWantedNoMore() {
-        UnreadResponses.Reservation held = hold(firstAnswers, LONG);
-        UnreadResponses.Reservation left = firstAnswers.open();
-        assertFalse(left.suffices(LONG, () -> asked.add("left")));
-        assertFalse(suffices(firstAnswers, LONG, "again"));
+    void shouldNotRetryACancelledResponse() {
+        UnreadResponses.Reservation held = hold(firstResponses, LONG);
+        UnreadResponses.Reservation left = firstResponses.open();
+        assertFalse(left.suffices(LONG, () -> retries.add("left")));
+        assertFalse(suffices(firstResponses, LONG, "again"));
         left.end();
         held.end();
-        assertEquals(List.of("again"), asked);
+        assertEquals(List.of("again"), retries);
     }
 
     @Test
-    void shouldServeThoseWhoReadWhileOthersFillTheBudget() {
-        hold(secondAnswers, LONG).end();
-        UnreadResponses.Reservation held = hold(firstAnswers, BUDGET);
-        assertTrue(suffices(secondAnswers, LONG, ""));
+    void shouldServeReadersWhileOthersFillTheBudget() {
+        hold(secondResponses, LONG).end();
+        UnreadResponses.Reservation held = hold(firstResponses, BUDGET);
+        assertTrue(suffices(secondResponses, LONG, ""));
         assertFalse(suffices(open(new EmbeddedChannel()), LONG, "stranger"));
         held.end();
-        assertEquals(List.of("stranger"), asked);
+        assertEquals(List.of("stranger"), retries);
     }
 
     @Test
-    void shouldCloseThoseThatStandStillWhenOthersWait() {
-        hold(firstAnswers, BUDGET);
-        assertFalse(suffices(secondAnswers, LONG, "second"));
-        sweep(UnreadBudget.STILL_SWEEPS_MAX - 1);
+    void shouldCloseStalledConnectionsWhenOthersWait() {
+        hold(firstResponses, BUDGET);
+        assertFalse(suffices(secondResponses, LONG, "second"));
+        sweep(UnreadBudget.STALLED_SWEEPS_MAX - 1);
         assertTrue(first.isOpen());
         sweep(1);
         assertFalse(first.isOpen());
-        assertEquals(List.of("second"), asked);
+        assertEquals(List.of("second"), retries);
         assertEquals(LONG, budget.bytes());
     }
 
     @Test
-    void shouldNotCloseThoseThatTakeTheirTime() {
-        hold(firstAnswers, BUDGET);
-        assertFalse(suffices(secondAnswers, LONG, "second"));
+    void shouldNotCloseSlowReaders() {
+        hold(firstResponses, BUDGET);
+        assertFalse(suffices(secondResponses, LONG, "second"));
         for (int i = 0; i < 3; i++) {
-            sweep(UnreadBudget.STILL_SWEEPS_MAX - 1);
+            sweep(UnreadBudget.STALLED_SWEEPS_MAX - 1);
             first.writeOutbound(Unpooled.wrappedBuffer(new byte[2000]));
         }
         assertTrue(first.isOpen());
-        assertEquals(List.of(), asked);
+        assertEquals(List.of(), retries);
     }
 
     @Test
-    void shouldCloseWhoeverTakesNothingOfALongList() {
-        firstAnswers.open().holdList();
-        secondAnswers.open().holdList();
-        sweep(UnreadBudget.STILL_LIST_SWEEPS_MAX - 1);
+    void shouldCloseAConnectionThatReadsNothingOfALongList() {
+        firstResponses.open().holdList();
+        secondResponses.open().holdList();
+        sweep(UnreadBudget.STALLED_LIST_SWEEPS_MAX - 1);
         second.writeOutbound(Unpooled.wrappedBuffer(new byte[2000]));
         sweep(1);
         assertFalse(first.isOpen());
@@ -113,11 +113,11 @@ class UnreadBudgetTest {
     }
 
     @Test
-    void shouldCloseWhoeverLeavesMostWhenItIsTooMuch() {
-        hold(firstAnswers, BUDGET);
-        hold(secondAnswers, (UnreadBudget.CLOSE_FACTOR - 1) * BUDGET);
+    void shouldCloseTheLargestHolderFarBeyondTheBudget() {
+        hold(firstResponses, BUDGET);
+        hold(secondResponses, (UnreadBudget.CLOSE_FACTOR - 1) * BUDGET);
         assertTrue(second.isOpen());
-        hold(firstAnswers, 1);
+        hold(firstResponses, 1);
         assertTrue(first.isOpen());
         assertFalse(second.isOpen());
         assertEquals(BUDGET + 1, budget.bytes());

@@ -47,16 +47,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Revisions that a member sends in pieces, to streams that want them whole. The test is that member. */
+/** A member sends revisions in fragments to streams that need them whole. The test plays the member. */
 @Timeout(120)
 class LongRevisionsTest implements ClientHandler {
-    /** Of 128 MB so many threads leave 2 to each. */
+    /** With this many threads, each gets 2 MB of the 128 MB budget. */
     private static final int THREADS = 64;
 
     private static final int STREAMS = 6;
     private static final int VALUE_LENGTH = 60_000;
     private static final int PIECES = 70;
-    /** One revision, the budget, and what is on the way in each stream. */
+    /** One revision, the budget, and the frames in flight on each stream. */
     private static final long BYTES_MAX = 10L << 20;
 
     private static final int LONG_VALUE_LENGTH = 900_000;
@@ -71,11 +71,11 @@ class LongRevisionsTest implements ClientHandler {
             new FrontEndContext(link, 1, 1, "m", "3.7.0", 1 << 20, 1_000, FaceSettings.DEFAULT, line -> {}),
             thread,
             THREADS);
-    /** Of each watch, whose id is its place here. */
+    /** The connection of each watch, indexed by its ID. */
     private final List<Long> connections = new ArrayList<>();
 
-    private final BlockingQueue<WatchResponse> told = new LinkedBlockingQueue<>();
-    private final AtomicLong toldBytes = new AtomicLong();
+    private final BlockingQueue<WatchResponse> received = new LinkedBlockingQueue<>();
+    private final AtomicLong receivedBytes = new AtomicLong();
     private boolean isCanceled;
 
     @AfterEach
@@ -85,14 +85,14 @@ class LongRevisionsTest implements ClientHandler {
     }
 
     @Test
-    void shouldPutThemTogetherOneAfterTheOther() {
+    void shouldAssembleRevisionsOneAtATime() {
         for (int i = 0; i < STREAMS; i++) {
             watch(1);
         }
         int[] sent = new int[STREAMS];
         long sentBytes = 0;
         long most = 0;
-        while (told.size() < STREAMS) {
+        while (received.size() < STREAMS) {
             for (int i = 0; i < STREAMS; i++) {
                 if (sent[i] < PIECES && send(VALUE_LENGTH, sent[i] < PIECES - 1, i)) {
                     sent[i]++;
@@ -100,45 +100,45 @@ class LongRevisionsTest implements ClientHandler {
                 }
             }
             link.flush();
-            most = Math.max(most, sentBytes - toldBytes.get());
+            most = Math.max(most, sentBytes - receivedBytes.get());
         }
-        for (WatchResponse response : told) {
+        for (WatchResponse response : received) {
             assertEquals(PIECES, response.getEventsCount());
         }
         long kept = most;
         assertTrue(kept < BYTES_MAX, () -> "bytes kept: " + kept);
     }
 
-    /** What the second is to get is not whole when the first is told. */
+    /** The second watch's revision is incomplete when the first one's is sent. */
     @Test
-    void shouldTellWatchesOfOneStreamInTheirTurn() throws Exception {
+    void shouldServeTheWatchesOfOneStreamInTurn() throws Exception {
         watch(2);
         sendAll(PIECES, true, 0, 1);
         sendAll(1, false, 0);
         sendAll(PIECES, true, 1);
         sendAll(1, false, 1);
-        assertEquals(PIECES + 1, told.take().getEventsCount());
-        assertEquals(2 * PIECES + 1, told.take().getEventsCount());
+        assertEquals(PIECES + 1, received.take().getEventsCount());
+        assertEquals(2 * PIECES + 1, received.take().getEventsCount());
     }
 
     @Test
-    void shouldEndAWatchThatHasNoMemoryForOne() {
+    void shouldEndAWatchWhoseRevisionIsTooLong() {
         watch(1);
-        while (told.isEmpty()) {
+        while (received.isEmpty()) {
             if (!isCanceled) {
                 var unused = send(LONG_VALUE_LENGTH, true, 0);
             }
             link.flush();
             link.poll(this, 10);
         }
-        WatchResponse response = told.remove();
+        WatchResponse response = received.remove();
         assertTrue(response.getCanceled());
         assertEquals(
                 "stele: the events of one revision exceed 192 MiB; list the keys again and restart the watch",
                 response.getCancelReason());
     }
 
-    /** So many more, on one stream. */
+    /** Creates this many more watches on one stream. */
     private void watch(int count) {
         WatchRequest request = WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")))
@@ -149,12 +149,12 @@ class LongRevisionsTest implements ClientHandler {
                 stream.onRequest(request);
             }
         });
-        while (told.size() < count) {
+        while (received.size() < count) {
             link.poll(this, 10);
             link.flush();
         }
-        told.clear();
-        toldBytes.set(0);
+        received.clear();
+        receivedBytes.set(0);
     }
 
     // ---- the member
@@ -188,7 +188,7 @@ class LongRevisionsTest implements ClientHandler {
 
     @Override
     public void onConnected(long connectionId) {
-        // it is going to ask
+        // only requests matter
     }
 
     @Override
@@ -220,10 +220,10 @@ class LongRevisionsTest implements ClientHandler {
 
     @Override
     public void onDisconnected(long connectionId) {
-        // it has heard enough
+        // only requests matter
     }
 
-    /** Takes one message after the other. */
+    /** Reads one message at a time. */
     private final class Reader extends StubSink {
         private final UnreadResponses.Reservation room =
                 new UnreadBudget(1).open(new EmbeddedChannel()).open();
@@ -237,9 +237,9 @@ class LongRevisionsTest implements ClientHandler {
         }
 
         private void take(WireMessage message) {
-            toldBytes.addAndGet(message.length());
+            receivedBytes.addAndGet(message.length());
             try (message) {
-                told.add(WatchResponse.parseFrom(message));
+                received.add(WatchResponse.parseFrom(message));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

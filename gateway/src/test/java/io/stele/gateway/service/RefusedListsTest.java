@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Lists that there is no memory or no place for. The test is the member that has them. */
+/** Lists that exceed the memory or connection limits. The test plays the member. */
 @Timeout(120)
 class RefusedListsTest implements ClientHandler {
     private static final int LISTS_MAX = 10;
@@ -55,7 +55,7 @@ class RefusedListsTest implements ClientHandler {
     }
 
     @Test
-    void shouldRefuseWhatIsTooLongForOneAnswer() throws Exception {
+    void shouldRefuseAListThatExceedsOneResponse() throws Exception {
         list();
         long sentBytes = 0;
         while (!failure.isDone() && sentBytes < 2L * RangeCall.LENGTH_MAX) {
@@ -71,7 +71,7 @@ class RefusedListsTest implements ClientHandler {
     }
 
     @Test
-    void shouldSayThatThereAreTooManyAtOnce() throws Exception {
+    void shouldRefuseTooManyConcurrentLists() throws Exception {
         for (int i = 0; i <= LISTS_MAX; i++) {
             list();
         }
@@ -96,10 +96,10 @@ class RefusedListsTest implements ClientHandler {
 
     @Override
     public void onConnected(long connectionId) {
-        // it is going to ask
+        // only requests matter
     }
 
-    /** One long pair, and more is to come. */
+    /** Replies with one long pair, flagged as partial. */
     @Override
     public void onRequest(long connectionId, DirectBuffer buffer, int offset, int length) {
         MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -117,10 +117,10 @@ class RefusedListsTest implements ClientHandler {
 
     @Override
     public void onDisconnected(long connectionId) {
-        // it has heard enough
+        // only requests matter
     }
 
-    /** Only how it fails counts. */
+    /** Records only the failure. */
     private final class Failure extends StubSink {
         @Override
         public void send(WireMessage message) {

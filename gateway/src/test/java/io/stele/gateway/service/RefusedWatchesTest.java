@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Watches that a member does not take, or ends. The test is that member. */
+/** Watches that a member refuses or ends. The test plays the member. */
 @Timeout(60)
 class RefusedWatchesTest implements ClientHandler {
     private static final int STREAMS_MAX = 9;
@@ -52,7 +52,7 @@ class RefusedWatchesTest implements ClientHandler {
         link.close();
     }
 
-    /** Clients take a canceled watch for the end of it, and a stream that is unavailable to another member. */
+    /** Clients give up a cancelled watch, but retry on another member if the stream is UNAVAILABLE. */
     @Test
     void shouldSendWatchersToAnotherMember() throws Exception {
         WatchRequest request = WatchRequest.newBuilder()
@@ -63,19 +63,19 @@ class RefusedWatchesTest implements ClientHandler {
     }
 
     @Test
-    void shouldSendThoseWhoWaitForAKeyToAnotherMember() throws Exception {
+    void shouldSendKeyWaitersToAnotherMember() throws Exception {
         thread.execute(() -> new KeyWait(calls, Caller.ANONYMOUS, failure::complete)
                 .start(ByteString.copyFromUtf8("k"), ByteString.EMPTY, 1, change -> {}));
         assertFailure(Status.Code.UNAVAILABLE, "etcdserver: unhealthy cluster");
     }
 
     @Test
-    void shouldSayThatThereAreTooManyStreams() throws Exception {
+    void shouldRefuseTooManyStreams() throws Exception {
         for (int i = 0; i <= STREAMS_MAX; i++) {
             thread.execute(() -> new KeyWait(calls, Caller.ANONYMOUS, failure::complete)
                     .start(ByteString.copyFromUtf8("k"), ByteString.EMPTY, 1, change -> {}));
         }
-        thread.submit(() -> {}).get(); // nothing was answered yet
+        thread.submit(() -> {}).get(); // no response was sent yet
         assertFailure(Status.Code.RESOURCE_EXHAUSTED, "stele: too many watch streams on this member");
     }
 
@@ -92,10 +92,10 @@ class RefusedWatchesTest implements ClientHandler {
 
     @Override
     public void onConnected(long connectionId) {
-        // it is going to ask
+        // only requests matter
     }
 
-    /** Only watches are asked for: each is there, and is ended at once. */
+    /** Every request is a watch, which is created and then ended at once. */
     @Override
     public void onRequest(long connectionId, DirectBuffer buffer, int offset, int length) {
         ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
@@ -116,10 +116,10 @@ class RefusedWatchesTest implements ClientHandler {
 
     @Override
     public void onDisconnected(long connectionId) {
-        // it has heard enough
+        // only requests matter
     }
 
-    /** Only how it ends counts. */
+    /** Records only the final status. */
     private final class Failure extends StubSink {
         private boolean isCreated;
 
@@ -149,7 +149,7 @@ class RefusedWatchesTest implements ClientHandler {
 
         @Override
         public UnreadResponses.Reservation reservation() {
-            return null; // nothing is long
+            return null; // no response is long enough to need one
         }
     }
 }

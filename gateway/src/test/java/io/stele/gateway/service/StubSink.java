@@ -6,7 +6,7 @@ import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.client.Caller;
 
-/** Whoever asks has sent nothing beside the request, stays, and is always ready. */
+/** A client that sends no metadata, never cancels and is always ready. */
 abstract class StubSink implements ResponseSink<WireMessage> {
     @Override
     public void abort(Status status) {
@@ -20,12 +20,12 @@ abstract class StubSink implements ResponseSink<WireMessage> {
 
     @Override
     public void onReady(Runnable task) {
-        // it is always
+        // always ready
     }
 
     @Override
     public void onCancel(Runnable task) {
-        // it stays
+        // never cancels
     }
 
     @Override

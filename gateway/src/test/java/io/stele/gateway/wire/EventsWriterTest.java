@@ -29,9 +29,9 @@ class EventsWriterTest {
         return writer.events(new MessageSequence().wrap(frame, 0, length), count, length);
     }
 
-    /** A long revision comes in many frames, and all of them are kept until it is whole. */
+    /** A long revision arrives in many frames, and all are kept until it is complete. */
     @Test
-    void shouldTakeNoMoreMemoryThanWhatIsWrittenWantsHoweverLongTheFramesBeforeWere() {
+    void shouldSizeItsBuffersByTheCurrentFrameNotEarlierOnes() {
         write(60, 1024).close();
         List<WireMessage> kept = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
