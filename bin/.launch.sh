@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by the commands in bin/. Finds the project and a Java, builds what is not built, starts a main class.
+# Sourced by the commands in bin/. Finds the project and a JVM, builds if necessary, and starts a main class.
 #
 #   stele_launch MODULE MAIN_CLASS [JVM_FLAG...] -- [ARGUMENT...]
 #
@@ -7,9 +7,9 @@
 # its jar; target/classpath.txt (written at Maven's package phase) is all that a normal start reads.
 #
 #   STELE_TRAINING=(ARGUMENT...)   set by a command that wants an AppCDS archive: arguments of a run that loads the
-#                                  classes of a start and ends by itself with exit code 0
+#                                  start-up classes and exits with 0
 #   STELE_JAVA_OPTS                set by the user: more JVM flags, after ours
-#   STELE_NO_BUILD=1               set by the user: take what is built, however old
+#   STELE_NO_BUILD=1               set by the user: use the existing jars, even if they are outdated
 #
 # In an unpacked tarball (deploy/) there is a folder lib/ with all jars, and nothing is ever built.
 #
@@ -34,7 +34,7 @@ stele_find_java() {
         stele_java=$(command -v java) || stele_die "no java found: install Java 17 or newer, or set JAVA_HOME"
         local real
         real=$(readlink -f "$stele_java")
-        if [[ ${real##*/} == java ]]; then stele_java=$real; fi # else a version manager's, which goes by its name
+        if [[ ${real##*/} == java ]]; then stele_java=$real; fi # not a shim, which depends on its name
     fi
     local key value
     stele_java_version=unknown
@@ -50,7 +50,7 @@ stele_find_java() {
     fi
 }
 
-# What keeps the module from being started as it is: prints a reason, or nothing.
+# Prints why the module must be built, or nothing if it is up to date.
 stele_stale() {
     local module=$1 classpath=$stele_root/$1/target/classpath.txt other
     [[ -s $classpath ]] || { echo "first run"; return; }
@@ -91,7 +91,7 @@ stele_build() {
     reason=$(stele_stale "$module")
     if [[ -n $reason ]]; then
         echo "stele: building ($reason)…" >&2
-        # Maven writes into the jars that are there, and a node may be running from them: it keeps the old ones.
+        # Maven overwrites jars in place. Replace each by a copy first, so that a running node keeps the old file.
         local jar
         for jar in "$stele_root"/*/target/stele-*.jar; do
             if [[ -f $jar ]]; then cp -p "$jar" "$jar.new" && mv -f "$jar.new" "$jar"; fi
@@ -107,7 +107,7 @@ stele_build() {
     exec 9>&-
 }
 
-# The jars and the module's own. Sets stele_classpath.
+# Sets stele_classpath to the module's jar and its dependencies.
 stele_find_classpath() {
     local module=$1 jar found=
     if [[ -d $stele_root/lib ]]; then
@@ -137,8 +137,9 @@ stele_find_archive() {
     done
     if [[ ! -f $archive ]]; then
         mkdir -p "${archive%/*}" 2>/dev/null && [[ -w ${archive%/*} ]] || return 0
-        if [[ -t 2 ]]; then echo "stele: creating the class data archive for faster starts…" >&2; fi # a log may be all that is to be there
-        # A start that was killed in here has left its archive.
+        # Only on a terminal: otherwise standard error may be a log that is parsed.
+        if [[ -t 2 ]]; then echo "stele: creating the class data archive for faster starts…" >&2; fi
+        # Remove the temporary archives of killed training runs.
         find "${archive%/*}" -name "${archive##*/}.*" -mmin +2 -delete 2>/dev/null || true
         "$stele_java" -XX:ArchiveClassesAtExit="$archive.$$" "${stele_archive_flags[@]}" "${stele_flags[@]}" \
             -cp "$stele_classpath" "$main" "${STELE_TRAINING[@]}" </dev/null >/dev/null 2>&1 &&
@@ -170,8 +171,8 @@ stele_launch() {
     stele_find_classpath "$module"
     stele_archive_flags=()
     if [[ -n ${STELE_TRAINING+set} ]]; then stele_find_archive "$module" "$main"; fi
-    # Java gives names of files, and words and variables to programs that it starts, in the locale's encoding: in that
-    # of C it has a question mark for all that is not ASCII.
+    # Java encodes file names, and the arguments and environment of child processes, by the locale. The C locale would
+    # turn every non-ASCII character into a question mark.
     case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in
         C | POSIX) if [[ -n ${LC_ALL:-} ]]; then export LC_ALL=C.UTF-8; else export LC_CTYPE=C.UTF-8; fi ;;
     esac
