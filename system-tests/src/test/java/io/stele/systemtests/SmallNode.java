@@ -9,7 +9,7 @@ import io.stele.server.config.ThreadingMode;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A whole node in the test's own process, alone, on free ports, with short logs and checkpoints often. */
+/** The configuration of a single in-process member with small WAL segments and frequent checkpoints. */
 public final class SmallNode {
     private SmallNode() {}
 
@@ -17,7 +17,7 @@ public final class SmallNode {
         return config(directory, new ListenUrl("127.0.0.1", 0));
     }
 
-    /** The same, listening there. */
+    /** The same, with a given client address. */
     public static ServerConfig config(Path directory, ListenUrl address) {
         List<ListenUrl> urls = List.of(address);
         return new ServerConfig(

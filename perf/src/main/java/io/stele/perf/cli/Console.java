@@ -4,12 +4,12 @@ import io.stele.perf.load.TargetFactory;
 import java.io.PrintWriter;
 
 /**
- * Where a command reads its targets from and writes its words to.
+ * The environment of a command.
  *
- * @param targets  opens what is measured.
- * @param out      results.
- * @param err      progress and complaints.
- * @param terminal whether somebody watches {@code err}.
+ * @param targets opens the stores to measure.
+ * @param out receives results.
+ * @param err receives progress and errors.
+ * @param terminal whether {@code err} is a terminal.
  */
 public record Console(TargetFactory targets, PrintWriter out, PrintWriter err, boolean terminal) {
     ProgressLine progress(String mode) {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code stele-bench differential}: whether Stele answers as etcd does. */
+/** {@code stele-bench differential}: compares Stele's responses with etcd's. */
 @Command(
         name = "differential",
         mixinStandardHelpOptions = true,

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code stele-bench fencing}: what a lock protects while its holder stands still. */
+/** {@code stele-bench fencing}: checks fencing tokens while a lock holder is paused. */
 @Command(
         name = "fencing",
         mixinStandardHelpOptions = true,
@@ -108,12 +108,12 @@ final class FencingCommand implements Callable<Integer> {
                 "runs",
                 Figures.count(runs) + " locks on leases of " + ttl + " s, " + result.pauses() + " pauses of "
                         + plan.pauseMs() / SECOND_MS + " s; " + Figures.count(result.believed())
-                        + " holders were told on waking that their lease lives");
+                        + " holders still considered their lease alive after the pause");
         findings.figure("handed over", "after the pause began " + Findings.times(result.handovers()));
         findings.figure("fenced, store", ofAll(result.guarded()) + " late writes refused");
         findings.figure("fenced", ofAll(result.tokened()) + " late writes refused by a resource that looks at tokens");
-        findings.figure("bare, store", ofAll(result.unguarded()) + " late writes did harm");
-        findings.figure("bare", ofAll(result.untokened()) + " late writes did harm to a resource that does not look");
+        findings.figure("bare, store", ofAll(result.unguarded()) + " late writes were accepted");
+        findings.figure("bare", ofAll(result.untokened()) + " late writes were accepted by a resource that ignores tokens");
         findings.latency("handovers", result.handovers());
         findings.violations(result.violations());
         findings.figure(

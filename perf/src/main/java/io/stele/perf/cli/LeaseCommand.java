@@ -154,10 +154,10 @@ final class LeaseCommand implements Callable<Integer> {
                         + Figures.count(result.failedRenewals()) + "; " + Findings.times(result.renewals()));
         findings.figure("lost", Figures.count(result.unrenewed()) + " that were to be kept alive");
         findings.figure("leaders", "changed " + result.leaderChanges() + " times");
-        if (result.standstills() > 0) {
+        if (result.pauses() > 0) {
             findings.figure(
                     "process pauses",
-                    result.standstills() + " times, " + Figures.time(result.stoodStillNs())
+                    result.pauses() + " times, " + Figures.time(result.pausedNs())
                             + " in total; the servers' lease clocks probably paused too");
         }
         findings.figure(

@@ -183,7 +183,7 @@ final class LoadOptions {
         if (duration == null && total == 0) {
             duration = DURATION_DEFAULT;
         }
-        if (scenario == Scenario.DELETE) { // each key once: to delete what is not there is something else
+        if (scenario == Scenario.DELETE) { // each key once, because deleting a missing key is a different load
             sequential = true;
             total = total == 0 ? keySpace : Math.min(total, keySpace);
         }
@@ -198,7 +198,7 @@ final class LoadOptions {
 
     private void concludeKeys() {
         if (keyPrefix == null) {
-            // Keys of another size are others, though there are as many. It takes no more room than "bench" does.
+            // Each value size gets its own keys, with a prefix as long as "bench".
             String first = keySize == KEY_SIZE_DEFAULT ? "bench" : "key" + keySize;
             keyPrefix = first + "/" + valueSize + "/" + keySpace + "/";
         }

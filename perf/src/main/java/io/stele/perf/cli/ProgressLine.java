@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
-/** One line on a terminal that is written over every second; nothing where nobody watches. */
+/** A terminal line that is rewritten every second. Silent without a terminal. */
 final class ProgressLine implements PhaseListener {
     private static final String ERASE_LINE = "\r\u001B[K";
 

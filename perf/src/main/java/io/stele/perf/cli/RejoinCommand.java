@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code stele-bench rejoin}: what puts feel of a member that comes back and needs the whole state. */
+/** {@code stele-bench rejoin}: put latency while a member catches up by snapshot. */
 @Command(
         name = "rejoin",
         mixinStandardHelpOptions = true,
@@ -96,7 +96,7 @@ final class RejoinCommand implements Callable<Integer> {
                     new RejoinRun(plan, directory.path(), line -> console.err().println(line)).run(serverFlags);
             print(result);
             if (result.isEqual()) {
-                directory.onPassed(); // whatever else was not as wanted is in the figures, and the states are large
+                directory.onPassed(); // the figures show any other failure, and the data is large
             }
             return failure(result) == null ? CommandLine.ExitCode.OK : CommandLine.ExitCode.SOFTWARE;
         }
@@ -126,7 +126,7 @@ final class RejoinCommand implements Callable<Integer> {
         findings.print(console.out());
     }
 
-    /** What was not as it should be, or null. */
+    /** Returns the violation, or null. */
     private String failure(RejoinResult result) {
         if (!result.isBySnapshot()) {
             return "the follower needed no snapshot; increase --missed";

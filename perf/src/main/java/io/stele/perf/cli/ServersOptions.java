@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Which servers a run is about: some that are there, or a cluster of its own whose leader it may kill. */
+/** The servers of a run: running ones, or a cluster that the run starts and whose leader it may kill. */
 final class ServersOptions {
     @Option(
             names = "--target",

@@ -22,11 +22,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code stele-bench suite}: the comparisons that the project's promises are about, the targets taking turns so that
- * whatever else the machine does falls on all alike; medians over the rounds.
+ * {@code stele-bench suite}: the standard loads against running servers, in alternating rounds.
  *
- * <p>etcd 3.4 copies its read buffer for every read, at the length to which the largest batch of writes ever grew it:
- * for its best gets, start it anew after the key space is loaded and run {@code --only get-256}.
+ * <p>etcd 3.4 copies its read buffer for every read, at the length to which the largest write batch grew it. For its
+ * best gets, restart it after the key space is loaded and run {@code --only get-256}.
  */
 @Command(
         name = "suite",
@@ -35,7 +34,7 @@ import picocli.CommandLine.Spec;
         description = "Runs puts (1 and 256 in flight), gets, txns and a large list against each target in turn, and "
                 + "prints the medians and their ratios.")
 final class SuiteCommand implements Callable<Integer> {
-    /** Name, scenario and the options that make it what it is. */
+    /** A named load. */
     private record Item(String name, Scenario scenario, List<String> options) {}
 
     private static final List<Item> ITEMS = List.of(
@@ -125,7 +124,7 @@ final class SuiteCommand implements Callable<Integer> {
         List<Item> items = items();
         SuiteReport suite = new SuiteReport(List.copyOf(targets.keySet()));
         for (Item item : items) {
-            concluded(item, "stele", List.of("127.0.0.1:1"), 0); // wrong options are told before the first run
+            concluded(item, "stele", List.of("127.0.0.1:1"), 0); // reports invalid options before the first run
         }
         for (int round = 1; round <= rounds; round++) {
             for (Item item : items) {

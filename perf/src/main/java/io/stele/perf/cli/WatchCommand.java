@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code stele-bench watch}: how late events come, and whether all of them do. */
+/** {@code stele-bench watch}: event latency, and a check that no event is lost. */
 @Command(
         name = "watch",
         mixinStandardHelpOptions = true,
@@ -188,7 +188,7 @@ final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    /** Those that somebody else has started; their memory can be told if they are on this machine. */
+    /** Running servers. Their memory is known if they are on this machine. */
     private record OtherServers(List<String> endpoints, List<ServerMemory> memories) implements WatchedServers {
         @Override
         public void killLeader() {
@@ -206,7 +206,7 @@ final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    /** Those that this run has started. */
+    /** Servers that this run started. */
     private record OwnServers(LeaderKills cluster) implements WatchedServers {
         @Override
         public List<String> endpoints() {
@@ -276,7 +276,7 @@ final class WatchCommand implements Callable<Integer> {
         }
     }
 
-    /** What stalled connections cost others, beside what is wanted. */
+    /** Prints the effect of stalled connections on other clients, beside its target. */
     private static void reportStalls(Findings findings, WatchResult result) {
         Histogram calm = result.calmPutLatency();
         Histogram stalled = result.stalledPutLatency();

@@ -3,8 +3,8 @@ package io.stele.perf.crash;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * What was written and what was acknowledged, by key. Values of a key are ascending numbers: after a crash the number
- * that is read must be at least the last one acknowledged and at most the last one sent.
+ * The sent and the acknowledged writes of each key. A key's values are ascending numbers, so after a crash a read must
+ * return at least the last acknowledged one and at most the last sent one.
  */
 final class AckLedger {
     private final AtomicLongArray sent;
@@ -28,7 +28,7 @@ final class AckLedger {
         acknowledged.accumulateAndGet(key, number, Math::max);
     }
 
-    /** Null when the number read after a crash is possible, else what is wrong with it. */
+    /** Checks the number read after a crash; returns the violation, or null. */
     String verify(int key, long number) {
         long low = acknowledged.get(key);
         long high = sent.get(key);
@@ -38,7 +38,7 @@ final class AckLedger {
         return number > high ? "key " + key + ": read " + number + " but only " + high + " were sent" : null;
     }
 
-    /** What was read is the state now: writes of the crashed life that had no answer did or did not happen. */
+    /** Takes the number read after a restart as the key's state, which settles the writes with an unknown outcome. */
     void settle(int key, long number) {
         acknowledged.set(key, number);
         sent.set(key, number);

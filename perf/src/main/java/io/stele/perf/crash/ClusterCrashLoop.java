@@ -8,7 +8,7 @@ import io.stele.client.SteleClient;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.process.MemberHosts;
 import io.stele.perf.process.ProcessCluster;
-import io.stele.perf.process.Standstills;
+import io.stele.perf.process.ProcessPauses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,45 +27,44 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Does harm to the leader of a cluster of real processes under load, again and again, and checks the history of what a
- * client has seen: nothing acknowledged is lost, nothing is done twice, every read is linearizable, no request fails.
+ * Repeatedly injects faults into a cluster of processes under load, and checks the client's history: no acknowledged
+ * write is lost or applied twice, every read is linearizable, and no request fails.
  *
- * <p>Each key has one writer, which writes 1, 2, 3, ... and begins with the next when the one before is acknowledged;
- * reads are under way beside. {@link RegisterHistory} says what must hold.
+ * <p>Each key has one writer, which writes 1, 2, 3, ... and waits for each acknowledgement. Reads run concurrently.
+ * {@link RegisterHistory} has the rules.
  */
 public final class ClusterCrashLoop {
-    /** What is done to the leader. */
+    /** A fault. It hits the leader unless stated otherwise. */
     public enum Fault {
-        /** SIGKILL, and a new start. */
+        /** SIGKILL and a restart. */
         KILL,
-        /** SIGSTOP, and SIGCONT when others have long gone on. */
+        /** SIGSTOP, then SIGCONT well after the election. */
         PAUSE,
-        /** SIGTERM, and a new start: nobody should notice. */
+        /** SIGTERM and a restart, which clients should not notice. */
         RESTART,
-        /** The same for all members in turn, whoever leads. */
+        /** A rolling restart: the same for each member in turn. */
         ROLL,
-        /** It is cut off from the others for some seconds, but not from the client. */
+        /** A partition from the peers, but not from the client. */
         CUT,
-        /** It is heard by the others but hears nothing. */
+        /** Incoming peer traffic is dropped. */
         CUT_IN,
-        /** It hears the others but is not heard. */
+        /** Outgoing peer traffic is dropped. */
         CUT_OUT,
-        /** A follower is stopped, bits of its log or its pages flip, and it starts again. */
+        /** A follower restarts with flipped bits in its WAL or page file. */
         ROT
     }
 
     private static final int KEYS = 32;
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
-    private static final int CALM_MS_MIN = 100;
-    private static final int CALM_MS_MAX = 600;
+    private static final int FAULT_DELAY_MS_MIN = 100;
+    private static final int FAULT_DELAY_MS_MAX = 600;
     private static final int PAUSE_MS = 2_500;
 
     /**
-     * At most so long after an answer comes the key's next request: some thousand per second in all. Without it they
-     * fill all cores of a small machine, which a starting member needs; were it always the same, all would come at
-     * once.
+     * The longest pause between a key's requests. It leaves CPU time for a starting member on a small machine. The
+     * pause is random, so that requests do not arrive in bursts.
      */
-    private static final int BREATH_MS_MAX = 20;
+    private static final int THINK_TIME_MS_MAX = 20;
 
     private static final int AFTER_KILL_MS = 1_500;
     private static final Bytes PROBE = Bytes.of("cluster-crash-loop");
@@ -80,8 +79,8 @@ public final class ClusterCrashLoop {
     private final ConcurrentLinkedQueue<String> violations = new ConcurrentLinkedQueue<>();
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong reads = new AtomicLong();
-    private final Standstills standstills = Standstills.watched();
-    private final WriteGaps gaps = new WriteGaps(standstills, System::nanoTime);
+    private final ProcessPauses pauses = ProcessPauses.watched();
+    private final WriteGaps gaps = new WriteGaps(pauses, System::nanoTime);
     private final ScheduledExecutorService pacer = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "crash-load");
         thread.setDaemon(true);
@@ -92,11 +91,10 @@ public final class ClusterCrashLoop {
     /**
      * Prepares a loop.
      *
-     * @param directory where data and logs of the members go
-     * @param hosts where the members run
-     * @param seed of the moments
-     * @param flags of all servers
-     * @param progress told how it goes, a line each fault
+     * @param directory holds the members' data and logs
+     * @param seed of the fault times
+     * @param flags of every member
+     * @param progress receives a line per fault
      */
     public ClusterCrashLoop(
             Path directory,
@@ -116,9 +114,9 @@ public final class ClusterCrashLoop {
         }
     }
 
-    /** Does harm so many times, in turn, with a rest before each; returns what was violated, nothing if all is well. */
+    /** Injects the faults in turn, each after {@code rest}, and returns the violations. */
     public List<String> run(int rounds, List<Fault> faults, Duration rest) throws IOException, InterruptedException {
-        try (standstills;
+        try (pauses;
                 ProcessCluster cluster = ProcessCluster.start(directory, memberCount, flags, hosts);
                 SteleClient client = SteleClient.connect(new ClientContext()
                         .endpoints(String.join(",", cluster.endpoints()))
@@ -126,17 +124,17 @@ public final class ClusterCrashLoop {
             List<CompletableFuture<Void>> load = new ArrayList<>();
             for (int key = 0; key < KEYS; key++) {
                 int register = key;
-                load.add(again(() -> write(client, register)));
-                load.add(again(() -> read(client, register)));
+                load.add(repeat(() -> write(client, register)));
+                load.add(repeat(() -> read(client, register)));
             }
             for (int round = 0; round < rounds && violations.isEmpty(); round++) {
                 Fault fault = faults.get(round % faults.size());
-                Thread.sleep(rest.toMillis() + random.nextInt(CALM_MS_MIN, CALM_MS_MAX)); // the moment of the fault
+                Thread.sleep(rest.toMillis() + random.nextInt(FAULT_DELAY_MS_MIN, FAULT_DELAY_MS_MAX)); // the random time of the fault
                 gaps.begin();
-                String what = harm(cluster, victim(fault, round, cluster.leader(client)), fault);
+                String what = inject(cluster, victim(fault, round, cluster.leader(client)), fault);
                 awaitWrite(client);
                 gaps.end();
-                progress.accept((round + 1) + " of " + rounds + " " + what + ": " + gaps.lastInWords() + "; "
+                progress.accept((round + 1) + " of " + rounds + " " + what + ": " + gaps.describeLast() + "; "
                         + acknowledged.get() + " writes, " + reads.get() + " reads, " + violations.size()
                         + " violations");
             }
@@ -150,13 +148,13 @@ public final class ClusterCrashLoop {
         return List.copyOf(violations);
     }
 
-    /** One write more: the gap that is still open when a fault ends may be its longest. */
+    /** One more write, because the gap that is still open when a fault ends may be the longest. */
     private void awaitWrite(SteleClient client) {
         try {
             client.kv().put(PROBE, PROBE).join();
             gaps.onAcknowledged();
         } catch (CompletionException e) {
-            violations.add("a write right after a fault has failed: " + e.getCause());
+            violations.add("a write right after a fault failed: " + e.getCause());
         }
     }
 
@@ -169,13 +167,13 @@ public final class ClusterCrashLoop {
         };
     }
 
-    /** Returns what was done, in words. */
-    private String harm(ProcessCluster cluster, int victim, Fault fault) throws IOException, InterruptedException {
+    /** Returns a description of the fault. */
+    private String inject(ProcessCluster cluster, int victim, Fault fault) throws IOException, InterruptedException {
         String what = fault + " of m" + victim;
         switch (fault) {
             case KILL -> {
                 cluster.node(victim).kill();
-                Thread.sleep(AFTER_KILL_MS); // the others go on for a while
+                Thread.sleep(AFTER_KILL_MS); // the other members run without it
                 cluster.start(victim);
             }
             case PAUSE -> {
@@ -193,7 +191,7 @@ public final class ClusterCrashLoop {
                 hosts.heal(victim);
             }
             case ROT -> {
-                what += stop(cluster, victim) + ", " + Rot.strike(cluster.dataDirectory(victim), random);
+                what += stop(cluster, victim) + ", " + BitRot.inject(cluster.dataDirectory(victim), random);
                 cluster.start(victim);
             }
         }
@@ -228,22 +226,20 @@ public final class ClusterCrashLoop {
         }
     }
 
-    /** Faults that were done to the end. */
+    /** The number of completed faults. */
     public int faultCount() {
         return gaps.count();
     }
 
-    /** Writes acknowledged. */
     public long acknowledgedCount() {
         return acknowledged.get();
     }
 
-    /** Reads answered. */
     public long readCount() {
         return reads.get();
     }
 
-    /** Milliseconds without a write acknowledged that so much of the faults did not exceed. */
+    /** The given percentile, from 0 to 1, of each fault's longest time without an acknowledged write. */
     public long gapMs(double share) {
         return gaps.percentileMs(share);
     }
@@ -252,7 +248,7 @@ public final class ClusterCrashLoop {
         return Bytes.of("register/" + key);
     }
 
-    /** The number read, 0 when there is none; its version goes to {@code version}. */
+    /** The number read, or 0 for a missing key. Stores the key's version in {@code version}. */
     private static long number(GetResult result, long[] version) {
         KeyValue pair = result.first();
         if (version != null) {
@@ -261,14 +257,14 @@ public final class ClusterCrashLoop {
         return pair == null ? 0 : Long.parseLong(pair.value().utf8());
     }
 
-    /** Does the same one time after the other, until the end or the first failure. */
-    private CompletableFuture<Void> again(Supplier<CompletableFuture<Void>> turn) {
+    /** Repeats the request until the run ends or the request fails. */
+    private CompletableFuture<Void> repeat(Supplier<CompletableFuture<Void>> turn) {
         CompletableFuture<Void> end = new CompletableFuture<>();
-        again(turn, end);
+        repeat(turn, end);
         return end;
     }
 
-    private void again(Supplier<CompletableFuture<Void>> turn, CompletableFuture<Void> end) {
+    private void repeat(Supplier<CompletableFuture<Void>> turn, CompletableFuture<Void> end) {
         if (isStopped) {
             end.complete(null);
             return;
@@ -278,19 +274,19 @@ public final class ClusterCrashLoop {
                 violations.add(failure.toString());
                 end.complete(null);
             } else {
-                againSoon(turn, end);
+                repeatLater(turn, end);
             }
         });
     }
 
-    private void againSoon(Supplier<CompletableFuture<Void>> turn, CompletableFuture<Void> end) {
-        long breathUs = ThreadLocalRandom.current().nextLong(TimeUnit.MILLISECONDS.toMicros(BREATH_MS_MAX));
-        var unused = pacer.schedule(() -> again(turn, end), breathUs, TimeUnit.MICROSECONDS);
+    private void repeatLater(Supplier<CompletableFuture<Void>> turn, CompletableFuture<Void> end) {
+        long thinkTimeUs = ThreadLocalRandom.current().nextLong(TimeUnit.MILLISECONDS.toMicros(THINK_TIME_MS_MAX));
+        var unused = pacer.schedule(() -> repeat(turn, end), thinkTimeUs, TimeUnit.MICROSECONDS);
     }
 
     private CompletableFuture<Void> write(SteleClient client, int key) {
         long number = histories[key].onSend();
-        return told(key, "write", client.kv().put(key(key), Bytes.of(Long.toString(number))))
+        return labelled(key, "write", client.kv().put(key(key), Bytes.of(Long.toString(number))))
                 .thenAccept(result -> {
                     histories[key].onAcknowledged(number);
                     acknowledged.incrementAndGet();
@@ -300,7 +296,7 @@ public final class ClusterCrashLoop {
 
     private CompletableFuture<Void> read(SteleClient client, int key) {
         long floor = histories[key].onRead();
-        return told(key, "read", client.kv().get(key(key))).thenAccept(result -> {
+        return labelled(key, "read", client.kv().get(key(key))).thenAccept(result -> {
             long[] version = new long[1];
             long number = number(result, version);
             String violation = histories[key].check("register/" + key, floor, number, version[0]);
@@ -311,9 +307,9 @@ public final class ClusterCrashLoop {
         });
     }
 
-    /** The same, with a failure that says whose it is. */
-    private static <T> CompletableFuture<T> told(int key, String what, CompletableFuture<T> call) {
+    /** Adds the key and the kind of request to a failure. */
+    private static <T> CompletableFuture<T> labelled(int key, String what, CompletableFuture<T> call) {
         return call.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                new BenchException(key(key) + ": a " + what + " has failed: " + failure, failure)));
+                new BenchException(key(key) + ": a " + what + " failed: " + failure, failure)));
     }
 }

@@ -24,9 +24,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Kills a node under load with SIGKILL at random moments, restarts it, and checks every acknowledged write, again and
- * again on one data directory. Process crashes only: the kernel keeps what was written, so this shows that recovery is
- * right, not that forces are.
+ * Repeatedly kills a node under load with SIGKILL, restarts it on the same data directory, and checks every
+ * acknowledged write. The page cache survives a process crash, so this tests recovery but not fsync.
  */
 public final class CrashLoop {
     private static final int KEYS = 5_000;
@@ -45,10 +44,10 @@ public final class CrashLoop {
     /**
      * Prepares a loop.
      *
-     * @param directory where the node's data and log go
-     * @param seed of keys, lengths and moments
+     * @param directory holds the node's data and log
+     * @param seed of keys, lengths and kill times
      * @param flags of the server, beside its directory and port
-     * @param progress told how it goes, a line each round
+     * @param progress receives a line per round
      */
     public CrashLoop(Path directory, long seed, List<String> flags, Consumer<String> progress) {
         this.directory = directory;
@@ -57,7 +56,7 @@ public final class CrashLoop {
         random = new SplittableRandom(seed);
     }
 
-    /** Runs so many kills; returns what was violated, nothing if all is well. */
+    /** Runs the rounds and returns the violations. */
     public List<String> run(int rounds) throws IOException, InterruptedException {
         List<String> violations = new ArrayList<>();
         for (int round = 1; round <= rounds && violations.isEmpty(); round++) {
@@ -97,7 +96,7 @@ public final class CrashLoop {
         try (SteleClient client = connect(node)) {
             Thread writer = new Thread(() -> write(client, writerRandom, slots, stopped), "crash-writer");
             writer.start();
-            writer.join(killAfterMs); // the moment of the kill, not a wait for anything
+            writer.join(killAfterMs); // the random time of the kill
             node.kill();
             stopped.set(true);
             slots.release();
@@ -106,7 +105,7 @@ public final class CrashLoop {
     }
 
     private void write(SteleClient client, SplittableRandom keys, Semaphore slots, AtomicBoolean stopped) {
-        // One write of a key is in flight at a time, for the order of two on the wire is not that of their answers.
+        // Each key has one write in flight, because two could be applied in either order.
         AtomicBoolean[] busy = new AtomicBoolean[KEYS];
         for (int i = 0; i < KEYS; i++) {
             busy[i] = new AtomicBoolean();

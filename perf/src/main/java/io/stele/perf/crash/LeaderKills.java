@@ -7,13 +7,13 @@ import io.stele.perf.load.Completion;
 import io.stele.perf.process.ProcessCluster;
 import io.stele.perf.process.ScratchDirectory;
 import io.stele.perf.process.ServerProcess;
-import io.stele.perf.process.Standstills;
+import io.stele.perf.process.ProcessPauses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 
-/** A cluster of real processes, in a directory of its own, whose leader is killed whenever that is asked for. */
+/** A cluster of processes in a scratch directory, whose leader is killed on request. */
 public final class LeaderKills implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int AFTER_KILL_MS = 1_500;
@@ -22,8 +22,8 @@ public final class LeaderKills implements AutoCloseable {
     private final ScratchDirectory directory;
     private final ProcessCluster cluster;
     private final SteleClient client;
-    private final Standstills standstills = Standstills.watched();
-    private final WriteGaps gaps = new WriteGaps(standstills, System::nanoTime);
+    private final ProcessPauses pauses = ProcessPauses.watched();
+    private final WriteGaps gaps = new WriteGaps(pauses, System::nanoTime);
     private int count;
     private boolean isPassed;
 
@@ -32,7 +32,7 @@ public final class LeaderKills implements AutoCloseable {
         try {
             cluster = ProcessCluster.start(directory.path(), memberCount, flags);
         } catch (IOException | InterruptedException | RuntimeException e) {
-            directory.close(); // says where the log of the member is that did not start
+            directory.close(); // prints where the members' logs are
             throw e;
         }
         client = SteleClient.connect(new ClientContext()
@@ -44,7 +44,7 @@ public final class LeaderKills implements AutoCloseable {
         return cluster.endpoints();
     }
 
-    /** A put that is done once whatever happens to the leader. */
+    /** A put that is applied exactly once, also across a leader change. */
     public void put(byte[] key, byte[] value, Completion completion) {
         var unused = client.kv().put(Bytes.of(key), Bytes.of(value)).whenComplete((result, failure) -> {
             if (failure == null) {
@@ -55,7 +55,7 @@ public final class LeaderKills implements AutoCloseable {
         });
     }
 
-    /** Kills the leader, and starts it again when the others have gone on; returns once it serves. */
+    /** Kills the leader, restarts it after the election, and returns when it serves. */
     public void killLeader() throws InterruptedException {
         int leader = Math.max(0, cluster.leader(client));
         gaps.begin();
@@ -76,12 +76,12 @@ public final class LeaderKills implements AutoCloseable {
         return count;
     }
 
-    /** Milliseconds from a kill to the next write acknowledged that so much of the kills did not exceed. */
+    /** The given percentile, from 0 to 1, of the time from a kill to the next acknowledged write. */
     public long gapMs(double share) {
         return gaps.percentileMs(share);
     }
 
-    /** Memory of the member that has most, without what only caches files. */
+    /** The highest anonymous resident memory of any member. */
     public long memoryBytes() {
         long most = 0;
         for (int i = 0; i < cluster.count(); i++) {
@@ -99,15 +99,15 @@ public final class LeaderKills implements AutoCloseable {
         }
     }
 
-    /** What was done with them went well: nobody is going to look into what they stored and said. */
+    /** Marks the run as successful, so that its data and logs are deleted. */
     public void onPassed() {
         isPassed = true;
     }
 
-    /** Stops all members in good order; what they stored is deleted if all went well, this included. */
+    /** Stops the members with SIGTERM. Their data is kept if the run or the stop failed. */
     @Override
     public void close() {
-        standstills.close();
+        pauses.close();
         client.close();
         try (directory;
                 cluster) {

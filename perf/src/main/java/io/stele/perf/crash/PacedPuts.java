@@ -12,7 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** Puts at an even pace, their times counted from when they were due; or as fast as they are taken. */
+/** Puts at a fixed rate, with latency counted from when each was due, and bulk loading. */
 final class PacedPuts {
     private static final int KEYS = 1_000;
     private static final int VALUE_LENGTH = 256;
@@ -28,7 +28,7 @@ final class PacedPuts {
         intervalNs = TimeUnit.SECONDS.toNanos(1) / putsPerSecond;
     }
 
-    /** Until it is over; returns when all have been answered. */
+    /** Puts until the future completes, then waits for the outstanding responses. */
     Histogram until(Future<?> over) throws InterruptedException {
         ConcurrentHistogram times = new ConcurrentHistogram(1_000, LATENCY_MAX_NS, 3);
         AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -55,7 +55,7 @@ final class PacedPuts {
         return times.copy();
     }
 
-    /** Keys from one number to another, as fast as they are taken. */
+    /** Loads a range of key numbers as fast as the cluster accepts them. */
     void load(String prefix, long from, long to, Bytes value) throws InterruptedException {
         AtomicReference<Throwable> failure = new AtomicReference<>();
         Semaphore room = new Semaphore(LOAD_IN_FLIGHT);

@@ -3,15 +3,14 @@ package io.stele.perf.crash;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The history of one key that one writer sets to 1, 2, 3, ..., each after the one before was acknowledged, while others
- * read it. Such a register is linearizable if and only if every read gives a number that is not below what was
- * acknowledged or read before it began, and not above what had been sent when it ended. And since every write was done
- * once, the key's version is its number.
+ * The history of a key that one writer sets to 1, 2, 3, ..., waiting for each acknowledgement. The register is
+ * linearizable if and only if each read returns at least what was acknowledged or read before it began, and at most
+ * what had been sent when it ended. Each write is applied once, so the key's version equals its number.
  */
 final class RegisterHistory {
     private final AtomicLong sent = new AtomicLong();
 
-    /** The highest number that was acknowledged, or read by somebody. */
+    /** The highest number that was acknowledged or read. */
     private final AtomicLong floor = new AtomicLong();
 
     /** The number to write. */
@@ -23,12 +22,12 @@ final class RegisterHistory {
         floor.accumulateAndGet(number, Math::max);
     }
 
-    /** What a read that begins now has to know in the end. */
+    /** The lowest number that a read which begins now may return. */
     long onRead() {
         return floor.get();
     }
 
-    /** What is wrong with what a read has given; null if nothing is. */
+    /** Returns the read's violation, or null. */
     String check(String key, long floorBefore, long number, long version) {
         long limit = sent.get();
         floor.accumulateAndGet(number, Math::max);

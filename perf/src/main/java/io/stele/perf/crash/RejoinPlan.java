@@ -3,23 +3,21 @@ package io.stele.perf.crash;
 import java.time.Duration;
 
 /**
- * A member is away until it needs the whole state.
+ * A run in which a member is down until it needs a snapshot.
  *
- * @param members of the cluster
- * @param stateBytes of values that the state holds when the member comes back
- * @param missedBytes how many of them were put while it was away
- * @param valueLength bytes of each
- * @param putsPerSecond beside the measured phases
- * @param phase how long puts are measured before
+ * @param stateBytes of values in the store when the member restarts
+ * @param missedBytes the part of them that is put while it is down
+ * @param putsPerSecond during the measured phases
+ * @param phase the length of each measurement before the restart
  */
 public record RejoinPlan(
         int members, long stateBytes, long missedBytes, int valueLength, int putsPerSecond, Duration phase) {
-    /** How many values the state holds in the end. */
+    /** The final number of values. */
     long values() {
         return stateBytes / valueLength;
     }
 
-    /** How many of them the member has when it goes. */
+    /** The number of values when the member is killed. */
     long valuesBefore() {
         return Math.max(0, stateBytes - missedBytes) / valueLength;
     }

@@ -4,16 +4,15 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * What was measured.
+ * The measurements of a rejoin.
  *
- * @param putsWhole times of puts while all members were there
- * @param putsWithout while the one was away
- * @param putsStarting while its process started, until it served
- * @param putsReceiving from then on, until it was as far as the others
- * @param rejoined how long that took, and what it cost
- * @param stateBytes of the page file of the member that came back
- * @param isBySnapshot whether it was brought up to date by a snapshot, and not by the log
- * @param isEqual whether all members have the same pairs and the same history in the end
+ * @param putsWhole put latencies with all members up
+ * @param putsWithout with one member down
+ * @param putsStarting from its restart until it served
+ * @param putsReceiving from then until it had caught up
+ * @param stateBytes of the restarted member's page file
+ * @param isBySnapshot whether it caught up by snapshot instead of from the log
+ * @param isEqual whether all members end with the same keys and history
  */
 public record RejoinResult(
         Histogram putsWhole,
@@ -27,28 +26,28 @@ public record RejoinResult(
     private static final double P99 = 99;
 
     /**
-     * The way back.
+     * The time and memory of catching up.
      *
      * @param startNs until the process served
-     * @param ns until the member was as far as the others
-     * @param leaderBytes memory of the leader at its highest, without what only caches files
-     * @param memberBytes likewise of the member that came back
+     * @param ns until the member had caught up
+     * @param leaderBytes the leader's peak anonymous memory
+     * @param memberBytes the restarted member's peak anonymous memory
      */
     public record Rejoined(long startNs, long ns, long leaderBytes, long memberBytes) {}
 
-    /** Puts while it came back, from its start until it was as far as the others. */
+    /** Put latencies from the restart until the member had caught up. */
     public Histogram putsBeside() {
         Histogram all = putsStarting.copy();
         all.add(putsReceiving);
         return all;
     }
 
-    /** How many times as long 99 of 100 puts took while the member came back as while all were there. */
+    /** The ratio of p99 during the rejoin to p99 with all members up. */
     public double p99Ratio() {
         return (double) putsBeside().getValueAtPercentile(P99) / Math.max(1, putsWhole.getValueAtPercentile(P99));
     }
 
-    /** Bytes of the state that came in a second, the start of the process left out. */
+    /** The snapshot's bytes per second, without the start of the process. */
     public double bytesPerSecond() {
         return (double) stateBytes / Math.max(1, rejoined.ns - rejoined.startNs) * TimeUnit.SECONDS.toNanos(1);
     }

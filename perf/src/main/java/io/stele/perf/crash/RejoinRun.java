@@ -20,11 +20,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 
-/** A member is killed, misses more than the others keep of the log, and comes back: what do the puts feel of it? */
+/** Measures put latency while a member that has missed more than the retained log restarts and catches up. */
 public final class RejoinRun {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long REJOIN_MAX_NS = TimeUnit.MINUTES.toNanos(10);
-    private static final long LOOK_AGAIN_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final String INSTALLED = "installed the snapshot";
     private static final String PREFIX = "state/";
 
@@ -38,7 +38,7 @@ public final class RejoinRun {
         this.progress = progress;
     }
 
-    /** Runs a cluster of its own in the directory. */
+    /** Starts a cluster in the directory and measures it. */
     public RejoinResult run(List<String> flags) throws IOException, InterruptedException {
         try (ProcessCluster cluster = ProcessCluster.start(directory, plan.members(), flags);
                 SteleClient client = connect(String.join(",", cluster.endpoints()))) {
@@ -81,7 +81,7 @@ public final class RejoinRun {
     private static int follower(ProcessCluster cluster, SteleClient client) {
         int leader = cluster.leader(client);
         if (leader < 0) {
-            throw new BenchException("nobody leads");
+            throw new BenchException("the cluster has no leader");
         }
         return (leader + 1) % cluster.count();
     }
@@ -107,7 +107,7 @@ public final class RejoinRun {
         return System.nanoTime() - beginNs;
     }
 
-    /** Returns when the member has all that there was when it was ready. */
+    /** Returns when the member has reached the revision that the cluster had when the member became ready. */
     private static RejoinResult.Rejoined rejoin(
             ProcessCluster cluster, SteleClient client, int away, int leader, long beginNs, long startNs) {
         long wanted = revision(client);
@@ -121,7 +121,7 @@ public final class RejoinRun {
                 }
                 leaderBytes = Math.max(leaderBytes, LeaderKills.anonymousBytes(cluster.node(leader)));
                 memberBytes = Math.max(memberBytes, LeaderKills.anonymousBytes(cluster.node(away)));
-                LockSupport.parkNanos(LOOK_AGAIN_NS);
+                LockSupport.parkNanos(POLL_NS);
             }
         }
         return new RejoinResult.Rejoined(startNs, System.nanoTime() - beginNs, leaderBytes, memberBytes);
@@ -131,20 +131,20 @@ public final class RejoinRun {
         return client.maintenance().status().join().header().revision();
     }
 
-    /** Whether each member, asked by itself, has the same hash of all pairs and all versions up to one revision. */
+    /** Whether all members report the same HashKV at one revision. */
     private static boolean isEqual(ProcessCluster cluster, SteleClient client) {
         long revision = revision(client);
         Set<Long> hashes = new HashSet<>();
         for (int i = 0; i < cluster.count(); i++) {
             try (SteleClient ofMember = connect(cluster.endpoint(i))) {
-                ofMember.kv().get(Bytes.of(PREFIX + 0)).join(); // linearizable: it has applied that revision
+                ofMember.kv().get(Bytes.of(PREFIX + 0)).join(); // linearizable, so the member has applied that revision
                 hashes.add(ofMember.maintenance().hashKv(revision).join().hash());
             }
         }
         return hashes.size() == 1;
     }
 
-    /** The leader says so. */
+    /** Whether the leader has logged that the member installed a snapshot. */
     private boolean isBySnapshot(int away) throws IOException {
         for (int i = 0; i < plan.members(); i++) {
             Path log = directory.resolve("m" + i + ".log");

@@ -1,6 +1,6 @@
 package io.stele.perf.crash;
 
-import io.stele.perf.process.Standstills;
+import io.stele.perf.process.ProcessPauses;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -8,16 +8,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * How long nothing was acknowledged, at most, while a fault was under way; one figure for each fault. What this process
- * itself stood still meanwhile is taken off: then it could not have heard of anything.
+ * The longest time without an acknowledged write during each fault. Pauses of this process are subtracted, because it
+ * cannot see an acknowledgement during one.
  */
 final class WriteGaps {
-    /** Shorter ones are not kept: the longest of a fault is looked for only where this one is exceeded. */
+    /** Shorter gaps are not recorded. */
     private static final long KEPT_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    private final Standstills standstills;
+    private final ProcessPauses pauses;
     private final LongSupplier clock;
-    /** From and to, of the fault under way. */
+    /** The start and end of each gap during the current fault. */
     private final List<long[]> spans = new ArrayList<>();
 
     private final List<Long> gapsNs = new ArrayList<>();
@@ -26,8 +26,8 @@ final class WriteGaps {
     private long longestNs;
     private long longestFromNs;
 
-    WriteGaps(Standstills standstills, LongSupplier clock) {
-        this.standstills = standstills;
+    WriteGaps(ProcessPauses pauses, LongSupplier clock) {
+        this.pauses = pauses;
         this.clock = clock;
         lastNs = clock.getAsLong();
     }
@@ -40,19 +40,18 @@ final class WriteGaps {
         lastNs = nowNs;
     }
 
-    /** A fault begins. */
     synchronized void begin() {
         spans.clear();
         beganNs = clock.getAsLong();
         lastNs = beganNs;
     }
 
-    /** It is over, and writes are acknowledged again. */
+    /** Call when writes are acknowledged again. */
     synchronized void end() {
         longestNs = 0;
         longestFromNs = beganNs;
         for (long[] span : spans) {
-            long gapNs = span[1] - span[0] - standstills.within(span[0], span[1]);
+            long gapNs = span[1] - span[0] - pauses.within(span[0], span[1]);
             if (gapNs > longestNs) {
                 longestNs = gapNs;
                 longestFromNs = span[0];
@@ -61,8 +60,8 @@ final class WriteGaps {
         gapsNs.add(longestNs);
     }
 
-    /** The gap of this fault, or of the last one, in words. */
-    synchronized String lastInWords() {
+    /** Describes the longest gap of the current or last fault. */
+    synchronized String describeLast() {
         return "no write for " + TimeUnit.NANOSECONDS.toMillis(longestNs) + " ms, "
                 + TimeUnit.NANOSECONDS.toMillis(longestFromNs - beganNs) + " ms after it began";
     }
@@ -71,7 +70,7 @@ final class WriteGaps {
         return gapsNs.size();
     }
 
-    /** Milliseconds that so much of the gaps are not longer than. */
+    /** The given percentile, from 0 to 1, of the faults' longest gaps. */
     synchronized long percentileMs(double share) {
         if (gapsNs.isEmpty()) {
             return 0;

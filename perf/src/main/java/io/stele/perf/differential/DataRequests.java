@@ -20,13 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Requests for keys and leases from a seed, over few of both so that they meet; wrong ones among them. */
+/** Seeded key and lease requests, some invalid. They use few keys and leases, so that they conflict. */
 final class DataRequests {
     private static final int LEASES = 6;
     private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
 
     private final Random random;
-    /** Where the store is by now, so that revisions asked for are near. */
+    /** The store's current revision, which keeps the requested revisions near it. */
     private long revision = 1;
 
     /** No compaction so far has gone beyond this revision. */
@@ -179,7 +179,7 @@ final class DataRequests {
             return operation.setRequestPut(put()).build();
         }
         if (dice < 75) {
-            // What ComparedAnswer makes alike is left out here: within a transaction it cannot.
+            // Avoids the cases that ComparedResponse normalizes, because it does not look inside a transaction.
             return operation
                     .setRequestRange(range().toBuilder()
                             .clearSortOrder()
@@ -188,7 +188,7 @@ final class DataRequests {
                     .build();
         }
         if (dice < 88) {
-            // etcd overlooks that a deletion without an end meets a put, and dies of one that keeps the value deleted.
+            // etcd misses that an open-ended delete overlaps a put, and crashes if that put ignores the value.
             DeleteRangeRequest.Builder delete = delete().toBuilder();
             if (delete.getRangeEnd().equals(NO_END)) {
                 delete.clearRangeEnd();

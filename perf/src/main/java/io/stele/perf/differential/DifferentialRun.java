@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.LongFunction;
 
-/** The same requests to Stele and to etcd, one after the other: the same answers, codes and texts. */
+/** Sends the same requests to Stele and etcd, one at a time, and compares responses, codes and error texts. */
 public final class DifferentialRun {
     private static final int DIFFERENCES_MAX = 10;
     private static final int TELL_EVERY = 10_000;
@@ -27,7 +27,7 @@ public final class DifferentialRun {
     private static final int OTHERS_EVERY = 500;
     private static final int PERMISSION_CHANGE_PERCENT = 3;
 
-    /** The least there is: what takes time in a hash is not compared. */
+    /** The minimum, because hashing time is not compared. */
     private static final int BCRYPT_COST = 4;
 
     private final DifferentialPlan plan;
@@ -52,12 +52,11 @@ public final class DifferentialRun {
         this.progress = progress;
     }
 
-    /** Whether there is an etcd on this machine to start. */
     public static boolean isEtcdInstalled() {
         return Program.isOnPath("etcd");
     }
 
-    /** Between servers of its own, which it starts and ends. */
+    /** Starts one server of each kind and compares them. */
     public static DifferentialResult run(DifferentialPlan plan, IntConsumer progress)
             throws IOException, InterruptedException {
         if (!isEtcdInstalled()) {
@@ -79,7 +78,7 @@ public final class DifferentialRun {
         }
     }
 
-    /** Between two empty servers. */
+    /** Compares two running servers, which must be empty. */
     public static DifferentialResult run(DifferentialPlan plan, String stele, String etcd, IntConsumer progress) {
         return run(plan, stele, etcd, progress, false);
     }
@@ -128,7 +127,7 @@ public final class DifferentialRun {
                 version.text(), sent, refused, deniedCount, explained, differences, version.omissions(plan.auth()));
     }
 
-    /** The life of a learner that never starts. Each server gives it an ID of its own. */
+    /** Adds and removes a learner that never starts. Each server assigns its own ID. */
     private void compareLearner(String user) {
         for (LongFunction<Message> step : OperatorRequests.learner(FreePorts.find(2))) {
             Message shown = step.apply(0);
@@ -165,8 +164,8 @@ public final class DifferentialRun {
         }
         Object expected = call.apply(theirs);
         Object found = call.apply(ours);
-        String expectedText = String.valueOf(ComparedAnswer.of(request, expected));
-        String foundText = String.valueOf(ComparedAnswer.of(request, found));
+        String expectedText = String.valueOf(ComparedResponse.of(request, expected));
+        String foundText = String.valueOf(ComparedResponse.of(request, found));
         boolean differs = !expectedText.equals(foundText);
         String cause = differs ? KnownDifferences.explain(version, request, expected, found) : null;
         if (cause != null) {
@@ -176,7 +175,7 @@ public final class DifferentialRun {
                     + oneLine(request) + ": etcd answers " + oneLine(expectedText) + ", stele " + oneLine(foundText));
         }
         if (expected instanceof Message message) {
-            data.seen(ComparedAnswer.header(message).getRevision());
+            data.seen(ComparedResponse.header(message).getRevision());
         }
         count(kind, found);
     }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What the etcd under comparison can be asked. */
+/** The features and fixes of the etcd under comparison. */
 record EtcdVersion(String text) {
     boolean hasRangeStream() {
         return isAtLeast(7, 0);

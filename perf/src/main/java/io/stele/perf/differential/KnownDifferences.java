@@ -24,7 +24,7 @@ final class KnownDifferences {
 
     private KnownDifferences() {}
 
-    /** The cause of two different answers, or null if none is known. */
+    /** The cause of two different responses, or null if none is known. */
     static String explain(EtcdVersion version, Message request, Object etcd, Object stele) {
         boolean isOld = !version.isAtLeast(7, 0);
         if (isOld && request instanceof StatusRequest && DENIED.equals(etcd) && stele instanceof Message) {

@@ -36,7 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** One server's answers to requests of any kind, one after the other. */
+/** Blocking gRPC calls of any kind to one server. */
 final class ServerCalls implements AutoCloseable {
     private static final int TIMEOUT_SECONDS = 30;
     private static final Map<Class<?>, MethodDescriptor<Message, Message>> METHODS = methods();
@@ -46,7 +46,7 @@ final class ServerCalls implements AutoCloseable {
     private final ManagedChannel channel;
     private final Map<String, Channel> users = new HashMap<>();
 
-    /** Waits until there is a server. */
+    /** Waits until the server responds. */
     ServerCalls(String endpoint) {
         channel = NettyChannelBuilder.forTarget(endpoint).usePlaintext().build();
         try {

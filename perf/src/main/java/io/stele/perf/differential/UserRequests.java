@@ -23,12 +23,12 @@ import io.stele.gateway.etcdserverpb.AuthenticateRequest;
 import java.util.Random;
 
 /**
- * Requests for users, roles and permissions from a seed. None creates a user {@code root}, so none can enable
+ * Seeded requests for users, roles and permissions. None creates a user {@code root}, so none can enable
  * authentication.
  *
- * <p>What versions of etcd differ in is left out: permissions for ranges without
- * keys, refused since 3.5, and those of the role {@code root}, which since then has all of them whatever it was
- * granted. Ranges that begin alike are left out, too: etcd keeps the second grant of one beside the first.
+ * <p>Cases in which etcd versions differ are left out: permissions on empty ranges, refused since 3.5, and permissions
+ * of the role {@code root}, which since then has all of them. So are ranges with the same start, because etcd keeps a
+ * second grant beside the first.
  */
 final class UserRequests {
     private static final String[] USERS = {"ann", "bob", "cy", "dee", ""};
@@ -104,7 +104,7 @@ final class UserRequests {
                 .build();
     }
 
-    /** Of what may have been granted, or to an end that it never was. */
+    /** Revokes a range that may have been granted, or one with an end that never was. */
     private Message revoked(String[] range) {
         return AuthRoleRevokePermissionRequest.newBuilder()
                 .setRole(one(ROLES))

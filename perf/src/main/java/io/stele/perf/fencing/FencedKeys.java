@@ -8,9 +8,9 @@ import io.stele.client.recipes.Mutex;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The keys of a harness: for each lock two that it is to protect, of which only one is written with care. */
+/** The two keys that each lock protects. Only one is written with a check of the lock. */
 record FencedKeys(SteleClient client, String prefix) {
-    /** Longer than any machine that is busy with something else: it is not speed that is looked at here. */
+    /** Generous, because the run does not test speed. */
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     static SteleClient connect(String endpoints) {
@@ -29,7 +29,7 @@ record FencedKeys(SteleClient client, String prefix) {
         return Bytes.of(prefix + "unguarded/" + run);
     }
 
-    /** Writes if the lock is still held, as the store sees it; false: refused. */
+    /** Writes in a transaction that checks the lock; returns false if the lock is lost. */
     CompletableFuture<Boolean> writeGuarded(int run, Mutex.Held held, Bytes content) {
         return client.kv()
                 .txn()
@@ -39,7 +39,7 @@ record FencedKeys(SteleClient client, String prefix) {
                 .thenApply(result -> result.succeeded());
     }
 
-    /** Writes, trusting that who writes holds the lock. */
+    /** Writes without checking the lock. */
     CompletableFuture<Boolean> writeUnguarded(int run, Bytes content) {
         return client.kv().put(unguarded(run), content).thenApply(put -> true);
     }

@@ -1,11 +1,11 @@
 package io.stele.perf.fencing;
 
 /**
- * What is done.
+ * The settings of a fencing run.
  *
- * @param runs each with a lock and resources of its own
- * @param batch runs at the same time: locks that one process holds
+ * @param runs each has its own lock and resources
+ * @param batch the number of locks that one holder process takes
  * @param ttlSeconds of the holder's leases
- * @param pauseMs for how long the holder stands still
+ * @param pauseMs for how long the holder is paused
  */
 public record FencingPlan(int runs, int batch, long ttlSeconds, long pauseMs) {}

@@ -4,16 +4,16 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
- * What came of it.
+ * The outcome of a fencing run. A late write is one that the former holder makes after its pause.
  *
- * @param pauses of a holder's process
- * @param believed late writes before which the holder was still told that its lease lives
- * @param guarded late writes refused where the lock is a condition of the write in the store
- * @param unguarded late writes that went through where the store is asked for nothing
- * @param tokened late writes refused by a resource outside of the store that looks at tokens
- * @param untokened late writes that went through where tokens are not looked at
- * @param handovers from the beginning of the pause to the lock in other hands
- * @param violations what a guarded resource should never have, and what could not be shown
+ * @param pauses of holder processes
+ * @param believed late writes before which the holder's session still seemed alive
+ * @param guarded late writes refused by a transaction that checks the lock
+ * @param unguarded late writes accepted without that check
+ * @param tokened late writes refused by an external resource that checks fencing tokens
+ * @param untokened late writes accepted without that check
+ * @param handovers times from the pause until the next client had the lock
+ * @param violations late writes that were accepted despite a check, or refused without one
  */
 public record FencingResult(
         int pauses,

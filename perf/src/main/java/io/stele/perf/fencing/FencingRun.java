@@ -20,9 +20,9 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * Holders of locks that stand still for longer than their leases. Meanwhile another one gets each lock and writes what
- * it protects; then the holder wakes and writes too. Where tokens are looked at that write must be refused, every time.
- * Where they are not it must go through, or the run has shown nothing.
+ * Pauses lock holders for longer than their leases. Another client takes each lock and writes the protected resources;
+ * then the former holder resumes and writes too. That write must always be refused where tokens are checked. Where they
+ * are not, it must be accepted, or the run has shown nothing.
  */
 public final class FencingRun {
     private static final String SUCCESSOR = "the successor";
@@ -48,7 +48,7 @@ public final class FencingRun {
         this.keys = keys;
     }
 
-    /** All runs of the plan, batch by batch; after each one the listener hears how many are done. */
+    /** Runs the plan in batches, and reports the number of completed runs after each. */
     public static FencingResult run(FencingPlan plan, List<String> endpointList, Consumer<Integer> onDone)
             throws IOException, InterruptedException {
         String endpoints = String.join(",", endpointList);
@@ -102,7 +102,7 @@ public final class FencingRun {
         }
     }
 
-    /** Another one waits for the lock, gets it, and writes everything that it protects. */
+    /** Waits for the lock as the next client, and writes everything that it protects. */
     private CompletableFuture<Void> succeed(Protected each, LeaseSession session, long pausedNs) {
         return new Mutex(session, keys.lock(each.run)).lock().thenCompose(held -> {
             handovers.recordValue(Math.min(System.nanoTime() - pausedNs, HANDOVER_MAX_NS));
@@ -135,7 +135,7 @@ public final class FencingRun {
         untokened += each.untokened.content().equals(LockHolder.TOO_LATE) ? 1 : 0;
     }
 
-    /** What holders were told is one thing, what is there another. */
+    /** Checks the stored values, independently of the responses that the holders got. */
     private void checkStore(int run) throws InterruptedException {
         String care = content(keys.guarded(run));
         if (care.equals(SUCCESSOR)) {
@@ -161,7 +161,7 @@ public final class FencingRun {
         }
     }
 
-    /** What a lock protects outside of the store, once with care and once without. */
+    /** The two external resources of a lock. Only one checks tokens. */
     private static final class Protected {
         private final int run;
         private final TokenResource tokened = new TokenResource(true);

@@ -13,7 +13,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A {@link LockHolder} in a process of its own, as the harness sees it. */
+/** Controls a {@link LockHolder} in a child process. */
 final class HolderProcess implements AutoCloseable {
     private static final long LINE_MAX_SECONDS = 120;
     private static final String END = "";
@@ -44,12 +44,12 @@ final class HolderProcess implements AutoCloseable {
                 lines.add(line);
             }
         } catch (IOException e) {
-            // It was ended: what it said until then is all there is.
+            // The holder was killed. The end marker makes a waiting caller fail.
         }
         lines.add(END);
     }
 
-    /** The words of the next line, of which the first is expected. */
+    /** Returns the words of the holder's next line, which must begin with {@code first}. */
     String[] next(String first) throws InterruptedException {
         String line = lines.poll(LINE_MAX_SECONDS, TimeUnit.SECONDS);
         if (line == null || !line.startsWith(first + " ")) {
@@ -63,13 +63,13 @@ final class HolderProcess implements AutoCloseable {
         Program.pause(process, on);
     }
 
-    /** Lies in its pipe until it reads it. */
+    /** The line stays in the pipe while the holder is paused. */
     void say(String word) throws IOException {
         in.write(word + "\n");
         in.flush();
     }
 
-    /** SIGKILL, which ends a process that is stopped as well. */
+    /** SIGKILL, which also ends a paused process. */
     @Override
     public void close() {
         process.destroyForcibly();

@@ -13,9 +13,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The process that stands still: takes locks, each on a lease of its own that it keeps alive, writes what they protect,
- * waits for a word, and writes again at once. A holder that has just looked whether it holds its lock and is stopped
- * before it writes does the same: there is nothing more that it could look at.
+ * The process that is paused. It takes locks, each on its own lease, writes the protected resources, waits for a line
+ * on standard input, and writes again at once, like a holder that was paused between checking its lock and writing.
  *
  * <pre>
  *   it says   held RUN TOKEN                              for each lock
@@ -54,7 +53,7 @@ public final class LockHolder {
             System.out.println(HELD + " " + (first + i) + " " + held.get(i).revision());
         }
         if (!WRITE.equals(in.readLine())) {
-            return; // the harness is gone
+            return; // the parent process has exited
         }
         for (String line : inOrder(count, i -> writeLate(first + i, sessions.get(i), held.get(i)))) {
             System.out.println(line);
@@ -93,7 +92,7 @@ public final class LockHolder {
         CompletableFuture<T> begin(int number);
     }
 
-    /** Begins all, then waits for each. */
+    /** Starts all calls, then waits for each. */
     private static <T> List<T> inOrder(int count, Step<T> step) {
         List<CompletableFuture<T>> begun = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

@@ -1,6 +1,6 @@
 package io.stele.perf.fencing;
 
-/** Something outside of the store, such as a disk or another service: it remembers the highest token it has seen. */
+/** An external resource, such as a disk or another service, that remembers the highest fencing token. */
 final class TokenResource {
     private final boolean isFenced;
     private long highestToken;
@@ -10,7 +10,7 @@ final class TokenResource {
         this.isFenced = isFenced;
     }
 
-    /** False: refused. */
+    /** Returns false if the write is refused. */
     boolean write(long token, String newContent) {
         if (isFenced && token < highestToken) {
             return false;

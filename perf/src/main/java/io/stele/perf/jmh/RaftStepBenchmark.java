@@ -24,7 +24,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** The core's share of a write on a single voter: propose, hand over, hear that it is durable, commit, apply. */
+/** The Raft core's share of a write on a single voter: propose, append, report as durable, commit, apply. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -71,7 +71,7 @@ public class RaftStepBenchmark {
         return index;
     }
 
-    /** What the node does with a batch, with a disk that takes no time. */
+    /** Handles a Ready as the node does, with a disk that takes no time. */
     private void turn() {
         Ready ready = raft.ready();
         EntryList entries = ready.entries();
@@ -91,7 +91,7 @@ public class RaftStepBenchmark {
         }
     }
 
-    /** A log of which only the ends are kept. */
+    /** A log that keeps only its first and last index. */
     private static final class EndlessLog implements LogReader {
         private final DirectBuffer payload = new UnsafeBuffer(new byte[PAYLOAD_LENGTH]);
         private long lastIndex;

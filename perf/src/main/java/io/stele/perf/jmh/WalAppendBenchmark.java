@@ -21,9 +21,8 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Appending to the log: alone, with another thread forcing what is there over and over as a node under load does, and
- * with a force after each entry as a node with one client does. Sampled: segments that are not ready in time show up in
- * the tail instead of spoiling the mean.
+ * WAL appends: without sync, with another thread syncing continuously as under load, and with a sync after each entry
+ * as with one client. Sampled, so that waits for a new segment show in the tail instead of the mean.
  */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.SampleTime)
@@ -34,7 +33,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class WalAppendBenchmark {
     private static final int RELEASE_EVERY = 4096;
 
-    /** Who forces: nobody before a segment is full, another thread all the time, or the appender after each entry. */
+    /** When the WAL is synced: at a segment's end, continuously by another thread, or after each entry. */
     @Param({"none", "beside", "each"})
     private String force;
 
@@ -61,7 +60,7 @@ public class WalAppendBenchmark {
         helper.start();
     }
 
-    /** Prepares segments, and forces where the trial wants that from another thread. */
+    /** Prepares segments, and syncs if the trial uses another thread for that. */
     private void serve() {
         boolean forces = !force.equals("each");
         while (isRunning) {

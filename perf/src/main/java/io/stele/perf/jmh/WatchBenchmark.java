@@ -33,7 +33,7 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** What watchers cost a put: applied, its event found its watchers and was made into frames, all on one thread. */
+/** The cost that watchers add to a put: apply, match and encode the frames, on one thread. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -45,11 +45,11 @@ public class WatchBenchmark {
     private static final int KEYS = 1000;
     private static final int CONNECTIONS = 20;
 
-    /** Watchers of other keys and ranges: none of them is for what is put. */
+    /** Watchers of other keys and ranges, which never match. */
     @Param({"0", "1000", "100000"})
     private int others;
 
-    /** Watchers of all that is put, over twenty connections. */
+    /** Watchers of every put, over twenty connections. */
     @Param({"0", "1000"})
     private int watchers;
 

@@ -22,7 +22,7 @@ import io.stele.gateway.etcdserverpb.WatchGrpc;
 import io.stele.perf.load.Access;
 import java.util.concurrent.CompletableFuture;
 
-/** The requests that kube-apiserver makes of its store, in its own shapes, and one to clear up after them. */
+/** The requests that kube-apiserver sends to its store, and one for cleaning up. */
 final class ApiServer implements AutoCloseable {
     private static final int WINDOW = 8 << 20;
     private static final ByteString COMPACT_KEY = ByteString.copyFromUtf8("compact_rev_key");
@@ -63,12 +63,12 @@ final class ApiServer implements AutoCloseable {
         return WatchGrpc.newStub(channel);
     }
 
-    /** Only if it is not there. */
+    /** Creates the key if it does not exist. */
     CompletableFuture<TxnResponse> create(ByteString key, ByteString value, long lease) {
         return txn(TxnRequest.newBuilder().addCompare(unchangedSince(key, 0)).addSuccess(put(key, value, lease)));
     }
 
-    /** Only if nobody has changed it since; else what it is now. */
+    /** Succeeds only if the key is unchanged; otherwise returns its current value. */
     CompletableFuture<TxnResponse> update(ByteString key, long revision, ByteString value, long lease) {
         return txn(TxnRequest.newBuilder()
                 .addCompare(unchangedSince(key, revision))
@@ -138,7 +138,7 @@ final class ApiServer implements AutoCloseable {
         return answer;
     }
 
-    /** Not one that kube-apiserver makes. */
+    /** kube-apiserver does not send this request. */
     CompletableFuture<DeleteRangeResponse> deleteAll(ByteString from, ByteString end) {
         Answer<DeleteRangeResponse> answer = new Answer<>();
         kv.deleteRange(
@@ -153,7 +153,7 @@ final class ApiServer implements AutoCloseable {
         return answer;
     }
 
-    /** Of several API servers one says, by this key, up to where it is going to compact. */
+    /** API servers use this key to agree on which of them compacts, and to which revision. */
     CompletableFuture<TxnResponse> claimCompaction(long version, long revision) {
         Compare untouched = Compare.newBuilder()
                 .setTarget(Compare.CompareTarget.VERSION)

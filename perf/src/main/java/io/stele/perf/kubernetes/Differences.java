@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What was not as it should be: the first few in words, the others counted. Events after a bookmark that covers them
- * are one difference, however many there are: etcd 3.4 before April 2023 answers a request for progress beside the
- * stream of events, and so ahead of some of them (etcd-io/etcd issue 15220, mended by 15237), all the time.
+ * Violations: the first few are described and the others counted. All events that arrive after a bookmark which covers
+ * them count as one violation, because etcd 3.4 before April 2023 constantly sends progress notifications ahead of
+ * events (etcd-io/etcd issue 15220, fixed by 15237).
  */
 final class Differences {
     private static final int TOLD_MAX = 10;
@@ -23,7 +23,7 @@ final class Differences {
         }
     }
 
-    /** An event that came after a bookmark which said that there was none up to there. */
+    /** An event arrived after a bookmark that covers its revision. */
     synchronized void addCovered(String what) {
         count += coveredCount == 0 ? 1 : 0;
         firstCovered = coveredCount == 0 ? what : firstCovered;

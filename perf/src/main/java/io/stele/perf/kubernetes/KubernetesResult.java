@@ -6,7 +6,7 @@ import java.util.Map;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** What was measured at one server. */
+/** The measurements of one server. */
 public final class KubernetesResult {
     private static final long MAX_NS = 3_600_000_000_000L;
 
@@ -41,7 +41,7 @@ public final class KubernetesResult {
         return times;
     }
 
-    /** Operations per second, by the name of their times. */
+    /** Operations per second, by the name of their latency histogram. */
     public Map<String, Double> rates() {
         return rates;
     }
@@ -63,7 +63,7 @@ public final class KubernetesResult {
         return differenceCount;
     }
 
-    /** What was not as it should be; the first few. */
+    /** The first few violations. */
     public List<String> differences() {
         return differences;
     }

@@ -22,19 +22,19 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
- * Objects written, listed and watched on one server the way kube-apiserver does it, phase by phase, so that the phases
- * of two servers can take turns.
+ * Writes, lists and watches objects on one server as kube-apiserver does. The run has phases, so that two servers can
+ * take turns.
  */
 public final class KubernetesRun implements AutoCloseable {
-    /** In this order. */
+    /** The phases, in order. */
     public enum Phase {
-        /** All objects, watched from before the first. */
+        /** Creates all objects, under watches that started before. */
         CREATE,
-        /** All objects once, while lists are made and history is compacted. */
+        /** Updates each object once, beside lists and compactions. */
         UPDATE,
-        /** Lists with nothing else going on. */
+        /** Lists without other load. */
         LIST,
-        /** A tenth of the objects. */
+        /** Deletes a tenth of the objects. */
         DELETE;
 
         public String label() {
@@ -47,7 +47,7 @@ public final class KubernetesRun implements AutoCloseable {
     private static final long COMPACT_INTERVAL_MS = 2_000;
     private static final long LIST_PAUSE_MS = 500;
     private static final long EVENT_TTL_SECONDS = 3_600;
-    /** As the API server shares leases: a new one after so many events. */
+    /** The number of events that share a lease, as in the API server. */
     private static final int LEASED_OBJECTS_MAX = 1_000;
 
     private static final int STALE_INTERVAL = 100;
@@ -78,7 +78,7 @@ public final class KubernetesRun implements AutoCloseable {
     private long compactVersion;
     private long compactNext;
 
-    /** Refuses a server that has something under a prefix: it would be taken for what a run has written. */
+    /** Refuses a server that has keys under the prefix, because they would be mistaken for the run's. */
     public static void requireEmpty(String endpoint, Access access, String prefix) {
         ByteString from = ByteString.copyFromUtf8(prefix);
         try (ApiServer server = new ApiServer(endpoint, access)) {
@@ -98,7 +98,7 @@ public final class KubernetesRun implements AutoCloseable {
         }
     }
 
-    /** Against a server that has nothing under the plan's prefix: see {@link #requireEmpty}. */
+    /** The server must have no keys under the plan's prefix: see {@link #requireEmpty}. */
     public KubernetesRun(ObjectPlan plan, String endpoint, Access access, ServerMemory memory) {
         this.plan = plan;
         this.memory = memory;
@@ -119,7 +119,7 @@ public final class KubernetesRun implements AutoCloseable {
         }
     }
 
-    /** Does one phase; returns when the watchers have seen all of it. */
+    /** Runs one phase, and returns when the watchers have seen all its writes. */
     public void run(Phase phase) throws InterruptedException {
         watches.forEach(watch -> watch.lag(result.time("watch lag of " + phase.label() + "s")));
         var bookmarks = clock.scheduleAtFixedRate(
@@ -225,7 +225,7 @@ public final class KubernetesRun implements AutoCloseable {
         lastRevision.accumulateAndGet(revision, Math::max);
     }
 
-    /** By somebody who has not heard of the newest version: must be refused, with that version. */
+    /** An update with a stale revision, which must fail and return the current version. */
     private void updateStale(int object) {
         TxnResponse response = writer.update(
                         bytes.key(object),
@@ -259,7 +259,7 @@ public final class KubernetesRun implements AutoCloseable {
         }
     }
 
-    /** As the API server's compactor: up to what was newest the last time, if no other server was first. */
+    /** Like the API server's compactor: compacts to the previous call's revision, unless another server was first. */
     private void compact() {
         try {
             long revision = compactNext;
@@ -312,7 +312,7 @@ public final class KubernetesRun implements AutoCloseable {
         return 0;
     }
 
-    /** The result, with all that was seen set against all that was written. */
+    /** Checks all lists and events against the writes, and returns the result. */
     public KubernetesResult finish() {
         lists.full(result.time("last list"));
         watches.forEach(watch -> watch.verify(log));

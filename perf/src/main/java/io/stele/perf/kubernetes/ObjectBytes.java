@@ -7,14 +7,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
 /**
- * Keys and values of objects; a value says of which object and generation it is, and can be checked byte for byte.
+ * Keys and values of objects. A value names its object and generation, and can be verified byte for byte.
  *
  * <pre>
  *   | object (4) | generation (4) | sent, ns (8) | bytes that follow from object and generation |
  * </pre>
  */
 final class ObjectBytes {
-    /** What {@link #generation} makes of a value that is not one of these. */
+    /** Returned by {@link #generation} for a value that fails verification. */
     static final int WRONG = Integer.MIN_VALUE;
 
     static final int HEAD_LENGTH = 16;
@@ -36,7 +36,7 @@ final class ObjectBytes {
         return ByteString.copyFromUtf8(prefix + resource.directory());
     }
 
-    /** The first key behind all that begin so. */
+    /** The end of a prefix's range. */
     static ByteString end(ByteString directory) {
         byte[] bytes = directory.toByteArray();
         bytes[bytes.length - 1]++;
@@ -48,7 +48,7 @@ final class ObjectBytes {
         return ByteString.copyFromUtf8(prefix + Resource.of(object).directory() + "default/object-" + number);
     }
 
-    /** The number that a key ends with; -1 when it is none of these. */
+    /** The number at the end of an object's key, or -1 for any other key. */
     int object(ByteString key) {
         if (key.size() <= NUMBER_DIGITS) {
             return -1;

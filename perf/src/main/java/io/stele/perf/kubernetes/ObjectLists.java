@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.HdrHistogram.Histogram;
 
-/** Lists of the pods, whole or page by page at one revision; what they held is kept, to be verified later. */
+/** Lists the pods, whole or in pages at one revision, and keeps the results for verification. */
 final class ObjectLists {
     private final ApiServer server;
     private final ObjectBytes bytes;
@@ -52,7 +52,7 @@ final class ObjectLists {
         all.add(new Listed(response.getHeader().getRevision(), revisions));
     }
 
-    /** As a client with limit and continue does: the pages after the first are of the first one's revision. */
+    /** Uses limit and continue: later pages are read at the first page's revision. */
     void paged(int limit, Histogram pages, Histogram whole) {
         long beginNs = System.nanoTime();
         long[] revisions = new long[objects];
@@ -66,7 +66,7 @@ final class ObjectLists {
                 response = server.list(key, end, limit, revision).join();
             } catch (CompletionException e) {
                 if (revision != 0 && Status.fromThrowable(e.getCause()).getCode() == Status.Code.OUT_OF_RANGE) {
-                    expiredCount++; // 410 Gone: the client begins anew
+                    expiredCount++; // 410 Gone: the client starts again
                     return;
                 }
                 throw e;
@@ -107,7 +107,7 @@ final class ObjectLists {
         return expiredCount;
     }
 
-    /** Sets what lists held against what was written up to their revisions. */
+    /** Checks each list against the writes up to its revision. */
     void verify(WriteLog log) {
         for (Listed listed : all) {
             long[] expected = log.at(listed.revision);

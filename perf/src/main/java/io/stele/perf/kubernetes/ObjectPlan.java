@@ -1,15 +1,15 @@
 package io.stele.perf.kubernetes;
 
 /**
- * What is asked of one server.
+ * The Kubernetes workload for one server.
  *
- * @param prefix under which the resources are
- * @param objects of all resources
+ * @param prefix of all resources
+ * @param objects of all resources together
  * @param valueLength bytes of an object
- * @param watchers of the first resource; the other one has one
- * @param inFlight writes at once
+ * @param watchers of pods; events have one
+ * @param inFlight concurrent writes
  * @param pageLimit objects per page of a paged list
- * @param lists of each kind, with nothing else going on
+ * @param lists of each kind, run without other load
  */
 public record ObjectPlan(
         String prefix, int objects, int valueLength, int watchers, int inFlight, int pageLimit, int lists) {}

@@ -17,13 +17,13 @@ import org.agrona.collections.IntArrayList;
 import org.agrona.collections.LongArrayList;
 
 /**
- * One watcher of a resource, as an API server's watch cache is: with previous values and bookmarks, from the revision
- * of a list on. What it sees is kept, to be set against what was written.
+ * A watcher like the API server's watch cache: it starts at a list's revision, with previous values and bookmarks. It
+ * keeps the events for verification.
  */
 final class ObjectWatch implements StreamObserver<WatchResponse>, AutoCloseable {
     private static final long CREATED_MAX_SECONDS = 30;
     private static final long ASK_AGAIN_NS = TimeUnit.SECONDS.toNanos(1);
-    /** In place of a generation: the value before is gone by a compaction. */
+    /** In place of a generation: the previous value was compacted. */
     private static final int COMPACTED = -2;
 
     private final ObjectBytes bytes;
@@ -38,7 +38,7 @@ final class ObjectWatch implements StreamObserver<WatchResponse>, AutoCloseable 
     private final IntArrayList generations = new IntArrayList();
     private final IntArrayList previous = new IntArrayList();
     private final LongArrayList previousRevisions = new LongArrayList();
-    /** When the bookmark was asked for that is still to come; 0 if none is. */
+    /** When the outstanding bookmark was requested, or 0. */
     private long askedNs;
 
     private long askedAgainNs;
@@ -72,7 +72,7 @@ final class ObjectWatch implements StreamObserver<WatchResponse>, AutoCloseable 
         created.orTimeout(CREATED_MAX_SECONDS, TimeUnit.SECONDS).join();
     }
 
-    /** Asks how far the watch has come, as the API server does before a consistent read of its cache. */
+    /** Requests a progress notification, as the API server does before a consistent read from its cache. */
     void askForBookmark() {
         synchronized (this) {
             long nowNs = System.nanoTime();
@@ -80,7 +80,7 @@ final class ObjectWatch implements StreamObserver<WatchResponse>, AutoCloseable 
                 return;
             }
             askedNs = askedNs == 0 ? nowNs : askedNs;
-            askedAgainNs = nowNs; // etcd does not answer a watch that is behind
+            askedAgainNs = nowNs; // etcd sends no notification to an unsynced watcher
         }
         requests.onNext(WatchRequest.newBuilder()
                 .setProgressRequest(WatchProgressRequest.getDefaultInstance())
@@ -95,7 +95,7 @@ final class ObjectWatch implements StreamObserver<WatchResponse>, AutoCloseable 
         return resource;
     }
 
-    /** Where the times go from sending to seeing. */
+    /** Sets the histogram for the time from a write to its event. */
     void lag(ConcurrentHistogram histogram) {
         lag = histogram;
     }
@@ -154,7 +154,7 @@ final class ObjectWatch implements StreamObserver<WatchResponse>, AutoCloseable 
         lastRevision = revision;
     }
 
-    /** Sets what was seen against what was written. */
+    /** Checks the events against the writes. */
     synchronized void verify(WriteLog log) {
         int seen = 0;
         for (Map.Entry<Long, WriteLog.Write> entry : log.writes().entrySet()) {

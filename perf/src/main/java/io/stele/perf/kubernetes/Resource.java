@@ -1,6 +1,6 @@
 package io.stele.perf.kubernetes;
 
-/** What kinds of objects there are. Events end with a lease. */
+/** The kinds of objects. Events expire with a lease. */
 enum Resource {
     PODS,
     EVENTS;

@@ -5,19 +5,19 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** All that was written, by revision: what every list and every watcher has to agree with. */
+/** All writes by revision. Every list and every watcher is checked against it. */
 final class WriteLog {
     /** In place of a generation. */
     static final int DELETED = -1;
 
     private final int objects;
     private final ConcurrentSkipListMap<Long, Write> writes = new ConcurrentSkipListMap<>();
-    /** Of the newest write of each object; the writer of an object is one at a time. */
+    /** The newest write of each object. An object has one writer at a time. */
     private final long[] revisions;
 
     private final int[] generations;
 
-    /** One write, and revision and generation of the one before: 0 and {@link #DELETED} if there is none. */
+    /** A write, with the previous revision and generation: 0 and {@link #DELETED} if there are none. */
     record Write(int object, int generation, long previousRevision, int previousGeneration) {}
 
     WriteLog(int objects) {
@@ -39,7 +39,7 @@ final class WriteLog {
         return generations[object];
     }
 
-    /** False when something else was written at this revision: then the server is wrong. */
+    /** Returns false if another write has the same revision, which is a violation. */
     synchronized boolean add(int object, int generation, long revision) {
         Write write = new Write(object, generation, revisions[object], generations[object]);
         boolean isNew = writes.putIfAbsent(revision, write) == null;

@@ -1,6 +1,6 @@
 package io.stele.perf.lease;
 
-import io.stele.perf.process.Standstills;
+import io.stele.perf.process.ProcessPauses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -9,20 +9,15 @@ import org.HdrHistogram.Histogram;
 import org.agrona.collections.LongArrayList;
 
 /**
- * What is known of each lease's time from outside, and so what must hold of its end.
+ * Checks when leases expire, from what a client can observe.
  *
- * <pre>
- *   renewal:   sent ........ carried out ........ answered            the lease's time begins anew somewhere in between
+ * <p>The server restarts a lease's TTL between the request and the response of a renewal. A lease may therefore expire
+ * no earlier than its TTL after the last acknowledged renewal was sent. It must expire within its TTL and a grace
+ * period after the last renewal completed or failed, or after the last leader change if that was later, since a new
+ * leader restarts every TTL. {@link ProcessPauses} since then are added.
  *
- *   earliest end:  the sending of the last renewal that was answered, and its time to live
- *   latest end:    the answer, or failure, of the last renewal that was sent, or the last change of the leader before
- *                  the end if that was later, for each leader gives all leases all their time; and its time to live,
- *                  and a grace, and what everything stood still since then (see {@link Standstills})
- * </pre>
- *
- * <p>Times are those of one clock of this process. What is seen of an end comes after it: so "too early" is certain. A
- * change of the leader is when it was seen, which is after it, too: so the leader must be asked for once more before
- * the ends are judged, else an end right after a change that was not seen yet passes for a late one.
+ * <p>All times come from this process's clock. An expiry is observed after it happens, so "too early" is certain. A
+ * leader change is observed late too, so the caller must read the term once more before the final check.
  */
 final class LeaseLedger {
     private static final int SHOWN_MAX = 10;
@@ -39,10 +34,10 @@ final class LeaseLedger {
     private long violationCount;
     private long term;
     private final LongArrayList ledNs = new LongArrayList();
-    private final Standstills standstills;
+    private final ProcessPauses pauses;
 
-    LeaseLedger(int count, Standstills standstills) {
-        this.standstills = standstills;
+    LeaseLedger(int count, ProcessPauses pauses) {
+        this.pauses = pauses;
         provenNs = new long[count];
         possibleNs = new long[count];
         endedNs = new long[count];
@@ -53,13 +48,13 @@ final class LeaseLedger {
         ttlNs = value;
     }
 
-    /** It was granted or renewed between these times. */
+    /** The lease was granted or renewed between these times. */
     synchronized void onRenewed(int lease, long sentNs, long answeredNs) {
         provenNs[lease] = Math.max(provenNs[lease], sentNs);
         possibleNs[lease] = Math.max(possibleNs[lease], answeredNs);
     }
 
-    /** Somebody leads in this term. */
+    /** A leader was observed in this term. */
     synchronized void onTerm(long newTerm, long nowNs) {
         if (term != 0 && newTerm > term) {
             ledNs.addLong(nowNs);
@@ -67,12 +62,12 @@ final class LeaseLedger {
         term = Math.max(term, newTerm);
     }
 
-    /** Nobody knows whether it was renewed. */
+    /** A renewal has an unknown outcome. */
     synchronized void onUnknown(int lease, long failedNs) {
         possibleNs[lease] = Math.max(possibleNs[lease], failedNs);
     }
 
-    /** The server says that there is no such lease, or its key was deleted. */
+    /** The server reported the lease as missing, or its key was deleted. */
     synchronized void onEnded(int lease, long nowNs) {
         if (isEnded[lease]) {
             return;
@@ -87,12 +82,12 @@ final class LeaseLedger {
         beyond.recordValue(Math.max(0, Math.min(livedNs - ttlNs, beyond.getHighestTrackableValue())));
     }
 
-    /** Renewals are sent no more: what ended by now did so because none was answered in time, or too early. */
+    /** Renewals have stopped. A lease that expired before now missed its renewals, or expired too early. */
     synchronized void onAbandoned() {
         unrenewedCount = endedCount;
     }
 
-    /** After all is over: none may have lived longer than its time and this grace. */
+    /** The final check that no lease outlived its TTL and the grace period. */
     synchronized void checkLate(long graceNs) {
         for (int lease = 0; lease < isEnded.length; lease++) {
             if (!isEnded[lease]) {
@@ -107,7 +102,7 @@ final class LeaseLedger {
         long endNs = endedNs[lease];
         long ledBeforeNs = ledBefore(endNs);
         long begunNs = Math.max(possibleNs[lease], ledBeforeNs);
-        long stoodNs = standstills.within(begunNs, endNs);
+        long stoodNs = pauses.within(begunNs, endNs);
         long tooLongNs = endNs - begunNs - ttlNs - graceNs - stoodNs;
         if (tooLongNs > 0) {
             String led = ledBeforeNs == Long.MIN_VALUE ? "" : ", the leader had changed " + ms(endNs - ledBeforeNs);
@@ -118,7 +113,7 @@ final class LeaseLedger {
         }
     }
 
-    /** The last change of the leader before that; the beginning of time if there was none. */
+    /** The last leader change before that time, or a time before the run if there was none. */
     private long ledBefore(long timeNs) {
         long before = Long.MIN_VALUE;
         for (int i = 0; i < ledNs.size() && ledNs.getLong(i) <= timeNs; i++) {
@@ -146,7 +141,7 @@ final class LeaseLedger {
         return endedCount;
     }
 
-    /** Of those that were to be kept alive. */
+    /** The number of leases that expired while they were being kept alive. */
     synchronized long unrenewedCount() {
         return unrenewedCount;
     }
@@ -155,7 +150,7 @@ final class LeaseLedger {
         return ledNs.size();
     }
 
-    /** How long after the earliest time that is right each end was seen. */
+    /** The delay from each lease's earliest permitted expiry to its observed one. */
     synchronized Histogram beyond() {
         return beyond.copy();
     }

@@ -9,22 +9,22 @@ import java.util.function.IntConsumer;
 interface LeaseLink extends AutoCloseable {
     String PREFIX = "lease/";
 
-    /** Ids begin here, so that they do not meet others'. */
+    /** The first lease ID, chosen to avoid those of other clients. */
     long FIRST_ID = 0x5e1e_0000_0000L;
 
-    /** The seconds that it was granted. */
+    /** Returns the granted TTL in seconds. */
     CompletableFuture<Long> grant(int number, long ttl);
 
     /** Puts the lease's key. */
     CompletableFuture<Void> attach(int number);
 
-    /** The seconds that it has then; 0: there is no such lease. */
+    /** Returns the new TTL in seconds, or 0 for a missing lease. */
     CompletableFuture<Long> keepAlive(int number);
 
-    /** The term of a leader that is in office while this is asked. */
+    /** The term of a leader that is current during the call. */
     CompletableFuture<Long> term();
 
-    /** Tells of keys that are deleted; returns when it is under way. */
+    /** Watches for deleted keys, and returns when the watch is created. */
     void watchDeletions(IntConsumer numbers);
 
     @Override

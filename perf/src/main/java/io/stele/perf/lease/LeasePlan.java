@@ -1,16 +1,15 @@
 package io.stele.perf.lease;
 
 /**
- * What a run does.
+ * The settings of a lease run.
  *
- * @param leases each with one key
- * @param ttl seconds
- * @param connections that they share, in turn
- * @param inFlight requests under way at most
- * @param seconds how long all are kept alive, unless leaders are killed
- * @param kills of leaders while they are kept alive
- * @param killEverySeconds from one kill to the next
- * @param graceMs how much longer than its time a lease may live
+ * @param leases each has one key
+ * @param ttl in seconds
+ * @param connections shared by the leases
+ * @param inFlight the limit of concurrent requests
+ * @param seconds for how long the leases are kept alive, unless leaders are killed
+ * @param kills of the leader while the leases are kept alive
+ * @param graceMs by how much a lease may outlive its TTL
  */
 public record LeasePlan(
         int leases,

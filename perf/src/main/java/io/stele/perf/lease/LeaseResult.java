@@ -4,21 +4,20 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a run has found.
+ * The outcome of a lease run.
  *
- * @param ttl seconds that were granted
- * @param grantNs how long it took to grant all and to put their keys
- * @param grants latencies
- * @param burstNs how long it took to renew all once, as fast as it goes
- * @param renewals latencies of those that were answered while all were kept alive, from when each was due
- * @param failedRenewals without an answer
- * @param unrenewed leases that ended although they were to be kept alive: no renewal was answered in time
- * @param expired of all leases, when nobody kept them alive any more
- * @param leaderChanges that were seen
- * @param standstills how often this process stood still
- * @param stoodStillNs for how long in all
- * @param beyond from the earliest right time of an end to when it was seen
- * @param violations what ended too early or too late
+ * @param ttl the granted seconds
+ * @param grantNs the time to grant all leases and put their keys
+ * @param grants their latencies
+ * @param burstNs the time to renew all leases once at full speed
+ * @param renewals latencies of the periodic renewals, from when each was due
+ * @param failedRenewals renewals without a response
+ * @param unrenewed leases that expired because no renewal succeeded in time
+ * @param expired leases that expired by the end
+ * @param pauses the number of pauses of this process
+ * @param pausedNs their total length
+ * @param beyond delays from the earliest permitted expiry to the observed one
+ * @param violations leases that expired too early or too late
  */
 public record LeaseResult(
         long ttl,
@@ -30,7 +29,7 @@ public record LeaseResult(
         long unrenewed,
         long expired,
         int leaderChanges,
-        int standstills,
-        long stoodStillNs,
+        int pauses,
+        long pausedNs,
         Histogram beyond,
         List<String> violations) {}

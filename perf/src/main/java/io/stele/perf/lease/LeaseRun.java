@@ -3,7 +3,7 @@ package io.stele.perf.lease;
 import io.stele.perf.load.Access;
 import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Reason;
-import io.stele.perf.process.Standstills;
+import io.stele.perf.process.ProcessPauses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,8 +19,8 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
 /**
- * Leases: granted, each with a key; renewed once as fast as it goes; kept alive for a while, through whatever happens
- * to the servers; then left alone, to see when they end. {@link LeaseLedger} says what is right.
+ * Grants leases with a key each, renews all once at full speed, keeps them alive through any leader kills, and then
+ * lets them expire. {@link LeaseLedger} checks the expiry times.
  */
 public final class LeaseRun {
     private static final long LATENCY_MAX_NS = TimeUnit.HOURS.toNanos(1);
@@ -32,7 +32,7 @@ public final class LeaseRun {
     private final LeasePlan plan;
     private final IntFunction<LeaseLink> factory;
     private final Trouble trouble;
-    private final Standstills standstills = Standstills.watched();
+    private final ProcessPauses pauses = ProcessPauses.watched();
     private final LeaseLedger ledger;
     private final List<LeaseLink> links = new ArrayList<>();
     private final Semaphore room;
@@ -42,7 +42,7 @@ public final class LeaseRun {
     private volatile boolean isOver;
     private volatile Histogram latency = new ConcurrentHistogram(1_000, LATENCY_MAX_NS, 3);
 
-    /** Done while leases are kept alive, once for each kill of the plan. */
+    /** A fault, injected once for each kill of the plan while the leases are kept alive. */
     @FunctionalInterface
     public interface Trouble {
         void make() throws InterruptedException;
@@ -52,7 +52,7 @@ public final class LeaseRun {
         this.plan = plan;
         this.factory = factory;
         this.trouble = trouble;
-        ledger = new LeaseLedger(plan.leases(), standstills);
+        ledger = new LeaseLedger(plan.leases(), pauses);
         room = new Semaphore(plan.inFlight());
     }
 
@@ -69,7 +69,7 @@ public final class LeaseRun {
             return run.run();
         } finally {
             run.isOver = true;
-            run.standstills.close();
+            run.pauses.close();
             run.links.forEach(LeaseLink::close);
         }
     }
@@ -107,8 +107,8 @@ public final class LeaseRun {
                 ledger.unrenewedCount(),
                 ledger.endedCount(),
                 ledger.leaderChangeCount(),
-                standstills.count(),
-                standstills.totalNs(),
+                pauses.count(),
+                pauses.totalNs(),
                 ledger.beyond(),
                 ledger.violations());
     }
@@ -119,7 +119,7 @@ public final class LeaseRun {
         return taken;
     }
 
-    /** Again and again, until the link is closed. */
+    /** Polls until the link is closed. */
     private void askForTerm() {
         var unused = links.get(0).term().whenComplete((term, thrown) -> {
             if (thrown == null) {
@@ -132,7 +132,7 @@ public final class LeaseRun {
         });
     }
 
-    /** Nothing is judged by the term of a leader who may have been followed by another one. */
+    /** Reads the current term, so that the final check knows every leader change. */
     private void askForTermAgain() throws InterruptedException {
         try {
             ledger.onTerm(links.get(0).term().get(TERM_MAX_SECONDS, TimeUnit.SECONDS), System.nanoTime());
@@ -201,9 +201,8 @@ public final class LeaseRun {
     }
 
     /**
-     * Each lease three times in its time to live, evenly, until there was trouble enough or time is over. After the
-     * last trouble there is one more round, so that leases end one after the other, as they were renewed, and not all
-     * at the moment to which the last leader has extended them.
+     * Renews each lease three times per TTL, evenly spread, until the faults or the time are over. One more round
+     * follows the last fault, so that leases expire one by one and not all at the deadline that the new leader set.
      */
     private void keepAlive() throws InterruptedException {
         CompletableFuture<Void> end = CompletableFuture.runAsync(this::makeTrouble);

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 
-/** Stele's own client, which goes where the leader is. */
+/** Leases through Stele's client, which follows the leader. */
 final class SteleLeaseLink implements LeaseLink {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long CREATED_MAX_SECONDS = 30;

@@ -15,7 +15,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 
-/** Lists whose answers are counted in bytes and thrown away, so that the client's memory is not what is measured. */
+/** Lists whose responses are counted and discarded, so that the client's memory does not affect the result. */
 final class BigLists {
     private static final MethodDescriptor.Marshaller<Long> COUNTING = new MethodDescriptor.Marshaller<>() {
         @Override
@@ -40,7 +40,7 @@ final class BigLists {
 
     private BigLists() {}
 
-    /** The bytes of all messages of the answer. */
+    /** Returns the total bytes of the response messages. */
     static CompletableFuture<Long> ask(ManagedChannel channel, RangeRequest request, boolean stream) {
         MethodDescriptor<RangeRequest, ?> like = stream ? KVGrpc.getRangeStreamMethod() : KVGrpc.getRangeMethod();
         MethodDescriptor<RangeRequest, Long> method = MethodDescriptor.<RangeRequest, Long>newBuilder()

@@ -1,15 +1,13 @@
 package io.stele.perf.lists;
 
 /**
- * Big lists at once.
+ * A run of concurrent large lists.
  *
- * @param prefix of the keys that are listed
- * @param keys that each list holds
- * @param valueLength bytes of each value
- * @param lists at once, each on a connection of its own
- * @param stream by RangeStream instead of one answer
- * @param putsPerSecond beside them
- * @param aloneMs for how long the puts are measured before, with no list beside them
+ * @param keys in each list
+ * @param lists concurrent lists, each on its own connection
+ * @param stream whether to use RangeStream instead of Range
+ * @param putsPerSecond beside the lists
+ * @param aloneMs for how long puts are measured before the lists start
  */
 public record ListsPlan(
         String prefix, int keys, int valueLength, int lists, boolean stream, int putsPerSecond, long aloneMs) {}

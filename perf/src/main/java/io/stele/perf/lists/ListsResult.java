@@ -3,17 +3,17 @@ package io.stele.perf.lists;
 import org.HdrHistogram.Histogram;
 
 /**
- * What was measured.
+ * The measurements of concurrent large lists.
  *
- * @param putsBefore times of puts with nothing beside them
- * @param putsBeside times of puts beside the lists
- * @param listTimes from asking to the last byte
+ * @param putsBefore put latencies without lists
+ * @param putsBeside put latencies during the lists
+ * @param listTimes from the request to the last byte
  * @param listBytes of one list
- * @param wrongLists those that were not as long as they should be, or failed
- * @param residentBefore memory of the server before the lists; 0 if unknown
- * @param residentMax the most while they went on
- * @param anonymousBefore likewise, without pages of files
- * @param anonymousMax likewise
+ * @param wrongLists lists that failed or had the wrong length
+ * @param residentBefore the server's memory before the lists; 0 if unknown
+ * @param residentMax its peak during the lists
+ * @param anonymousBefore the same without file-backed pages
+ * @param anonymousMax the same without file-backed pages
  */
 public record ListsResult(
         Histogram putsBefore,

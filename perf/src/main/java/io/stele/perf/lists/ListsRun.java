@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** Many lists of much at once, and puts beside them. */
+/** Measures concurrent large lists, and the latency of puts beside them. */
 public final class ListsRun {
     private static final int LOAD_IN_FLIGHT = 64;
     private static final int PUTS_IN_FLIGHT = 100_000;
@@ -47,7 +47,7 @@ public final class ListsRun {
     private final ServerMemory memory;
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final RangeRequest request;
-    /** Of the puts alone: what is measured is not how long this client's threads take for the lists. */
+    /** Used only by the puts, so that they do not wait for the client threads that read the lists. */
     private final EventLoopGroup putLoop =
             new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("lists-puts", true), NioIoHandler.newFactory());
 
@@ -64,7 +64,7 @@ public final class ListsRun {
                 .build();
     }
 
-    /** Loads what is not there, measures puts alone, and then beside the lists. */
+    /** Loads missing keys, then measures puts alone and beside the lists. */
     public static ListsResult run(ListsPlan plan, String endpoint, Access access, ServerMemory memory)
             throws InterruptedException {
         ListsRun run = new ListsRun(plan, endpoint, access, memory);
@@ -91,7 +91,7 @@ public final class ListsRun {
         for (int i = 0; i < plan.lists(); i++) {
             long beginNs = System.nanoTime();
             lists.add(BigLists.ask(connect(), request, plan.stream()).whenComplete((length, thrown) -> {
-                if (thrown == null) { // how soon one fails says nothing about how long they take
+                if (thrown == null) { // a failed list's time is not a latency
                     times.recordValue(System.nanoTime() - beginNs);
                 }
             }));
@@ -166,7 +166,7 @@ public final class ListsRun {
         }
     }
 
-    /** One list with nothing beside it tells how long they are. */
+    /** One list on its own gives the expected length. */
     private long bytesOfOne() {
         ManagedChannel channel = connect();
         long length = BigLists.ask(channel, request, plan.stream()).join();
@@ -177,7 +177,9 @@ public final class ListsRun {
         return length;
     }
 
-    /** Puts at an even pace until it is over, and returns when all have been answered; times count from when due. */
+    /**
+     * Puts at a fixed rate until told to stop, then waits for the responses. Latency counts from when a put was due.
+     */
     private Histogram puts(KVGrpc.KVStub kv, CompletableFuture<Void> over) throws InterruptedException {
         ConcurrentHistogram times = new ConcurrentHistogram(1_000, LATENCY_MAX_NS, 3);
         AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -200,7 +202,7 @@ public final class ListsRun {
                 room.release();
             });
         }
-        room.acquire(PUTS_IN_FLIGHT); // the slowest are those that the lists held up to the end
+        room.acquire(PUTS_IN_FLIGHT); // the slowest puts are those that the lists delayed to the end
         if (failure.get() != null) {
             throw new BenchException("a put failed: " + Reason.of(failure.get()), failure.get());
         }

@@ -5,7 +5,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A completion that one thread waits for: for what is done before and after a run. */
+/** A completion that a thread waits for, used before and after a run. */
 public final class Await implements Completion {
     private final CompletableFuture<Long> keyCount = new CompletableFuture<>();
     private Object attachment;

@@ -1,6 +1,6 @@
 package io.stele.perf.load;
 
-/** The run cannot go on; the message is the line that the user reads. */
+/** Ends the run. The message is shown to the user. */
 public final class BenchException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -1,12 +1,12 @@
 package io.stele.perf.load;
 
-/** Told exactly once how an operation ended, from any thread, even before the call that started it has returned. */
+/** Receives an operation's outcome exactly once, on any thread, possibly before the starting call returns. */
 public interface Completion {
     /**
-     * The operation was done.
+     * The operation succeeded.
      *
-     * @param keyCount keys that the reply carried, or 1 for a write.
-     * @param bytes    value bytes that travelled, either way.
+     * @param keyCount keys in the response, or 1 for a write.
+     * @param bytes value bytes sent or received.
      */
     void onSuccess(long keyCount, long bytes);
 

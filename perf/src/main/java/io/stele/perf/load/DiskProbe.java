@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * The floor of a durable put: a bare write of as many bytes to a file that is already full of forced zeros, and its
- * fdatasync, one after the other. No store that forces every write can be faster with one client.
+ * The lower bound of a durable put: a write into a preallocated and synced file, followed by fdatasync. With one
+ * client, no store that syncs every write can be faster.
  */
 public final class DiskProbe {
     private static final int FILE_LENGTH = 16 << 20;
@@ -21,7 +21,7 @@ public final class DiskProbe {
 
     private DiskProbe() {}
 
-    /** Measures for about as long as asked, in a file that is deleted after. */
+    /** Measures for about the given time, in a temporary file. */
     public static Histogram measure(Path directory, int length, long durationNs) throws IOException {
         if (!Files.isDirectory(directory)) {
             throw new BenchException("no such directory to measure the disk in: " + directory);
@@ -34,7 +34,7 @@ public final class DiskProbe {
         }
     }
 
-    /** Opens a file full of forced zeros: later forces find nothing to do but what was written over. */
+    /** Opens a file of synced zeros, so that later syncs write no metadata. */
     static FileChannel filled(Path file, int length) throws IOException {
         FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
         try {

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bare forces of a small file beside a run, one every few milliseconds: a disk that is shared, or virtual, sometimes
- * stops for everybody, and a slow put is not the store's doing when such a force was as slow.
+ * Syncs a small file every few milliseconds during a run. A shared or virtual disk sometimes stalls for all its users,
+ * and a put that was slow during an equally slow sync is not the store's fault.
  */
 public final class DiskWatch implements AutoCloseable {
     private static final int LENGTH = 1024;
@@ -30,7 +30,7 @@ public final class DiskWatch implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** Begins in a file of the directory's disk, which {@link #close()} deletes. */
+    /** Starts on a file in the directory, which {@link #close()} deletes. */
     public static DiskWatch begin(Path directory) throws IOException {
         Path file = Files.createTempFile(directory, "stele-bench-", ".probe");
         DiskWatch watch = new DiskWatch(file, DiskProbe.filled(file, LENGTH));
@@ -39,7 +39,7 @@ public final class DiskWatch implements AutoCloseable {
         return watch;
     }
 
-    /** The slowest force, in ns, that has ended since this was asked last. */
+    /** The slowest sync since the last call, in nanoseconds. */
     public long slowestNs() {
         IOException met = failure;
         if (met != null) {
@@ -71,7 +71,7 @@ public final class DiskWatch implements AutoCloseable {
         try {
             thread.join();
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // the thread, a daemon, ends with its next force
+            Thread.currentThread().interrupt(); // the daemon thread ends after its next sync
         }
         channel.close();
         Files.deleteIfExists(file);

@@ -27,7 +27,7 @@ public final class LoadRunner implements AutoCloseable {
         return new PhaseRun(phase, sessions, listener).run();
     }
 
-    /** Keys that are there already. */
+    /** The number of keys that exist already. */
     public long count(KeySpace keys) {
         Await reply = new Await();
         sessions.get(0).count(keys.from(), keys.to(), reply);

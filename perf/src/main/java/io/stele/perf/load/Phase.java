@@ -3,19 +3,16 @@ package io.stele.perf.load;
 import java.util.List;
 
 /**
- * One stretch of load: what is done, how many at a time, how fast and for how long.
+ * One stretch of load.
  *
- * @param scenario     what is done over and over.
- * @param keys         the keys and values it is done with.
- * @param slots        operations that may be under way at the same time, over all connections.
- * @param total        operations after which it ends, or 0.
- * @param durationNs   time after which it ends, or 0.
- * @param rate         operations started per second whatever the replies do (open loop), or 0: as fast as replies come.
- * @param sequential   keys in ascending order rather than at random.
+ * @param slots the limit of concurrent operations, over all connections.
+ * @param total operations after which it ends, or 0.
+ * @param durationNs time after which it ends, or 0.
+ * @param rate operations started per second in an open loop, or 0 for a closed loop.
+ * @param sequential keys in ascending order rather than at random.
  * @param serializable reads need not be linearizable.
- * @param readRatio    the part of gets in a mixed load.
- * @param listLimit    keys per list, or 0 for all.
- * @param seed         of the random choices.
+ * @param readRatio the share of gets in a mixed load.
+ * @param listLimit keys per list, or 0 for all.
  */
 public record Phase(
         Scenario scenario,
@@ -52,7 +49,7 @@ public record Phase(
         return new Phase(Scenario.PUT, keys, slots, keys.keyCount(), 0, 0, true, false, 0, 0, seed);
     }
 
-    /** The same load for so long: a warm-up. */
+    /** The same load with another duration, as for a warm-up. */
     public Phase lasting(long newDurationNs) {
         return new Phase(
                 scenario,

@@ -3,10 +3,9 @@ package io.stele.perf.load;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 
-/** Told about every second of a phase while it runs. */
+/** Receives the figures of each second of a running phase. */
 @FunctionalInterface
 public interface PhaseListener {
-    /** Nobody listens. */
     PhaseListener NONE = (phase, sample, completed, lanes) -> {};
 
     /**

@@ -250,17 +250,17 @@ final class PhaseRun {
         return phase.total() == 0 || ticket < phase.total() ? ticket : NO_TICKET;
     }
 
-    /** The slot of a closed loop has nothing more to do. */
+    /** A closed-loop slot has finished. */
     void retire() {
         working.decrementAndGet();
     }
 
-    /** The slot of a closed loop goes on a little later. */
+    /** A closed-loop slot continues at the next tick. */
     void park(Slot slot) {
         parked.add(slot);
     }
 
-    /** The slot of an open loop is free again. */
+    /** An open-loop slot is free again. */
     void release(Slot slot) {
         free.add(slot);
         working.decrementAndGet();

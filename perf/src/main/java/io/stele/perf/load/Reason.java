@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/** Why something failed, in the words of whoever knew best, without Java's names for it where there are better ones. */
+/** A short description of a failure, taken from its most specific cause. */
 public final class Reason {
     private Reason() {}
 
@@ -28,7 +28,7 @@ public final class Reason {
                 : first.toString();
     }
 
-    /** The code, and what is known beside it. */
+    /** The status code and its details. */
     public static String of(Status status) {
         // gRPC's "io exception" says less than what caused it.
         String description = status.getCause() == null

@@ -3,7 +3,7 @@ package io.stele.perf.load;
 import java.util.List;
 import java.util.Locale;
 
-/** What a run does over and over. */
+/** The operation that a run repeats. */
 public enum Scenario {
     PUT(false, "Puts keys of the key space."),
     RANGE(true, "Gets one key at a time, linearizably unless --serializable."),

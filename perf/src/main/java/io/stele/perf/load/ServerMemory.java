@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Memory of the process that listens at a port of this machine, by /proc; 0 where that cannot be told. */
+/** The memory of a local server process, from /proc; 0 if it is unknown. */
 public final class ServerMemory implements AutoCloseable {
     private static final Path PROC = Path.of("/proc");
     private static final long INTERVAL_MS = 100;
@@ -44,7 +44,7 @@ public final class ServerMemory implements AutoCloseable {
         return residentMax;
     }
 
-    /** The same without pages of files. */
+    /** The same without file-backed pages. */
     public long anonymousMax() {
         return anonymousMax;
     }
@@ -127,7 +127,7 @@ public final class ServerMemory implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            return false; // somebody else's, or it has ended
+            return false; // the process belongs to another user, or has exited
         }
         return false;
     }

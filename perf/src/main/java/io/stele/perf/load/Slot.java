@@ -3,12 +3,12 @@ package io.stele.perf.load;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One operation under way at a time, again and again. In a closed loop whoever completes an operation starts the next,
- * so no thread is woken for it; in an open loop the pacer starts it and a completed slot goes back to the pacer.
+ * Runs one operation at a time. In a closed loop, the thread that completes an operation starts the next, so no thread
+ * is woken. In an open loop, the pacer starts it and gets the slot back when it completes.
  *
- * <p>A completion may come before the call that started the operation returns, on the same or on another thread. The
- * state decides who goes on: the starter where the reply was first, else the completing thread. That also keeps a
- * target that answers within the call from recursing.
+ * <p>A completion may arrive before the starting call returns, on any thread. The state decides which thread continues:
+ * the starting one if the response came first, otherwise the completing one. This also prevents recursion on a target
+ * that responds within the call.
  */
 final class Slot implements Completion {
     private static final int IDLE = 0;
@@ -16,7 +16,7 @@ final class Slot implements Completion {
     private static final int UNDER_WAY = 2;
     private static final int ANSWERED = 3;
 
-    /** Replies within the call after which a slot yields to others: a real store never gets there. */
+    /** After so many responses within the call, a slot yields to the others. Only fake stores get there. */
     private static final int INLINE_REPLIES_MAX = 256;
 
     private static final int READ_LANE = 0;
@@ -48,11 +48,11 @@ final class Slot implements Completion {
         this.session = session;
         this.recorder = recorder;
         this.key = phase.keys().newKey();
-        // Not times the step of nextRandom(): the next seed would draw the same, one step on.
+        // Not a multiple of nextRandom()'s step, or consecutive seeds would give the same sequence, shifted.
         this.random = phase.seed() * 0xD1342543DE82EF95L + number;
     }
 
-    /** Closed loop: operation after operation until the phase has enough, or one is under way. */
+    /** Closed loop: starts operations until the phase ends or one is in flight. */
     void drive() {
         int inlineReplies = 0;
         for (long ticket = run.claim(); ticket != PhaseRun.NO_TICKET; ticket = run.claim()) {
@@ -148,7 +148,7 @@ final class Slot implements Completion {
 
     private void answered() {
         if (state.compareAndSet(STARTING, ANSWERED)) {
-            return; // whoever is starting it goes on
+            return; // the starting thread continues
         }
         if (!state.compareAndSet(UNDER_WAY, IDLE)) {
             run.errors().add("completed more than once");

@@ -1,6 +1,6 @@
 package io.stele.perf.load;
 
-/** A store under load: etcd, Stele, or a test's own. */
+/** A store under load: etcd, Stele or a fake. */
 public interface Target extends AutoCloseable {
     /** The server's name and version; fails where no endpoint answers. */
     String describe();
@@ -8,7 +8,7 @@ public interface Target extends AutoCloseable {
     /** Opens one more connection; connections go around the endpoints. */
     Session connect();
 
-    /** Has the store forget every version that is not the newest of its key. */
+    /** Compacts to the current revision. */
     void compact();
 
     @Override

@@ -6,14 +6,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The same load before what counts, until this client's own code is compiled: compiling it takes as much processor time
- * as some hundred thousand operations, from the cores that a server on the same machine runs on, and the faster the
- * server, the more of its figures that would be.
+ * Runs the load unmeasured until the JIT compiler has finished with this client's code. Compiling costs as much CPU
+ * time as several hundred thousand operations, which a server on the same machine would lose.
  */
 public final class WarmUp {
     static final int STEPS_MIN = 3;
     static final int STEPS_MAX = 20;
-    /** A step's part that compiling may take, all compiler threads together: a little never quite ends. */
+    /** The share of a step that all compiler threads may still use, since compilation never ends completely. */
     private static final long COMPILING_PART = 10;
 
     private final LoadRunner runner;
@@ -25,7 +24,7 @@ public final class WarmUp {
         this(runner, listener, WarmUp::compiledMs, TimeUnit.SECONDS.toMillis(1));
     }
 
-    /** {@code compiledMs}: what compilers have taken so far. */
+    /** {@code compiledMs} gives the total compilation time so far. */
     WarmUp(LoadRunner runner, PhaseListener listener, LongSupplier compiledMs, long stepMs) {
         this.runner = runner;
         this.listener = listener;
@@ -40,7 +39,7 @@ public final class WarmUp {
                 : 0;
     }
 
-    /** As long as it takes, within bounds; a target that does not answer is left to the measurement. */
+    /** Runs within fixed bounds. An unreachable target is left for the measurement to report. */
     public void run(Phase phase) throws InterruptedException {
         long beforeMs = compiledMs.getAsLong();
         for (int step = 1; step <= STEPS_MAX; step++) {

@@ -41,7 +41,7 @@ public final class Comparison {
         return summary.seconds() == 0 ? 0 : summary.bytes() / summary.seconds();
     }
 
-    /** Options and machine facts in which the two runs differ: what makes the ratios mean less. */
+    /** The options and machine facts that differ between the runs, and so weaken the comparison. */
     List<List<String>> differences() {
         List<List<String>> differences = new ArrayList<>();
         if (!a.scenario().equals(b.scenario())) {

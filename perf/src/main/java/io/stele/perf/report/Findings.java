@@ -18,8 +18,8 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a run has found that is more than one load's latencies: figures in words, latencies by name, and what was
- * violated. Written as {@code findings.json}, {@code index.html} and a percentile file for each latency.
+ * The report of a checking run: named figures, named latencies and violations. Written as {@code findings.json}, {@code
+ * index.html} and a percentile file for each latency.
  */
 public final class Findings {
     private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
@@ -48,7 +48,7 @@ public final class Findings {
         violations.addAll(all);
     }
 
-    /** A distribution in a few words. */
+    /** A one-line summary of a distribution. */
     public static String times(Histogram histogram) {
         return "p50 " + Figures.time(histogram.getValueAtPercentile(50)) + "  p99 "
                 + Figures.time(histogram.getValueAtPercentile(99)) + "  p99.9 "
@@ -63,7 +63,7 @@ public final class Findings {
         out.flush();
     }
 
-    /** Writes the report; the machine is described as that whose disk holds the directory. */
+    /** Writes the report, with a description of the machine and of the directory's disk. */
     public void write(Path directory, Path home) throws IOException {
         Files.createDirectories(directory);
         Map<String, String> machine = Machine.describe(directory, home);

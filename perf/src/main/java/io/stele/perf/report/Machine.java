@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** What the figures were measured on: without it they mean nothing. */
+/** Describes the machine on which figures were measured. */
 public final class Machine {
     private static final String UNKNOWN = "unknown";
 

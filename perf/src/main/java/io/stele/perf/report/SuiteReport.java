@@ -21,7 +21,6 @@ public final class SuiteReport {
                 .add(summary);
     }
 
-    /** The middle one; of an even number the mean of the two in the middle. */
     static double median(List<Summary> summaries, ToDoubleFunction<Summary> figure) {
         double[] sorted = summaries.stream().mapToDouble(figure).sorted().toArray();
         int middle = sorted.length / 2;

@@ -8,15 +8,15 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 
 /**
- * What a store's data directory takes, seen from outside while the store works in it.
+ * The size of a running store's data directory.
  *
- * @param bytes   the lengths of all files.
- * @param log     of that, what a store keeps of a write-ahead log however little it holds: the two longest segments and
- *                the second copy of record headers, Stele's {@code wal.headers}.
- * @param reserve of that, what Stele holds ready to give back when the disk is full: its file {@code ballast}.
+ * @param bytes the total length of all files.
+ * @param log the part that the WAL keeps however little it holds: the two longest segments, and Stele's {@code
+ *     wal.headers}.
+ * @param reserve the part in Stele's {@code ballast} file, which it releases when the disk is full.
  */
 public record DirectoryLength(long bytes, long log, long reserve) {
-    /** Adds the files up. One that goes while this looks counts nothing. */
+    /** Adds up the files, ignoring those that are deleted meanwhile. */
     public static DirectoryLength of(Path directory) throws IOException {
         Sum sum = new Sum();
         Files.walkFileTree(directory, sum);
@@ -50,7 +50,7 @@ public record DirectoryLength(long bytes, long log, long reserve) {
             return FileVisitResult.CONTINUE;
         }
 
-        /** Stele's {@code wal-….log}, etcd's {@code wal/….wal} and the {@code wal/….tmp} that it has ready. */
+        /** Stele's {@code wal-….log}, and etcd's {@code wal/….wal} and preallocated {@code wal/….tmp}. */
         private static boolean isLogSegment(Path file) {
             String name = file.getFileName().toString();
             return name.startsWith("wal-")

@@ -18,11 +18,11 @@ import java.util.function.Consumer;
 import org.HdrHistogram.Histogram;
 
 /**
- * Whether a store gives disk space back while it serves: loads keys, overwrites them all a few times, deletes nine of
- * ten, compacts, and then only looks, while a light load of puts to the keys that are left goes on.
+ * Checks that a store releases disk space while it serves. Loads keys, overwrites them several times, deletes nine in
+ * ten, compacts, and then watches the directory under a light load of puts.
  *
- * <p>Live bytes are keys and values that the store may not give up: the newest versions, and those that the light load
- * has written over since the last compaction.
+ * <p>Live bytes are the keys and values that the store must keep: the newest versions, and those that the light load
+ * has overwritten since the last compaction.
  */
 public final class SpaceRun {
     private static final int KEPT_OF = 10;
@@ -50,10 +50,10 @@ public final class SpaceRun {
      * @param ratio     at the end, without two log segments and the reserve.
      * @param reached   whether it was reached.
      * @param putNs     slowest put meanwhile, from send to reply.
-     * @param ownPutNs  slowest put of the seconds in which no bare force of the same disk took half as long: that
+     * @param ownPutNs  slowest put of the seconds in which no plain fsync of the same disk took half as long: that
      *                  one's slowness is the store's.
-     * @param fsyncNs   slowest bare force meanwhile.
-     * @param restNs    slowest bare force afterwards, for as long, while nothing was asked of the store.
+     * @param fsyncNs   slowest plain fsync meanwhile.
+     * @param restNs    slowest plain fsync afterwards, for as long, while nothing was asked of the store.
      */
     public record Outcome(
             double seconds, double ratio, boolean reached, long putNs, long ownPutNs, long fsyncNs, long restNs) {}
@@ -178,7 +178,7 @@ public final class SpaceRun {
         }
     }
 
-    /** Latencies from send to reply: the pacer's own lateness is not the store's. */
+    /** Latency counts from the send, because the pacer's lateness is not the store's. */
     private Histogram aSecondOfPuts(KeySpace kept) throws InterruptedException {
         Phase light = new Phase(
                 Scenario.PUT, kept, LIGHT_SLOTS, 0, SECOND_NS, plan.rate(), false, false, 0, 0, System.nanoTime());

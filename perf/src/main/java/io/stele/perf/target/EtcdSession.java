@@ -25,8 +25,8 @@ import io.stele.perf.load.Session;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One channel to etcd. Keys and values are wrapped, not copied: they stay as they are until the reply. Calls are begun
- * as generated stubs do it, without the objects that stubs put between a call and whoever waits for it.
+ * One gRPC channel. Keys and values are wrapped instead of copied, so they must not change until the response. Calls
+ * bypass the generated stubs to avoid their allocations.
  */
 final class EtcdSession implements Session {
     private static final int CLOSE_MAX_SECONDS = 5;

@@ -11,12 +11,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Requests that have found their connection full: they wait here, oldest first, and leave when there is room. A load
- * that is more than a connection can take at a moment is slow then, and not refused. Who waits is under way for the
- * load, which bounds how many there are.
+ * Queues requests while their connection is full, so that an overload shows as latency instead of errors. A queued
+ * request counts as in flight, which bounds the queue.
  *
- * <p>Network threads come here, too, with the next request of who has just got a reply; they are what makes room, so
- * they must not wait themselves.
+ * <p>Network threads submit requests here too, when a response arrives. They drain the connection, so they must never
+ * block.
  */
 final class SteleBacklog implements AutoCloseable {
     private static final long LOOK_NS = TimeUnit.MICROSECONDS.toNanos(100);
@@ -64,7 +63,7 @@ final class SteleBacklog implements AutoCloseable {
         }
     }
 
-    /** What waits is given up. */
+    /** Drops the queued requests. */
     @Override
     public void close() {
         isClosed = true;

@@ -15,8 +15,8 @@ import io.stele.transport.codec.TxnReplyDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * Reads replies for one completion, which keeps it for all its operations. Every pair of a range is looked at, as every
- * pair of the peer's is parsed.
+ * Reads the responses for one completion, which reuses it. It visits every pair of a range, because the gRPC client
+ * parses every pair too.
  */
 final class SteleReply implements ReplyHandler {
     private final Completion completion;

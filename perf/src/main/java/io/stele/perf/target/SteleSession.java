@@ -5,7 +5,7 @@ import io.stele.perf.load.Completion;
 import io.stele.perf.load.Session;
 import io.stele.transport.SendResult;
 
-/** One connection to Stele. The client's own connections end with it, not here. */
+/** One connection to Stele. The target owns the client and closes it. */
 final class SteleSession implements Session {
     /** Longer puts are written here and copied, shorter ones straight into the client's buffer. */
     private static final int RAW_PUT_LENGTH_MAX = 4096;

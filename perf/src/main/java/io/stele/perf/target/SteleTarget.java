@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 
 /**
- * Stele through its Java client's callback interface: each session has one of the client's connections to itself. Where
- * several members are given they go to the leader, as those of every client do; one that is given alone gets it all.
+ * Stele through its Java client's callback interface, with one connection per session. Given several members, the
+ * connections go to the leader; given one, they all go to that member.
  */
 final class SteleTarget implements Target {
     private static final int IN_FLIGHT_MAX = 16 * 1024;

@@ -5,7 +5,7 @@ import io.stele.perf.load.BenchException;
 import io.stele.perf.load.Target;
 import java.util.List;
 
-/** The stores that the bench can speak to. */
+/** Opens the stores that the benchmark supports. */
 public final class Targets {
     private Targets() {}
 

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/** etcd's watches, all of a connection on one gRPC stream. While it stalls it asks for no further message. */
+/** Watches on one gRPC stream. While stalled, it requests no further message. */
 final class EtcdWatchLink implements WatchLink, ClientResponseObserver<WatchRequest, WatchResponse> {
     private static final int WINDOW = 1024 * 1024;
     private static final long CREATED_MAX_NS = TimeUnit.SECONDS.toNanos(60);

@@ -7,9 +7,9 @@ interface EventSink {
 
     long startRevision();
 
-    /** A change: numbers of key and put, and when the put was sent, are from the value. */
+    /** An event. The key number, put number and send time come from the value. */
     void onEvent(long revision, long key, long put, long sentNs, long nowNs);
 
-    /** Nothing follows although it should. */
+    /** The watch ended unexpectedly. */
     void onEnd(String why);
 }

@@ -3,8 +3,8 @@ package io.stele.perf.watch;
 import org.HdrHistogram.Histogram;
 
 /**
- * One watcher of a run: what it has seen, in a form that says later whether it was exactly the log, once and in order.
- * Written by its connection's thread.
+ * One watcher's summary of its events, enough to check later that it got the log exactly once and in order. Its
+ * connection's thread writes it.
  */
 final class Observer implements EventSink {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
@@ -59,7 +59,7 @@ final class Observer implements EventSink {
         return count;
     }
 
-    /** Null if it has seen so many events with such a sum, in order; else what is wrong. */
+    /** Checks the count, checksum and order of the events; returns the violation, or null. */
     String check(long expectedCount, long expectedSum) {
         if (violation != null) {
             return violation;
@@ -74,12 +74,12 @@ final class Observer implements EventSink {
         return (mixed ^ (mixed >>> 29)) * MULTIPLIER;
     }
 
-    /** Lags of one connection's events, from the put's sending to here. */
+    /** The delays from put to event on one connection. */
     static final class Lags {
         private static final long LAG_MAX_NS = 3_600_000_000_000L;
         private Histogram histogram = new Histogram(1_000, LAG_MAX_NS, 3);
 
-        /** Counted from here on only. */
+        /** Discards the earlier measurements. */
         synchronized void reset() {
             histogram = new Histogram(1_000, LAG_MAX_NS, 3);
         }

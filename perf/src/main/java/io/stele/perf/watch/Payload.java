@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * What a put's value says of the put, so that whoever sees the event knows all about it.
+ * The value of a put, which tells a watcher which put an event belongs to.
  *
  * <pre>
  *   0               8               16              24

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** Puts, at a rate whatever becomes of them, or as many as may be under way; remembers which were acknowledged. */
+/** Sends puts in an open or a closed loop, and records which were acknowledged. */
 final class PutLoad {
     private static final int IN_FLIGHT_MAX = 1024;
     private static final int BULK_IN_FLIGHT = 256;
@@ -33,7 +33,7 @@ final class PutLoad {
         return new ConcurrentHistogram(1_000, LATENCY_MAX_NS, 3);
     }
 
-    /** As fast as they go. */
+    /** A closed loop. */
     void bulk(long count) throws InterruptedException {
         room.acquire(IN_FLIGHT_MAX - BULK_IN_FLIGHT);
         for (long i = 0; i < count; i++) {
@@ -44,7 +44,7 @@ final class PutLoad {
         latency = newHistogram();
     }
 
-    /** At a rate, for so long; a put that is late counts from when it was due. */
+    /** An open loop. Latency counts from when a put was due. */
     void paced(long rate, long durationNs) throws InterruptedException {
         long beginNs = System.nanoTime();
         long count = (long) (rate * (durationNs / 1e9));
@@ -85,7 +85,7 @@ final class PutLoad {
         return (BitSet) acknowledged.clone();
     }
 
-    /** Latencies so far; from here on they are counted anew. */
+    /** Returns the latencies so far and resets them. */
     Histogram takeLatency() {
         Histogram taken = latency;
         latency = newHistogram();

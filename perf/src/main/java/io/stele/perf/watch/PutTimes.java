@@ -4,14 +4,14 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 
-/** Latencies of puts by what was going on when they were answered. */
+/** Put latencies, grouped by the state of the run when the response arrived. */
 final class PutTimes {
-    /** What is going on. */
+    /** The state of the run. */
     enum State {
         CALM,
-        /** Nothing, but something was before that may not be over: first calls, or watchers that catch up. */
+        /** No disturbance now, but first calls or catching-up watchers may still have an effect. */
         AFTERMATH,
-        /** Connections do not read. */
+        /** Some connections are not reading. */
         STALLED,
         /** A leader was killed a moment ago. */
         KILLED
@@ -52,18 +52,18 @@ final class PutTimes {
         return isStalled ? State.STALLED : hasStalled ? State.AFTERMATH : State.CALM;
     }
 
-    /** Everything is warm: what was calm so far is not what others are measured by. */
+    /** Marks the end of the warm-up, and keeps its latencies out of the baseline. */
     synchronized void warm() {
         latencies.get(State.AFTERMATH).add(begin(State.CALM));
     }
 
-    /** Those of a state so far; from here on they are counted anew. */
+    /** Returns a state's latencies so far and resets them. */
     synchronized Histogram begin(State state) {
         take();
         return latencies.put(state, PutLoad.newHistogram());
     }
 
-    /** Those of a state so far. */
+    /** Returns a state's latencies so far. */
     synchronized Histogram of(State state) {
         take();
         return latencies.get(state).copy();

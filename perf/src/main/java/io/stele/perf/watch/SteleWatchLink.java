@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
-/** Stele's own client: its watches share a connection. While it stalls its thread takes nothing from the socket. */
+/** Watches on one connection of Stele's client. While stalled, its thread does not read the socket. */
 final class SteleWatchLink implements WatchLink {
     private static final long CREATED_MAX_SECONDS = 60;
 
@@ -28,7 +28,7 @@ final class SteleWatchLink implements WatchLink {
     private volatile boolean isStalled;
 
     SteleWatchLink(List<String> endpoints, Access access, int number) {
-        // Each link has its own first endpoint, and the others to go to.
+        // Each link starts at a different endpoint and fails over to the others.
         List<String> turned = new ArrayList<>(endpoints);
         Collections.rotate(turned, -number);
         client = SteleClient.connect(access.context(turned));

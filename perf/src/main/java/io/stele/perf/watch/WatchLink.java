@@ -5,16 +5,16 @@ import java.util.Locale;
 
 /** One connection with watches on it. */
 interface WatchLink extends AutoCloseable {
-    /** All keys that a run writes begin like this. */
+    /** The prefix of all keys that a run writes. */
     String PREFIX = "watch/";
 
-    /** Starts to watch; the sink's key, or all of them. */
+    /** Watches the sink's key, or all keys. */
     void watch(EventSink sink);
 
-    /** Waits until all watches are under way. */
+    /** Waits until all watches are created. */
     void awaitCreated();
 
-    /** Stops to read, or goes on. */
+    /** Stops or resumes reading. */
     void stall(boolean stalled);
 
     @Override
@@ -27,7 +27,7 @@ interface WatchLink extends AutoCloseable {
     /** Opens links. */
     @FunctionalInterface
     interface Factory {
-        /** The number says which endpoint: they are gone round. */
+        /** Links are spread over the endpoints by their number. */
         WatchLink open(int number);
     }
 }

@@ -15,14 +15,14 @@ import java.util.function.Predicate;
 import org.HdrHistogram.Histogram;
 
 /**
- * Watchers, puts, and the question whether each watcher got exactly the log, once and in order. The log is what a watch
- * from the first revision on gets when all is over; every acknowledged put must be in it.
+ * Runs puts and watchers, and checks that each watcher gets every event exactly once and in order. The reference is a
+ * watch from the first revision after the run, which must contain every acknowledged put.
  */
 public final class WatchRun {
     private static final long SETTLE_MAX_NS = TimeUnit.SECONDS.toNanos(120);
     private static final int VIOLATIONS_SHOWN = 10;
 
-    /** For so long after a kill puts are counted apart. */
+    /** Puts within this time after a kill are counted separately. */
     private static final int KILL_AFTERMATH_SECONDS = 2;
 
     private final WatchPlan plan;
@@ -133,7 +133,7 @@ public final class WatchRun {
         opened.forEach(WatchLink::awaitCreated);
     }
 
-    /** The revision of one more put. */
+    /** Puts once more and returns the revision. */
     private long probe() throws InterruptedException {
         WatchLink link = links.open(0);
         try {
@@ -155,7 +155,7 @@ public final class WatchRun {
         }
     }
 
-    /** The first connections stop reading, all at the same time, again and again. */
+    /** Periodically stops the first connections from reading, all at once. */
     private final class Stalls extends Thread {
         private volatile long growthBytes;
 
@@ -207,7 +207,7 @@ public final class WatchRun {
         }
     }
 
-    /** The leader is killed, now and then. */
+    /** Periodically kills the leader. */
     private final class Kills extends Thread {
         private int count;
         private volatile RuntimeException failure;
@@ -242,7 +242,7 @@ public final class WatchRun {
             }
         }
 
-        /** A kill under way is finished: all servers are there in the end. */
+        /** Completes a kill in progress, so that all members are up at the end. */
         void end() throws InterruptedException {
             ending.countDown();
             join();
@@ -265,11 +265,11 @@ public final class WatchRun {
         return truth;
     }
 
-    /** Waits until each has got the last event that it is to get; how many have not, after a long time. */
+    /** Waits until each watcher has its last event, and returns how many timed out. */
     private long settle(Truth truth) {
         Predicate<Observer> isBehind = observer -> observer.lastRevision() < truth.lastOf(observer.key());
         await(() -> observers.stream().noneMatch(isBehind));
-        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1)); // more than that must not come
+        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1)); // no further event may arrive
         return observers.stream().filter(isBehind).count();
     }
 
@@ -280,7 +280,7 @@ public final class WatchRun {
                     truth.missing + " of " + truth.acknowledged + " acknowledged puts had not reached the reference"
                             + " watcher of the whole log after " + TimeUnit.NANOSECONDS.toSeconds(SETTLE_MAX_NS)
                             + " s: lost, or the server has not caught up");
-            return violations; // there is nothing to hold the others against
+            return violations; // there is no reference to check the watchers against
         }
         for (int i = 0; i < observers.size() && violations.size() < VIOLATIONS_SHOWN; i++) {
             Observer observer = observers.get(i);
@@ -321,7 +321,7 @@ public final class WatchRun {
         }
     }
 
-    /** The log as it is. */
+    /** The reference history. */
     private static final class Truth implements EventSink {
         private static final Ledger NOTHING = new Ledger();
 
@@ -387,7 +387,7 @@ public final class WatchRun {
         }
     }
 
-    /** What the log has of one key. */
+    /** The reference events of one key. */
     private static final class Ledger {
         private long count;
         private long sum;

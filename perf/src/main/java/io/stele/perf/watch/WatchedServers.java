@@ -9,10 +9,10 @@ public interface WatchedServers {
     /** Kills the leader and starts it again. */
     void killLeader() throws InterruptedException;
 
-    /** Memory of the server that has most; 0 if nobody knows. */
+    /** The highest memory of any server; 0 if it is unknown. */
     long memoryBytes();
 
-    /** Servers that are somebody else's. */
+    /** Servers that the run did not start. */
     static WatchedServers at(List<String> endpoints) {
         return new WatchedServers() {
             @Override

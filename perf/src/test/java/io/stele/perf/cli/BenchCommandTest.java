@@ -99,7 +99,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void shouldSayInOneLineThatNobodyAnswers() {
+    void shouldReportAnUnreachableServerInOneLine() {
         targets = (name, endpoints, access, connections, ioThreads) -> {
             throw new BenchException("no etcd answers at " + endpoints.get(0));
         };
@@ -206,7 +206,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void shouldTellWhatADirectoryTakesForWhatIsLiveInIt() throws Exception {
+    void shouldReportDirectorySizePerLiveByte() throws Exception {
         FakeStore store = new FakeStore(FakeStore.Replies.FROM_ANOTHER_THREAD);
         targets = (name, endpoints, access, connections, ioThreads) -> store;
         String text = space(1, "--overwrites=2", "--within=0");

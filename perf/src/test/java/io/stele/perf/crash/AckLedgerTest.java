@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class AckLedgerTest {
     @Test
-    void shouldTellLostAndInventedWritesFromPossibleOnes() {
+    void shouldReportLostAndInventedWrites() {
         AckLedger ledger = new AckLedger(1);
         assertEquals(1, ledger.onSend(0));
         ledger.onAcknowledged(0, 1);

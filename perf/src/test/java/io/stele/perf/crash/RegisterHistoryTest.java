@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class RegisterHistoryTest {
     @Test
-    void shouldTellWhatNoRegisterMayShow() {
+    void shouldReportNonLinearizableReads() {
         RegisterHistory history = new RegisterHistory();
         assertEquals(1, history.onSend());
         long early = history.onRead();

@@ -16,7 +16,7 @@ class DiskWatchTest {
 
     @Test
     @Timeout(60)
-    void shouldSeeForcesAndLeaveNothingBehind() throws Exception {
+    void shouldMeasureSyncsAndDeleteItsFile() throws Exception {
         try (DiskWatch watch = DiskWatch.begin(directory)) {
             long slowestNs = 0;
             while (slowestNs == 0) {

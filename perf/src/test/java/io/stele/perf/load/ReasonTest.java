@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class ReasonTest {
     @Test
-    void shouldSayWhatCausedItAndNotWhoPassedItOn() {
+    void shouldNameTheRootCause() {
         SteleException refused = new SteleException(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, "no server answers");
         assertEquals("no server answers", Reason.of(new CompletionException(new ExecutionException(refused))));
         assertEquals("it did not start", Reason.of(new CompletionException(new BenchException("it did not start"))));
@@ -21,7 +21,7 @@ class ReasonTest {
     }
 
     @Test
-    void shouldSayMoreThanThatThereWasAnIoException() {
+    void shouldNameTheCauseOfAnIoException() {
         Status status = Status.UNAVAILABLE.withDescription("io exception");
         Throwable thrown = status.withCause(new ConnectException("Connection refused: /127.0.0.1:1"))
                 .asRuntimeException();

@@ -13,7 +13,7 @@ class WarmUpTest {
     private static final Phase PUTS = new Phase(Scenario.PUT, KEYS, 4, 0, 1, 0, false, false, 0, 0, 1);
     private static final long STEP_MS = 20;
 
-    /** Steps taken when compilers have taken so much after each. */
+    /** The number of steps, given the compilation time after each. */
     private static int steps(IntToLongFunction compiledMs) throws InterruptedException {
         AtomicInteger asked = new AtomicInteger(-1);
         try (FakeStore store = new FakeStore(FakeStore.Replies.FROM_ANOTHER_THREAD);
@@ -25,17 +25,17 @@ class WarmUpTest {
     }
 
     @Test
-    void shouldLastUntilTheCompilersRest() throws InterruptedException {
+    void shouldLastUntilCompilationSettles() throws InterruptedException {
         assertEquals(8, steps(step -> Math.min(step, 7) * STEP_MS));
     }
 
     @Test
-    void shouldLastAWhileThoughNothingIsCompiled() throws InterruptedException {
+    void shouldLastAMinimumTimeWithoutCompilation() throws InterruptedException {
         assertEquals(WarmUp.STEPS_MIN, steps(step -> 0));
     }
 
     @Test
-    void shouldEndThoughTheCompilersNeverRest() throws InterruptedException {
+    void shouldEndWhenCompilationNeverSettles() throws InterruptedException {
         assertEquals(WarmUp.STEPS_MAX, steps(step -> step * STEP_MS));
     }
 }

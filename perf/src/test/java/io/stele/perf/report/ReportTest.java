@@ -142,7 +142,7 @@ class ReportTest {
     }
 
     @Test
-    void shouldSetTwoReportsAgainstEachOther() throws Exception {
+    void shouldCompareTwoReports() throws Exception {
         Summary fast = summary("stele 1", MS, 2, Map.of());
         Summary slow = summary("etcd 3", 4 * MS, 20, Map.of("refused", 3L));
         Comparison comparison = new Comparison(fast, slow);

@@ -23,25 +23,25 @@ class ObserverTest {
     }
 
     @Test
-    void shouldFindNothingWrongWithTheLog() {
+    void shouldAcceptTheExactHistory() {
         see(2, 3, 5);
         assertNull(observer.check(3, sum(2, 3, 5)));
     }
 
     @Test
-    void shouldNoticeWhatIsLost() {
+    void shouldReportALostEvent() {
         see(2, 5);
         assertNotNull(observer.check(3, sum(2, 3, 5)));
     }
 
     @Test
-    void shouldNoticeWhatComesTwiceOrTooLate() {
+    void shouldReportADuplicateOrReorderedEvent() {
         see(2, 3, 3, 5);
         assertNotNull(observer.check(4, sum(2, 3, 3, 5)));
     }
 
     @Test
-    void shouldNoticeWhatIsNotInTheLog() {
+    void shouldReportAnInventedEvent() {
         see(2, 4, 5);
         assertNotNull(observer.check(3, sum(2, 3, 5)));
     }

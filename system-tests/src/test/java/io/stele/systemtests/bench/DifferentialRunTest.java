@@ -18,7 +18,7 @@ class DifferentialRunTest {
     private static final int KINDS_MIN = 20;
 
     @Test
-    void shouldAnswerAsEtcdDoes() throws Exception {
+    void shouldRespondAsEtcdDoes() throws Exception {
         assumeTrue(DifferentialRun.isEtcdInstalled(), "no etcd is installed");
         DifferentialResult result = DifferentialRun.run(new DifferentialPlan(REQUESTS, 1, 10, false), done -> {});
         assertEquals(List.of(), result.differences());

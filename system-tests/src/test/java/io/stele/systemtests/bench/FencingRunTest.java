@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class FencingRunTest {
     @Test
-    void shouldRefuseLateWritesOnlyWhereTokensAreLookedAt(@TempDir Path directory) throws Exception {
+    void shouldRefuseLateWritesOnlyWhereTokensAreChecked(@TempDir Path directory) throws Exception {
         try (Server server = Server.launch(SmallNode.config(directory), (agent, cause) -> {})) {
             String endpoint = server.clientUrls().get(0).toString().replace("http://", "");
             List<Integer> done = new ArrayList<>();

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class LeaseRunTest {
-    /** How late an end may be says nothing on a machine that does something else. */
+    /** Generous, because a busy machine delays expiries. */
     private static final long ANY_MS = 60_000;
 
     @Test
-    void shouldSeeLeasesOfARealNodeEndInTime(@TempDir Path directory) throws InterruptedException {
+    void shouldExpireLeasesOnTime(@TempDir Path directory) throws InterruptedException {
         try (Server server = Server.launch(SmallNode.config(directory), (agent, cause) -> {})) {
             String endpoint = server.clientUrls().get(0).toString().replace("http://", "");
             LeaseResult result = LeaseRun.run(

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The space run against a whole node: no timing decides here, only that space comes back at all. */
+/** The space run against a real server. It checks that space is released, not how fast. */
 @Timeout(300)
 @Tag("slow")
 final class SpaceRunTest {
@@ -29,7 +29,7 @@ final class SpaceRunTest {
     private Path directory;
 
     @Test
-    void shouldSeeANodeGiveSpaceBackWithoutACommand() throws Exception {
+    void shouldReleaseDiskSpaceWithoutDefragmentation() throws Exception {
         AtomicReference<Throwable> failure = new AtomicReference<>();
         ServerConfig config = SmallNode.config(directory);
         KeySpace keys = new KeySpace("space/", 32, 5_000, 1024, 1);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class WatchRunTest {
     @Test
-    void shouldVerifyWhatWatchersOfARealNodeGet(@TempDir Path directory) throws InterruptedException {
+    void shouldVerifyTheEventsOfARealServer(@TempDir Path directory) throws InterruptedException {
         try (Server server = Server.launch(SmallNode.config(directory), (agent, cause) -> {})) {
             List<String> endpoints =
                     List.of(server.clientUrls().get(0).toString().replace("http://", ""));

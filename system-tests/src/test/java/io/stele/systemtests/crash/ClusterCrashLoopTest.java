@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three processes, a client that writes and reads, and harm done to the leader. */
+/** A short run of {@code stele-bench crash} on three members. */
 @Tag("slow")
 final class ClusterCrashLoopTest {
     @Test
-    void shouldLoseAndRepeatNothingWhateverHappensToTheLeader(@TempDir Path directory)
+    void shouldStayLinearizableThroughLeaderFaults(@TempDir Path directory)
             throws IOException, InterruptedException {
         List<String> rounds = new ArrayList<>();
         List<String> flags = List.of("--checkpoint-bytes=1048576", "--wal-segment-bytes=4194304");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What watchers and holders of leases get while leaders are killed; small. */
+/** Short runs of the watch and lease checks while leaders are killed. */
 @Timeout(180)
 @Tag("slow")
 class LeaderKillsTest {
@@ -41,7 +41,7 @@ class LeaderKillsTest {
     }
 
     @Test
-    void shouldGiveWatchersTheLogAndEndLeasesInTimeWhileLeadersAreKilled() throws Exception {
+    void shouldKeepWatchesAndLeasesCorrectThroughLeaderKills() throws Exception {
         try (LeaderKills cluster = new LeaderKills(3, FLAGS)) {
             assertTrue(cluster.memoryBytes() > 0);
             WatchPlan plan = new WatchPlan(20, 20, 4, 200, 5, 20, 64, 0, 1, 2, 3, 2);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The requests of an API server, to a whole node. */
+/** The API server's requests against a real server. */
 @Tag("slow")
 final class KubernetesEndToEndTest {
     private static final ObjectPlan PLAN = new ObjectPlan("/registry/", 500, 3_000, 2, 16, 50, 1);
@@ -50,7 +50,7 @@ final class KubernetesEndToEndTest {
     }
 
     @Test
-    void shouldShowListsAndWatchersWhatWasWritten() throws Exception {
+    void shouldMatchListsAndWatchesToTheWrites() throws Exception {
         try (ServerMemory memory = ServerMemory.of(ProcessHandle.current().pid(), endpoint);
                 KubernetesRun run = new KubernetesRun(PLAN, endpoint, Access.PLAINTEXT, memory)) {
             for (Phase phase : Phase.values()) {
@@ -68,7 +68,7 @@ final class KubernetesEndToEndTest {
     }
 
     @Test
-    void shouldFindWhatSomebodyElseWrote() throws Exception {
+    void shouldDetectAForeignWrite() throws Exception {
         try (ServerMemory memory = ServerMemory.of(ProcessHandle.current().pid(), endpoint);
                 KubernetesRun run = new KubernetesRun(PLAN, endpoint, Access.PLAINTEXT, memory);
                 SteleClient client = SteleClient.connect(

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Big lists at once, of a whole node. */
+/** Concurrent large lists against a real server. */
 final class ListsEndToEndTest {
     private static final int KEYS = 1_000;
     private static final int VALUE_LENGTH = 3_000;
@@ -26,12 +26,12 @@ final class ListsEndToEndTest {
     private Path directory;
 
     @Test
-    void shouldListAllForEachAtOnce() throws Exception {
+    void shouldServeConcurrentLists() throws Exception {
         run(false);
     }
 
     @Test
-    void shouldStreamAllToEachAtOnce() throws Exception {
+    void shouldServeConcurrentStreamedLists() throws Exception {
         run(true);
     }
 

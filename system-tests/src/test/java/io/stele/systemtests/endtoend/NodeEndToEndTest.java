@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A whole node with its disk, threads and sockets, used through the Java client. */
+/** A real server, used through the Java client. */
 final class NodeEndToEndTest {
     @TempDir
     private Path directory;
@@ -73,7 +73,7 @@ final class NodeEndToEndTest {
     }
 
     @Test
-    void shouldSayWhereTheTimeWent() throws Exception {
+    void shouldReportRequestStageLatencies() throws Exception {
         KvClient timed = client.kv().timed();
         long beginNs = System.nanoTime();
         Timings put = await(timed.put("a", "1")).header().timings().orElseThrow();
@@ -188,7 +188,7 @@ final class NodeEndToEndTest {
     }
 
     @Test
-    void shouldAnswerWithEtcdsErrors() throws Exception {
+    void shouldReturnEtcdsErrors() throws Exception {
         assertError("etcdserver: key is not provided", client.kv().get(Bytes.EMPTY));
         assertError(
                 "etcdserver: requested lease not found",
@@ -249,7 +249,7 @@ final class NodeEndToEndTest {
     }
 
     @Test
-    void shouldSayHowItIs() throws Exception {
+    void shouldReportItsStatus() throws Exception {
         await(client.kv().put("k", "v"));
         var status = await(client.maintenance().status());
         assertEquals(1, status.keyCount());

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Recipes on a whole node, each test in a namespace of its own. */
+/** Recipes against a real server. Each test has its own namespace. */
 @Timeout(60)
 class RecipesTest {
     @TempDir
@@ -89,9 +89,9 @@ class RecipesTest {
         return LeaseSession.open(client, 60).join();
     }
 
-    /** Again with another lease if this process stood still for as long as one lives. */
+    /** Retries with a new lease if this process was paused for a whole TTL. */
     @Test
-    void shouldKeepALeaseAliveAndTellWhenItIsLost() {
+    void shouldKeepALeaseAliveAndReportItsLoss() {
         while (!isKeptAlive()) {
             Thread.onSpinWait();
         }
@@ -135,7 +135,7 @@ class RecipesTest {
     }
 
     @Test
-    void shouldDeleteTheKeysOfALeaseThatNobodyKeepsAlive() {
+    void shouldDeleteTheKeysOfAnExpiredLease() {
         long leaseId = client.lease().grant(2).join().leaseId();
         Bytes key = Bytes.of("k");
         client.kv().put(key, key, PutOptions.DEFAULT.withLease(leaseId)).join();
@@ -182,7 +182,7 @@ class RecipesTest {
     }
 
     @Test
-    void shouldHoldALockUntilItsCommandHasEndedWhateverSignalComes(@TempDir Path pipes) throws Exception {
+    void shouldHoldALockThroughASignalUntilItsCommandExits(@TempDir Path pipes) throws Exception {
         Path pipe = pipes.resolve("pipe");
         assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
         List<String> arguments = List.of("--endpoints", endpoint(), "lock", "signalled", "--", "sh", "-c");
@@ -203,7 +203,7 @@ class RecipesTest {
 
     /** A daemon that the command leaves behind holds its output open. */
     @Test
-    void shouldGiveALockUpWhenItsCommandHasEndedThoughWhatItStartedGoesOn() throws Exception {
+    void shouldReleaseALockWhenItsCommandExitsAndLeavesADaemon() throws Exception {
         String start = "cat /dev/zero > /dev/null & echo $! >&2";
         Path ids = directory.resolve("ids");
         Process holder = lockProcess("daemon", "--", "sh", "-c", start)
@@ -220,7 +220,7 @@ class RecipesTest {
     }
 
     @Test
-    void shouldSayThatItFailedWhenASignalComesBeforeTheLock() throws Exception {
+    void shouldExitWithAnErrorWhenSignalledWhileWaitingForALock() throws Exception {
         try (LeaseSession session = LeaseSession.open(whole, 60).join()) {
             Mutex.Held held = new Mutex(session, "taken").lock().join();
             Process waiter = lockProcess("taken", "--", "true").start();
@@ -268,9 +268,9 @@ class RecipesTest {
         assertTrue(other.tryLock().join().isPresent());
     }
 
-    /** What the session has said last leaves before its connection ends. */
+    /** The session's last requests are sent before its connection closes. */
     @Test
-    void shouldGiveUpWhatItHeldWhenItsClientIsClosed() throws Exception {
+    void shouldReleaseItsLocksWhenItsClientIsClosed() throws Exception {
         Bytes name = Bytes.of("closing/");
         for (int i = 0; i < 20; i++) {
             try (SteleClient leaving = SteleClient.connect(endpoint());
@@ -284,7 +284,7 @@ class RecipesTest {
     }
 
     @Test
-    void shouldNotHoldALockThatNobodyWantsAnyMore() throws Exception {
+    void shouldReleaseALockWhoseRequestWasCancelled() throws Exception {
         LeaseSession hasty = session();
         Mutex patient = new Mutex(session(), "lock");
         for (int i = 0; i < 50; i++) {
@@ -293,9 +293,9 @@ class RecipesTest {
         }
     }
 
-    /** Whoever is before it may hold the lock for ever. */
+    /** The current holder may keep the lock for ever. */
     @Test
-    void shouldTellThoseWhoWaitThatTheirSessionHasEnded() {
+    void shouldFailWaitersWhenTheirSessionEnds() {
         new Mutex(session(), "lock").lock().join();
         LeaseSession ending = LeaseSession.open(client, 2).join();
         CompletableFuture<Mutex.Held> waiting = new Mutex(ending, "lock").lock();
@@ -309,7 +309,7 @@ class RecipesTest {
     }
 
     @Test
-    void shouldLetOthersPassOneWhoWaitsForAMutexNoLonger() {
+    void shouldSkipACancelledMutexWaiter() {
         Mutex.Held held = new Mutex(session(), "lock").lock().join();
         CompletableFuture<Mutex.Held> impatient = new Mutex(session(), "lock").lock();
         awaitKeys("lock/", 2);
@@ -320,7 +320,7 @@ class RecipesTest {
         patient.join();
     }
 
-    /** What the first attempt gives up must not be what the second one has. */
+    /** The first attempt's cleanup must not release the second attempt's lock. */
     @Test
     void shouldLockAgainAtOnceAfterGivingUp() {
         LeaseSession session = session();
@@ -337,7 +337,7 @@ class RecipesTest {
     }
 
     @Test
-    void shouldNotElectOneWhoHasGivenUp() {
+    void shouldNotElectACancelledCandidate() {
         Election election = new Election(client, "e");
         LeaseSession leader = session();
         Election.Leadership first = election.campaign(leader, Bytes.of("a")).join();
@@ -354,7 +354,7 @@ class RecipesTest {
     }
 
     @Test
-    void shouldLetOthersPassOneWhoWaitsForAReadWriteLockNoLonger() {
+    void shouldSkipACancelledReadWriteLockWaiter() {
         Mutex.Held read = new ReadWriteLock(session(), "lock").readLock().join();
         CompletableFuture<Mutex.Held> writer = new ReadWriteLock(session(), "lock").writeLock();
         awaitKeys("lock/", 2);
@@ -364,7 +364,7 @@ class RecipesTest {
     }
 
     @Test
-    void shouldLetWhoFollowsAnElectionAskAndWait() {
+    void shouldAllowBlockingCallsInAnElectionObserver() {
         Election election = new Election(client, "e");
         election.campaign(session(), Bytes.of("a")).join();
         CompletableFuture<Long> asked = new CompletableFuture<>();
@@ -374,9 +374,9 @@ class RecipesTest {
         observation.close();
     }
 
-    /** All who were in it died; what they had opened is still there. */
+    /** All participants died, and the key that opened the barrier remains. */
     @Test
-    void shouldLeaveABarrierWhoseLastRoundNobodyHasEnded() {
+    void shouldLeaveABarrierWhoseLastRoundWasAbandoned() {
         client.kv().put(Bytes.of("gate/ready"), Bytes.EMPTY).join();
         DoubleBarrier barrier = new DoubleBarrier(session(), "gate", 2);
         var unused = barrier.enter();
@@ -399,7 +399,7 @@ class RecipesTest {
     void shouldRefuseWhatAFormerHolderWrites() {
         LeaseSession slow = session();
         Mutex.Held former = new Mutex(slow, "lock").lock().join();
-        client.lease().revoke(slow.leaseId()).join(); // as if it had slept for too long
+        client.lease().revoke(slow.leaseId()).join(); // as after a long pause
         Mutex.Held present = new Mutex(session(), "lock").lock().join();
         Op write = Op.put(Bytes.of("resource"), Bytes.of("late"));
         assertFalse(client.kv()
@@ -446,7 +446,7 @@ class RecipesTest {
     }
 
     @Test
-    void shouldElectInOrderAndShowEveryLeaderAndWhatItSays() {
+    void shouldElectInOrderAndReportEveryProclamation() {
         Election election = new Election(client, "e");
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();
         var observation = election.observe(leader -> seen.add(leader.value().utf8()));
@@ -470,7 +470,7 @@ class RecipesTest {
     }
 
     @Test
-    void shouldLetNobodyInBeforeAllHaveComeAndNobodyOutBeforeAllWantTo() {
+    void shouldEnterAndLeaveADoubleBarrierOnlyTogether() {
         for (int round = 0; round < 3; round++) {
             List<DoubleBarrier> parts = new ArrayList<>();
             List<CompletableFuture<Void>> entered = new ArrayList<>();
@@ -498,7 +498,7 @@ class RecipesTest {
     }
 
     @Test
-    void shouldNotHoldUpABarrierForOneWhoseSessionHasEnded() {
+    void shouldNotBlockABarrierOnAnEndedSession() {
         LeaseSession mortal = session();
         CompletableFuture<Void> dead = new DoubleBarrier(mortal, "barrier", 2).enter();
         awaitKeys("barrier/waiters/", 1);
@@ -569,7 +569,7 @@ class RecipesTest {
     }
 
     @Test
-    void shouldHoldBackAllWhoWaitAtABarrier() {
+    void shouldBlockAllWaitersAtABarrier() {
         Barrier barrier = new Barrier(client, "gate");
         barrier.await().join();
         barrier.hold().join();
@@ -597,7 +597,7 @@ class RecipesTest {
     }
 
     @Test
-    void shouldNotTakeAnItemForOneWhoHasGivenUp() {
+    void shouldNotTakeAnItemForACancelledConsumer() {
         WorkQueue queue = new WorkQueue(client, "q");
         CompletableFuture<Bytes> impatient = queue.take();
         CompletableFuture<Bytes> patient = queue.take();
@@ -611,7 +611,7 @@ class RecipesTest {
     }
 
     @Test
-    void shouldNotOpenABarrierForOneWhoseWatchWasCompacted() {
+    void shouldNotOpenABarrierWhenItsWatchIsCompacted() {
         LeaseSession early = session();
         CompletableFuture<Void> first = new DoubleBarrier(early, "barrier", 2).enter();
         awaitKeys("barrier/waiters/", 1);

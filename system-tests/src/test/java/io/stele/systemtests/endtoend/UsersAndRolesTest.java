@@ -19,10 +19,10 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users and roles by the native protocol, client to node. */
+/** Users and roles over the native protocol. */
 class UsersAndRolesTest {
     @Test
-    void shouldChangeAndTellUsersAndRoles(@TempDir Path directory) {
+    void shouldChangeAndListUsersAndRoles(@TempDir Path directory) {
         try (Server server = Server.launch(SmallNode.config(directory), (agent, cause) -> {
                     throw new IllegalStateException(agent + " failed", cause);
                 });

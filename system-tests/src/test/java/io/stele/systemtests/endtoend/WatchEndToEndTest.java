@@ -36,9 +36,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Watches through the Java client, of a whole node with its disk, threads and sockets. */
+/** Watches of a real server through the Java client. */
 final class WatchEndToEndTest {
-    /** Keeps what it hears. */
+    /** Records the callbacks. */
     private static final class Listener implements WatchListener {
         final BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
         final CompletableFuture<WatchEnd> end = new CompletableFuture<>();
@@ -104,7 +104,7 @@ final class WatchEndToEndTest {
     }
 
     @Test
-    void shouldTellOfPutsAndDeletionsWithWhatWasThereBefore() throws Exception {
+    void shouldDeliverPutsAndDeletesWithPreviousValues() throws Exception {
         Listener listener = new Listener();
         Watch watch = client.watch()
                 .watch(Bytes.of("a/"), WatchOptions.DEFAULT.withPrefix().withPrevious(), listener);
@@ -127,7 +127,7 @@ final class WatchEndToEndTest {
     }
 
     @Test
-    void shouldGoOnAfterARestartWithoutGapOrDuplicate() throws Exception {
+    void shouldResumeAfterARestartWithoutGapOrDuplicate() throws Exception {
         Listener listener = new Listener();
         Watch watch = client.watch().watch(Bytes.of("k"), WatchOptions.DEFAULT.withPrefix(), listener);
         await(watch.created());
@@ -148,7 +148,7 @@ final class WatchEndToEndTest {
     }
 
     @Test
-    void shouldOutliveACompactionOfAPastInWhichItsKeyWasQuiet() throws Exception {
+    void shouldSurviveACompactionWhileItsKeyIsIdle() throws Exception {
         Listener listener = new Listener();
         Watch watch = client.watch().watch("quiet", listener);
         await(watch.created());
@@ -170,7 +170,7 @@ final class WatchEndToEndTest {
     }
 
     @Test
-    void shouldCatchUpWithAPastThatIsLongerThanAnyBuffer() throws Exception {
+    void shouldCatchUpWithAHistoryLongerThanAnyBuffer() throws Exception {
         List<CompletableFuture<?>> puts = new ArrayList<>();
         int count = 5_000;
         for (int i = 0; i < count; i++) {
@@ -227,7 +227,7 @@ final class WatchEndToEndTest {
     }
 
     @Test
-    void shouldSayThatThePastIsCompacted() throws Exception {
+    void shouldReportACompactedStartRevision() throws Exception {
         for (int i = 0; i < 10; i++) {
             put("c", "v" + i);
         }
@@ -243,7 +243,7 @@ final class WatchEndToEndTest {
     }
 
     @Test
-    void shouldPauseAndGoOnWhereItWas() throws Exception {
+    void shouldPauseAndResumeWithoutAGap() throws Exception {
         Listener listener = new Listener();
         Watch watch = client.watch().watch("p", listener);
         await(watch.created());
@@ -262,7 +262,7 @@ final class WatchEndToEndTest {
     }
 
     @Test
-    void shouldHearNothingAfterAPauseThatTheWatchThreadDoesNotKnowOf() throws Exception {
+    void shouldDeliverNothingAfterAPauseThatIsStillPending() throws Exception {
         Listener listener = new Listener();
         Watch watch = client.watch().watch("p", listener);
         await(watch.created());
@@ -278,7 +278,7 @@ final class WatchEndToEndTest {
     }
 
     @Test
-    void shouldHearNothingButTheEndAfterAClose() throws Exception {
+    void shouldDeliverOnlyTheEndAfterAClose() throws Exception {
         Listener listener = new Listener();
         Watch watch = client.watch().watch("p", listener);
         await(watch.created());
@@ -313,7 +313,7 @@ final class WatchEndToEndTest {
     }
 
     @Test
-    void shouldGoOnThoughItIsResumedBeforeTheWatchThreadKnowsOfThePause() throws Exception {
+    void shouldResumeWhileThePauseIsStillPending() throws Exception {
         Listener listener = new Listener();
         AtomicReference<Watch> watch = new AtomicReference<>();
         watch.set(client.watch().watch("p", events -> {
@@ -337,7 +337,7 @@ final class WatchEndToEndTest {
     }
 
     @Test
-    void shouldSayThatARevisionInFragmentsIsOverThoughItsRestIsForOthers() throws Exception {
+    void shouldCompleteAFragmentedRevisionWhoseRestDoesNotMatch() throws Exception {
         BlockingQueue<WatchEvents> batches = new LinkedBlockingQueue<>();
         WatchOptions options = WatchOptions.DEFAULT.withPrefix();
         await(client.watch()
@@ -356,7 +356,7 @@ final class WatchEndToEndTest {
     }
 
     @Test
-    void shouldTellOfATransactionAtOnce() throws Exception {
+    void shouldDeliverATransactionAsOneBatch() throws Exception {
         List<List<WatchEvent>> batches = new ArrayList<>();
         CountDownLatch got = new CountDownLatch(1);
         Watch watch = client.watch().watch(Bytes.of("t"), WatchOptions.DEFAULT.withPrefix(), events -> {

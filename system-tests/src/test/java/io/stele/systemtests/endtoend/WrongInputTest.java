@@ -29,7 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What users of the Java client get wrong about leases and watches: they hear what etcd's would. */
+/** Invalid lease and watch requests from the Java client get etcd's errors. */
 @TestInstance(Lifecycle.PER_CLASS)
 final class WrongInputTest {
     private static final long TTL_MAX = 9_000_000_000L;
@@ -75,7 +75,7 @@ final class WrongInputTest {
     }
 
     @Test
-    void shouldSayThatADeadLeaseHasNoTimeLeft() {
+    void shouldReportNoTimeLeftForAnEndedLease() {
         long dead = client.lease().grant(60).join().leaseId();
         client.lease().revoke(dead).join();
         assertEquals(0, client.lease().keepAliveOnce(dead).join().ttl());
@@ -101,7 +101,7 @@ final class WrongInputTest {
     }
 
     @Test
-    void shouldSayNothingOfWhatComesBeforeAFutureRevision() {
+    void shouldDeliverNothingBeforeAFutureStartRevision() {
         long revision = client.kv().put(KEY, KEY).join().header().revision();
         Listener listener = new Listener();
         var unused = client.watch(KEY, WatchOptions.DEFAULT.withStartRevision(revision + 3), listener);
@@ -131,7 +131,7 @@ final class WrongInputTest {
         return future.orTimeout(30, TimeUnit.SECONDS).join();
     }
 
-    /** Keeps the first that it hears. */
+    /** Records the first callback. */
     private static final class Listener implements WatchListener {
         private final CompletableFuture<WatchEvents> events = new CompletableFuture<>();
         private final CompletableFuture<WatchEnd> end = new CompletableFuture<>();

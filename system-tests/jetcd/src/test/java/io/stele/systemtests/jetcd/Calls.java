@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Waiting for answers, with a limit that only a hang reaches. */
+/** Waits for responses, with a timeout that only a hang reaches. */
 final class Calls {
     private static final int PATIENCE_S = 60;
 
@@ -35,7 +35,7 @@ final class Calls {
         }
     }
 
-    /** The reason for which a call has to fail. */
+    /** Returns the failure of a call that must fail. */
     static Throwable failure(CompletableFuture<?> call) {
         try {
             return fail("should fail, but said " + call.get(PATIENCE_S, TimeUnit.SECONDS));

@@ -15,8 +15,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A prefix that is watched as a careful program does it: jetcd resumes by itself after most failures, and after those
- * that it takes for final the watch is opened again behind the last event. One that says nothing at all is an error.
+ * Watches a prefix. jetcd resumes after most failures; after the others, this class reopens the watch after the last
+ * event. A watch that stays silent is an error.
  */
 final class FollowedPrefix implements AutoCloseable {
     private static final int SILENCE_S = 20;
@@ -30,7 +30,7 @@ final class FollowedPrefix implements AutoCloseable {
     private long lastRevision;
     private int reopenings;
 
-    /** Follows what comes after a revision. */
+    /** Watches the events after a revision. */
     FollowedPrefix(Client client, String prefix, long afterRevision) {
         this.client = client;
         this.prefix = prefix;
@@ -47,7 +47,7 @@ final class FollowedPrefix implements AutoCloseable {
                 .watch(Calls.bytes(prefix), option, response -> events.addAll(response.getEvents()), failures::add);
     }
 
-    /** Keys in the order of their first events; a put that was asked for again is seen twice, and in its place. */
+    /** Keys in the order of their first events. A retried put may produce a second event. */
     List<String> keys(int count) throws InterruptedException {
         List<String> keys = new ArrayList<>();
         while (keys.size() < count) {

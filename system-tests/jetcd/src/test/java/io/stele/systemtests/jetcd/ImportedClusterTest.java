@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code stele import-etcd} for three members: real processes, and a node of this build as the etcd that is read. */
+/** {@code stele import-etcd} for three members. A Stele member stands in for the source etcd. */
 @Tag("slow")
 final class ImportedClusterTest {
     private static final int KEYS = 200;
@@ -30,7 +30,7 @@ final class ImportedClusterTest {
     private Path directory;
 
     @Test
-    void shouldBeginAClusterWithWhatAnEtcdHolds() throws Exception {
+    void shouldBootstrapAClusterFromAnEtcd() throws Exception {
         GetResponse there;
         long lease;
         Path imported = directory.resolve("imported");

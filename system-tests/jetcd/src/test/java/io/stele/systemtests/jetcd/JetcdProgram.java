@@ -33,7 +33,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** A program that uses each of jetcd's clients, as its readers would. All keys begin with a prefix of the caller's. */
+/** A program that uses each of jetcd's clients, with keys under the caller's prefix. */
 final class JetcdProgram {
     private final Client client;
     private final String prefix;

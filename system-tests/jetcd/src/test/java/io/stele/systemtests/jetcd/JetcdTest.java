@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** jetcd, the Java client of etcd's, unchanged: each of its clients, and what they do when the leader is killed. */
+/** Each of jetcd's clients, also while the leader is killed. */
 final class JetcdTest {
     private static final int WRITES = 50;
 
@@ -111,7 +111,7 @@ final class JetcdTest {
         throw new AssertionError("nobody leads");
     }
 
-    /** As a careful program does: a put whose outcome is unknown is asked for again. */
+    /** Retries a put whose outcome is unknown. */
     private static void putUntilAnswered(KV kv, ByteSequence key, ByteSequence value) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (true) {

@@ -30,7 +30,7 @@ final class RestoredClusterTest {
     private Path directory;
 
     @Test
-    void shouldBeginAClusterOfThreeWithASnapshotOfOne() throws Exception {
+    void shouldRestoreThreeMembersFromASnapshotOfOne() throws Exception {
         Path file = directory.resolve("snapshot");
         long clusterId;
         GetResponse there;

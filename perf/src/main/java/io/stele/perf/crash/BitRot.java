@@ -8,17 +8,17 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** Bits that flip by themselves in the log or the pages of a member that does not run. */
-final class Rot {
+/** Bit rot in the WAL or the page file of a stopped member. */
+final class BitRot {
     private static final int PLACES = 16;
 
-    private Rot() {}
+    private BitRot() {}
 
-    /** Flips a bit in some places of one file; returns what was done, in words. */
-    static String strike(Path dataDirectory, SplittableRandom random) throws IOException {
+    /** Flips bits in several places of one file, and returns a description. */
+    static String inject(Path dataDirectory, SplittableRandom random) throws IOException {
         List<Path> files;
         try (Stream<Path> paths = Files.list(dataDirectory)) {
-            files = paths.filter(Rot::isData).sorted().toList();
+            files = paths.filter(BitRot::isData).sorted().toList();
         }
         Path file = files.get(random.nextInt(files.size()));
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {

@@ -20,24 +20,24 @@ import io.stele.gateway.mvccpb.KeyValue;
 import java.util.Comparator;
 import java.util.List;
 
-/** What two servers that are right must agree in. An answer is a message, or the text of what was refused. */
-final class ComparedAnswer {
+/** Normalizes a response, which is a message or an error text, to the parts on which correct servers agree. */
+final class ComparedResponse {
     private static final List<String> DATA_REFUSALS = List.of(
             "NOT_FOUND: etcdserver: requested lease not found",
             "INVALID_ARGUMENT: etcdserver: key not found",
             "OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted",
             "OUT_OF_RANGE: etcdserver: mvcc: required revision is a future revision");
 
-    private ComparedAnswer() {}
+    private ComparedResponse() {}
 
     static ResponseHeader header(Message message) {
         return (ResponseHeader) message.getField(message.getDescriptorForType().findFieldByName("header"));
     }
 
-    /** Without what differs between any two servers, and between any two answers of one. */
+    /** Removes what differs between servers, or between two responses of one server. */
     static Object of(Message request, Object answer) {
         if (!(answer instanceof Message message)) {
-            // Which of several things that are wrong with a transaction's operations comes first, versions differ in.
+            // Versions differ in which of a transaction's several errors they report.
             return request instanceof TxnRequest && DATA_REFUSALS.contains(answer) ? DATA_REFUSALS : answer;
         }
         Message.Builder builder = message.toBuilder();
@@ -94,14 +94,14 @@ final class ComparedAnswer {
                 .toList();
     }
 
-    /** Since etcd 3.7 a range of keys alone tells no leases. */
+    /** Since etcd 3.7, a keys-only range returns no leases. */
     private static RangeResponse withoutLeases(RangeResponse range) {
         RangeResponse.Builder builder = range.toBuilder();
         builder.getKvsBuilderList().forEach(KeyValue.Builder::clearLease);
         return builder.build();
     }
 
-    /** Pairs that are alike in what they are sorted by come in any order: with a limit, any of them may be left out. */
+    /** Pairs with equal sort fields come in any order, and a limit may drop any of them. */
     private static Object unordered(RangeRequest request, RangeResponse range) {
         if (request.getSortTarget() == RangeRequest.SortTarget.KEY
                 || request.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED) {

@@ -6,28 +6,28 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * When this process stood still: stopped, or without a core. Servers on the same machine most probably did so, too:
- * what they are late by for that is not their doing, and a lease grows no older while its leader stands still.
+ * The times when this process was stopped or descheduled. Servers on the same machine were probably paused too, so the
+ * checks subtract these times. A lease does not age while its leader is paused.
  */
-public final class Standstills implements AutoCloseable {
+public final class ProcessPauses implements AutoCloseable {
     private static final long LOOK_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Two looks further apart than this have a standstill between them. */
+    /** A longer time between two clock reads is a pause. */
     private static final long SHORTEST_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final List<long[]> spans = new ArrayList<>();
     private volatile boolean isOver;
 
-    /** None, but for those that are added. */
-    public Standstills() {}
+    /** Records only the pauses that are added explicitly. */
+    public ProcessPauses() {}
 
-    /** Looks at the clock from now on. */
-    public static Standstills watched() {
-        Standstills standstills = new Standstills();
-        Thread thread = new Thread(standstills::look, "standstills");
+    /** Starts a thread that detects pauses. */
+    public static ProcessPauses watched() {
+        ProcessPauses pauses = new ProcessPauses();
+        Thread thread = new Thread(pauses::look, "standstills");
         thread.setDaemon(true);
         thread.start();
-        return standstills;
+        return pauses;
     }
 
     private void look() {
@@ -42,12 +42,11 @@ public final class Standstills implements AutoCloseable {
         }
     }
 
-    /** Adds one that was not seen by looking. */
     public synchronized void add(long fromNs, long toNs) {
         spans.add(new long[] {fromNs, toNs});
     }
 
-    /** How much of that time. */
+    /** The paused part of the interval. */
     public synchronized long within(long fromNs, long toNs) {
         long sum = 0;
         for (long[] span : spans) {
@@ -56,12 +55,11 @@ public final class Standstills implements AutoCloseable {
         return sum;
     }
 
-    /** How many there were. */
     public synchronized int count() {
         return spans.size();
     }
 
-    /** How long they took together. */
+    /** The total length of all pauses. */
     public synchronized long totalNs() {
         return spans.stream().mapToLong(span -> span[1] - span[0]).sum();
     }

@@ -1,0 +1,2 @@
+/** The commands of {@code stele-bench} and their options. */
+package io.stele.perf.cli;

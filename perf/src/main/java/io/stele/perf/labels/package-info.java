@@ -1,0 +1,2 @@
+/** Label queries against listing and filtering on etcd, and the cost of an index. */
+package io.stele.perf.labels;

@@ -1,0 +1,2 @@
+/** The Java client and its recipes against real servers. */
+package io.stele.systemtests.endtoend;

@@ -1,0 +1,2 @@
+/** Tests of whole servers and clusters. */
+package io.stele.systemtests;
