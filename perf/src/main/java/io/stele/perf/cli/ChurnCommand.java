@@ -99,6 +99,6 @@ final class ChurnCommand implements Callable<Integer> {
                 warmUpCycles,
                 cycles,
                 isNative);
-        return options.run(console, (sides, directory, board) -> new ChurnSuite(plan, sides, directory, board).run());
+        return options.run(console, (sides, runner) -> new ChurnSuite(plan, sides, runner).run());
     }
 }

@@ -90,7 +90,6 @@ final class EverydayCommand implements Callable<Integer> {
                 "--rounds, --keys, --lease-keys, --duration and --window must be positive");
         EverydayPlan plan = new EverydayPlan(
                 options.rows(EverydayPlan.Row.class), rounds, duration, warmUp, clientWarmUp, window, keys, leaseKeys);
-        return options.run(
-                console, (sides, directory, board) -> new EverydaySuite(plan, sides, directory, board).run());
+        return options.run(console, (sides, runner) -> new EverydaySuite(plan, sides, runner).run());
     }
 }

@@ -113,7 +113,8 @@ final class FencingCommand implements Callable<Integer> {
         findings.figure("fenced, store", ofAll(result.guarded()) + " late writes refused");
         findings.figure("fenced", ofAll(result.tokened()) + " late writes refused by a resource that looks at tokens");
         findings.figure("bare, store", ofAll(result.unguarded()) + " late writes were accepted");
-        findings.figure("bare", ofAll(result.untokened()) + " late writes were accepted by a resource that ignores tokens");
+        findings.figure(
+                "bare", ofAll(result.untokened()) + " late writes were accepted by a resource that ignores tokens");
         findings.latency("handovers", result.handovers());
         findings.violations(result.violations());
         findings.figure(

@@ -2,12 +2,9 @@ package io.stele.perf.cli;
 
 import io.stele.perf.labels.LabelsPlan;
 import io.stele.perf.labels.LabelsRun;
-import io.stele.perf.process.ScratchDirectory;
-import io.stele.perf.versus.BenchCluster;
-import io.stele.perf.versus.ClusterAdmin;
+import io.stele.perf.versus.ComparisonRunner;
 import io.stele.perf.versus.Side;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -78,26 +75,14 @@ final class LabelsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         LabelsPlan plan = plan();
-        String program =
-                Path.of(System.getProperty("stele.home", ""), "bin", "stele").toString();
-        Side stele = new Side(ClusterAdmin.STELE, program, List.of());
-        try (ScratchDirectory directory = new ScratchDirectory("stele-labels");
-                BenchCluster peer = start(new Side(ClusterAdmin.ETCD, etcd, List.of()), directory, "etcd");
-                BenchCluster small = start(stele, directory, "small");
-                BenchCluster large = start(stele, directory, "large")) {
-            new LabelsRun(plan, this::print)
-                    .run(
-                            small.endpoints().get(0),
-                            large.endpoints().get(0),
-                            peer.endpoints().get(0));
-            directory.onPassed();
-            return 0;
-        }
-    }
-
-    private static BenchCluster start(Side side, ScratchDirectory directory, String name)
-            throws IOException, InterruptedException {
-        return BenchCluster.start(side, directory.path().resolve(name), 1, false);
+        Side stele = Side.stele(Side.thisBuild(), List.of());
+        return ComparisonRunner.run(spec.name(), console.out(), runner -> {
+            String peer =
+                    runner.start("etcd", Side.etcd(etcd), 1, false).endpoints().get(0);
+            String small = runner.start("small", stele, 1, false).endpoints().get(0);
+            String large = runner.start("large", stele, 1, false).endpoints().get(0);
+            new LabelsRun(plan, this::print).run(small, large, peer);
+        });
     }
 
     private void print(String name, String figure) {

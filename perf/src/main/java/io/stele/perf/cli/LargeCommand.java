@@ -72,6 +72,6 @@ final class LargeCommand implements Callable<Integer> {
         options.require(valueSize <= VALUE_SIZE_MAX, "--value-size must be at most " + VALUE_SIZE_MAX);
         LargePlan plan =
                 new LargePlan(options.rows(LargePlan.Row.class), rounds, members, keys, valueSize, isNative, duration);
-        return options.run(console, (sides, directory, board) -> new LargeSuite(plan, sides, directory, board).run());
+        return options.run(console, (sides, runner) -> new LargeSuite(plan, sides, runner).run());
     }
 }

@@ -78,9 +78,9 @@ final class LatencyCommand implements Callable<Integer> {
         LatencySuite.Plan plan = new LatencySuite.Plan(
                 options.rows(LatencySuite.Row.class), members, ascending, duration, warmUp, keys, valueLength);
         LoadCurves curves = new LoadCurves();
-        return options.run(console, (sides, directory, board) -> {
+        return options.run(console, (sides, runner) -> {
             Path page = Files.createDirectories(report).resolve("index.html");
-            new LatencySuite(plan, curves).run(sides, directory, board);
+            new LatencySuite(plan, curves).run(sides, runner);
             String cluster = members == 1 ? "one member" : members + " members";
             Files.writeString(page, curves.html("Puts of " + valueLength + " bytes to " + cluster));
             console.out().print("\n" + curves.text() + "\nplot: " + page + "\n");

@@ -1,11 +1,8 @@
 package io.stele.perf.cli;
 
-import io.stele.perf.process.ScratchDirectory;
-import io.stele.perf.versus.ClusterAdmin;
-import io.stele.perf.versus.Scoreboard;
+import io.stele.perf.versus.ComparisonRunner;
 import io.stele.perf.versus.Side;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -17,12 +14,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What the suites that start Stele and etcd have in common: the servers, the rows, and the final table. */
+/** What the suites that start Stele and etcd have in common: the choice of servers and rows. */
 final class SidesOptions {
-    /** A suite, run with its servers in a scratch directory. */
+    /** What to measure on the chosen servers. */
     @FunctionalInterface
     interface Suite {
-        void run(List<Side> sides, Path directory, Scoreboard board) throws IOException, InterruptedException;
+        void run(List<Side> sides, ComparisonRunner runner) throws IOException, InterruptedException;
     }
 
     @Option(names = "--only", split = ",", paramLabel = "ROW", description = "The rows to measure. Default: all")
@@ -39,8 +36,7 @@ final class SidesOptions {
     private String etcd = "etcd";
 
     @Option(names = "--stele", paramLabel = "PROGRAM", description = "The Stele executable. Default: this build's")
-    private String stele =
-            Path.of(System.getProperty("stele.home", ""), "bin", "stele").toString();
+    private String stele = Side.thisBuild();
 
     @Option(names = "--flag", description = "An extra flag for Stele, as --flag=--name=value; repeatable.")
     private List<String> flags = List.of();
@@ -62,26 +58,16 @@ final class SidesOptions {
         return rows;
     }
 
-    void require(boolean holds, String complaint) {
+    void require(boolean holds, String message) {
         if (!holds) {
-            throw new ParameterException(command.commandLine(), complaint);
+            throw new ParameterException(command.commandLine(), message);
         }
     }
 
     /** Runs the suite, prints its table and returns the exit code. */
     int run(Console console, Suite suite) throws IOException, InterruptedException {
         List<Side> sides = sides();
-        Scoreboard board = new Scoreboard(console.out());
-        try (ScratchDirectory directory = new ScratchDirectory("stele-" + command.name())) {
-            suite.run(sides, directory.path(), board);
-            console.out().print("\n" + board.text());
-            console.out().flush();
-            if (board.failedCount() > 0) {
-                return 1;
-            }
-            directory.onPassed();
-            return 0;
-        }
+        return ComparisonRunner.run(command.name(), console.out(), runner -> suite.run(sides, runner));
     }
 
     private List<Side> sides() {
@@ -90,10 +76,10 @@ final class SidesOptions {
         }
         List<Side> sides = new ArrayList<>();
         if (servers.contains("stele")) {
-            sides.add(new Side(ClusterAdmin.STELE, stele, flags));
+            sides.add(Side.stele(stele, flags));
         }
         if (servers.contains("etcd")) {
-            sides.add(new Side(ClusterAdmin.ETCD, etcd, List.of()));
+            sides.add(Side.etcd(etcd));
         }
         require(!sides.isEmpty(), "--servers needs stele, etcd or both");
         return sides;

@@ -1,11 +1,7 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.load.Scenario;
-import io.stele.perf.report.Figures;
-import io.stele.perf.report.SuiteReport;
-import io.stele.perf.report.Summary;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.stele.perf.versus.ComparisonRunner;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -122,43 +118,18 @@ final class SuiteCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Map<String, List<String>> targets = targets();
         List<Item> items = items();
-        SuiteReport suite = new SuiteReport(List.copyOf(targets.keySet()));
+        LoadComparison loads = new LoadComparison(console, List.copyOf(targets.keySet()));
         for (Item item : items) {
             concluded(item, "stele", List.of("127.0.0.1:1"), 0); // reports invalid options before the first run
         }
-        for (int round = 1; round <= rounds; round++) {
-            for (Item item : items) {
-                for (Map.Entry<String, List<String>> target : targets.entrySet()) {
-                    LoadOptions options = concluded(item, target.getKey(), target.getValue(), round);
-                    Summary summary = new RunProcedure(console, item.scenario(), options).run();
-                    suite.add(item.name(), target.getKey(), summary);
-                    console.out().println(line(round, item.name(), target.getKey(), summary));
-                    console.out().flush();
-                }
+        ComparisonRunner.alternate(rounds, items, (item, round) -> {
+            for (Map.Entry<String, List<String>> target : targets.entrySet()) {
+                LoadOptions options = concluded(item, target.getKey(), target.getValue(), round);
+                loads.measure(round, item.name(), target.getKey(), item.scenario(), options);
             }
-        }
-        console.out().print("\n" + suite.text());
-        writeReport(suite);
+        });
+        loads.finish(report);
         return CommandLine.ExitCode.OK;
-    }
-
-    static String line(int round, String item, String target, Summary summary) {
-        return "round " + round + "  " + item + "  " + target + "  "
-                + Figures.count(summary.throughput()) + "/s  p50 "
-                + Figures.time(summary.latency().p50())
-                + "  p99 " + Figures.time(summary.latency().p99())
-                + (summary.disk() == null
-                        ? ""
-                        : "  fdatasync p50 " + Figures.time(summary.disk().p50()))
-                + (summary.errorCount() == 0 ? "" : "  errors " + Figures.count(summary.errorCount()));
-    }
-
-    private void writeReport(SuiteReport suite) throws IOException {
-        if (report != null) {
-            Files.createDirectories(report);
-            Files.writeString(report.resolve("index.html"), suite.html());
-            console.out().println("report  " + report.resolve("index.html"));
-        }
     }
 
     private Map<String, List<String>> targets() {

@@ -1,16 +1,13 @@
 package io.stele.perf.cli;
 
 import io.stele.perf.load.Scenario;
-import io.stele.perf.process.ScratchDirectory;
 import io.stele.perf.report.Figures;
-import io.stele.perf.report.SuiteReport;
 import io.stele.perf.report.Summary;
 import io.stele.perf.report.TextTable;
 import io.stele.perf.versus.BenchCluster;
-import io.stele.perf.versus.ClusterAdmin;
+import io.stele.perf.versus.ComparisonRunner;
 import io.stele.perf.versus.Side;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,73 +98,47 @@ final class VersusCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--rounds, --clients, --key-space and --duration must be positive");
         }
-        try (ScratchDirectory directory = new ScratchDirectory("stele-versus")) {
-            try {
-                if (measure(contenders(directory.path())) > 0) {
-                    return 1;
-                }
-                directory.onPassed();
-                return 0;
-            } finally {
-                clusters.values().forEach(BenchCluster::close);
-            }
-        }
+        return ComparisonRunner.run(spec.name(), console.out(), this::measure);
     }
 
-    private List<Contender> contenders(Path directory) throws IOException, InterruptedException {
+    private List<Contender> contenders(ComparisonRunner runner) throws IOException, InterruptedException {
+        Side stele = Side.stele(Side.thisBuild(), List.of());
         if (comparison.equals("security")) {
-            Contender peer = start("etcd-secured", ClusterAdmin.ETCD, directory, CLUSTER_MEMBERS, true);
+            Contender peer = start(runner, "etcd-secured", Side.etcd(etcd), CLUSTER_MEMBERS, true);
             return List.of(
-                    start("stele-secured", ClusterAdmin.STELE, directory, CLUSTER_MEMBERS, true),
-                    start("stele-plaintext", ClusterAdmin.STELE, directory, CLUSTER_MEMBERS, false),
+                    start(runner, "stele-secured", stele, CLUSTER_MEMBERS, true),
+                    start(runner, "stele-plaintext", stele, CLUSTER_MEMBERS, false),
                     peer);
         }
-        Contender peer = start("etcd", ClusterAdmin.ETCD, directory, 1, false);
-        Contender stele = start("stele", ClusterAdmin.STELE, directory, 1, false);
-        return List.of(stele, new Contender("stele-grpc", "etcd", stele.cluster), peer);
+        Contender peer = start(runner, "etcd", Side.etcd(etcd), 1, false);
+        Contender own = start(runner, "stele", stele, 1, false);
+        return List.of(own, new Contender("stele-grpc", "etcd", own.cluster), peer);
     }
 
-    private Contender start(String name, ClusterAdmin admin, Path directory, int members, boolean isSecure)
+    private Contender start(ComparisonRunner runner, String name, Side side, int members, boolean isSecure)
             throws IOException, InterruptedException {
-        boolean isEtcd = admin == ClusterAdmin.ETCD;
-        String program = isEtcd
-                ? etcd
-                : Path.of(System.getProperty("stele.home", ""), "bin", "stele").toString();
-        BenchCluster cluster =
-                BenchCluster.start(new Side(admin, program, List.of()), directory.resolve(name), members, isSecure);
+        BenchCluster cluster = runner.start(name, side, members, isSecure);
         clusters.put(name, cluster);
-        return new Contender(name, isEtcd ? "etcd" : "stele", cluster);
+        return new Contender(name, side.name(), cluster);
     }
 
-    /** Returns the number of failed requests. Gets come first, while all servers hold the same data. */
-    private long measure(List<Contender> contenders) throws IOException, InterruptedException {
-        SuiteReport suite =
-                new SuiteReport(contenders.stream().map(Contender::name).toList());
-        long errorCount = 0;
+    /** Gets come first, while all servers hold the same data. */
+    private void measure(ComparisonRunner runner) throws IOException, InterruptedException {
+        List<Contender> contenders = contenders(runner);
+        LoadComparison loads = new LoadComparison(
+                console, contenders.stream().map(Contender::name).toList());
         for (Scenario scenario : List.of(Scenario.RANGE, Scenario.PUT)) {
-            String item = scenario.lanes().get(0) + "-" + clients;
-            for (int round = 1; round <= rounds; round++) {
-                for (Contender contender : contenders) {
-                    Summary summary = new RunProcedure(console, scenario, options(scenario, contender, round)).run();
-                    suite.add(item, contender.name, summary);
-                    errorCount += summary.errorCount();
-                    console.out()
-                            .println(SuiteCommand.line(round, item, contender.name, summary) + "  (reports "
-                                    + summary.server() + ")");
-                    console.out().flush();
-                }
-            }
+            String load = scenario.lanes().get(0) + "-" + clients;
+            ComparisonRunner.alternate(rounds, contenders, (contender, round) -> {
+                Summary summary =
+                        loads.measure(round, load, contender.name, scenario, options(scenario, contender, round));
+                runner.board().addFailures(contender.cluster.side(), summary.errors());
+            });
         }
+        loads.finish(report);
         List<List<String>> memory = new ArrayList<>();
         clusters.forEach((name, cluster) -> memory.add(List.of(name, Figures.bytes(cluster.memoryBytes()))));
-        console.out()
-                .print("\n" + suite.text() + "\n"
-                        + TextTable.format(List.of("largest member", "peak anonymous memory"), memory));
-        console.out().flush();
-        if (report != null) {
-            Files.writeString(report.resolve("index.html"), suite.html());
-        }
-        return errorCount;
+        console.out().print("\n" + TextTable.format(List.of("largest member", "peak anonymous memory"), memory));
     }
 
     private LoadOptions options(Scenario scenario, Contender contender, int round) {

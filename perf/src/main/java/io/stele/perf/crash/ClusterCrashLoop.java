@@ -129,7 +129,8 @@ public final class ClusterCrashLoop {
             }
             for (int round = 0; round < rounds && violations.isEmpty(); round++) {
                 Fault fault = faults.get(round % faults.size());
-                Thread.sleep(rest.toMillis() + random.nextInt(FAULT_DELAY_MS_MIN, FAULT_DELAY_MS_MAX)); // the random time of the fault
+                Thread.sleep(rest.toMillis()
+                        + random.nextInt(FAULT_DELAY_MS_MIN, FAULT_DELAY_MS_MAX)); // the random time of the fault
                 gaps.begin();
                 String what = inject(cluster, victim(fault, round, cluster.leader(client)), fault);
                 awaitWrite(client);

@@ -17,9 +17,9 @@ import java.util.concurrent.CompletableFuture;
  * on standard input, and writes again at once, like a holder that was paused between checking its lock and writing.
  *
  * <pre>
- *   it says   held RUN TOKEN                              for each lock
- *   it hears  write                                       while it stands still: the first that it finds when it wakes
- *   it says   late RUN TOKEN BELIEVED GUARDED UNGUARDED   true or false for each: told that its lease lives; written
+ *   prints  held RUN TOKEN                              for each lock
+ *   reads   write                                       sent during the pause
+ *   prints  late RUN TOKEN BELIEVED GUARDED UNGUARDED   true or false for each: session alive; each write accepted
  * </pre>
  */
 public final class LockHolder {

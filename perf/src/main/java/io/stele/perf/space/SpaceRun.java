@@ -31,29 +31,25 @@ public final class SpaceRun {
     private static final int REST_SECONDS_MAX = 30;
 
     /**
-     * What to do.
+     * The settings of a space run.
      *
-     * @param dataDir    of the node.
-     * @param overwrites how many times all keys are written over.
-     * @param slots      operations under way while loading, overwriting and deleting.
-     * @param rate       puts per second while watching.
-     * @param ratio      directory over live bytes at which the space counts as given back.
-     * @param seconds    how long to wait for that.
-     * @param seed       of the random choices.
+     * @param overwrites how often every key is overwritten.
+     * @param slots concurrent operations while loading, overwriting and deleting.
+     * @param rate puts per second while watching the directory.
+     * @param ratio directory bytes per live byte at which the space counts as released.
+     * @param seconds how long to wait for that.
      */
     public record Plan(Path dataDir, int overwrites, int slots, long rate, double ratio, long seconds, long seed) {}
 
     /**
-     * How it went.
+     * The outcome of a space run.
      *
-     * @param seconds   from the compaction until the ratio was reached, or until the time was over.
-     * @param ratio     at the end, without two log segments and the reserve.
-     * @param reached   whether it was reached.
-     * @param putNs     slowest put meanwhile, from send to reply.
-     * @param ownPutNs  slowest put of the seconds in which no plain fsync of the same disk took half as long: that
-     *                  one's slowness is the store's.
-     * @param fsyncNs   slowest plain fsync meanwhile.
-     * @param restNs    slowest plain fsync afterwards, for as long, while nothing was asked of the store.
+     * @param seconds from the compaction until the ratio was reached or the time was over.
+     * @param ratio at the end, without two WAL segments and the ballast.
+     * @param putNs the slowest put meanwhile.
+     * @param ownPutNs the slowest put of the seconds in which no plain fsync of the same disk took half as long.
+     * @param fsyncNs the slowest plain fsync meanwhile.
+     * @param restNs the slowest plain fsync in an equally long time afterwards, without load.
      */
     public record Outcome(
             double seconds, double ratio, boolean reached, long putNs, long ownPutNs, long fsyncNs, long restNs) {}

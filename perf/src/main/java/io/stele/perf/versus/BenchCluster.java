@@ -34,13 +34,16 @@ public final class BenchCluster implements AutoCloseable {
     private final List<ServerMemory> memories = new ArrayList<>();
     private final Side side;
     private final Path directory;
+    private final boolean isSecure;
     private final ProcessCluster processes;
     private List<String> endpoints;
     private Access access = Access.PLAINTEXT;
 
-    private BenchCluster(Side side, Path directory, int members, boolean isSecure) {
+    /** Does not start the members. */
+    BenchCluster(Side side, Path directory, int members, boolean isSecure) throws IOException {
         this.side = side;
-        this.directory = directory;
+        this.directory = Files.createDirectories(directory);
+        this.isSecure = isSecure;
         List<String> flags = new ArrayList<>(List.of("--quota-backend-bytes=" + (64L << 30)));
         flags.addAll(isSecure ? createCertificates() : List.of());
         flags.addAll(side.flags());
@@ -55,27 +58,14 @@ public final class BenchCluster implements AutoCloseable {
     }
 
     /** Starts the members and returns when they have a leader. */
-    public static BenchCluster start(Side side, Path directory, int members, boolean isSecure)
-            throws IOException, InterruptedException {
-        BenchCluster cluster = configure(side, directory, members, isSecure);
-        try {
-            cluster.launch();
-            cluster.awaitLeader();
-            if (isSecure) {
-                String password = UUID.randomUUID().toString();
-                side.admin().enableAuth(cluster.endpoints.get(0), cluster.access, password);
-                cluster.access = cluster.access.as(ClusterAdmin.USER, password);
-            }
-            return cluster;
-        } catch (IOException | InterruptedException | RuntimeException e) {
-            cluster.close();
-            throw e;
+    void start() throws IOException, InterruptedException {
+        launch();
+        awaitLeader();
+        if (isSecure) {
+            String password = UUID.randomUUID().toString();
+            side.admin().enableAuth(endpoints.get(0), access, password);
+            access = access.as(ClusterAdmin.USER, password);
         }
-    }
-
-    /** A cluster whose members have not been started. */
-    static BenchCluster configure(Side side, Path directory, int members, boolean isSecure) throws IOException {
-        return new BenchCluster(side, Files.createDirectories(directory), members, isSecure);
     }
 
     /** Where to send the load so that it reaches the leader directly. */
@@ -92,7 +82,7 @@ public final class BenchCluster implements AutoCloseable {
         return memories.stream().mapToLong(ServerMemory::anonymousMax).max().orElse(0);
     }
 
-    Side side() {
+    public Side side() {
         return side;
     }
 
@@ -165,7 +155,7 @@ public final class BenchCluster implements AutoCloseable {
                 .toList();
     }
 
-    void awaitLeader() throws InterruptedException {
+    private void awaitLeader() throws InterruptedException {
         long deadlineNs = System.nanoTime() + START_NS_MAX;
         while (true) {
             try {

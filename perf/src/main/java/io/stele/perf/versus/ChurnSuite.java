@@ -12,7 +12,6 @@ import java.io.InputStream;
 import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -32,27 +31,26 @@ public final class ChurnSuite {
 
     private final ChurnPlan plan;
     private final List<Side> sides;
-    private final Path directory;
+    private final ComparisonRunner runner;
     private final Scoreboard board;
     private long seed;
 
-    public ChurnSuite(ChurnPlan plan, List<Side> sides, Path directory, Scoreboard board) {
+    public ChurnSuite(ChurnPlan plan, List<Side> sides, ComparisonRunner runner) {
         this.plan = plan;
         this.sides = sides;
-        this.directory = directory;
-        this.board = board;
+        this.runner = runner;
+        board = runner.board();
     }
 
     public void run() throws IOException, InterruptedException {
         for (ChurnPlan.Row row : plan.rows()) {
             for (Side side : sides) {
                 seed = 0;
-                try (BenchCluster cluster = BenchCluster.start(side, directory.resolve(side.name()), 1, false)) {
+                runner.withCluster(side, 1, cluster -> {
                     String label = row.name().toLowerCase(Locale.ROOT) + ": ";
                     churn(cluster, plan.keysOf(row), label);
                     restart(cluster, plan.keysOf(row), label);
-                    cluster.deleteData();
-                }
+                });
             }
         }
     }

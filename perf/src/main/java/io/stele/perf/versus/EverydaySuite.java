@@ -9,7 +9,6 @@ import io.stele.perf.versus.ClusterLoad.Measured;
 import io.stele.perf.versus.EverydayPlan.Row;
 import io.stele.perf.versus.Scoreboard.Unit;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,21 +29,16 @@ public final class EverydaySuite {
     private static final List<Row> SINGLE_MEMBER_ROWS =
             List.of(Row.GRPC_GETS, Row.NATIVE_GETS, Row.GRPC_PUTS, Row.NATIVE_PUTS);
 
-    @FunctionalInterface
-    private interface Measurement<T> {
-        void run(T subject) throws IOException, InterruptedException;
-    }
-
     private final EverydayPlan plan;
     private final List<Side> sides;
-    private final Path directory;
+    private final ComparisonRunner runner;
     private final Scoreboard board;
 
-    public EverydaySuite(EverydayPlan plan, List<Side> sides, Path directory, Scoreboard board) {
+    public EverydaySuite(EverydayPlan plan, List<Side> sides, ComparisonRunner runner) {
         this.plan = plan;
         this.sides = sides;
-        this.directory = directory;
-        this.board = board;
+        this.runner = runner;
+        board = runner.board();
     }
 
     public void run() throws IOException, InterruptedException {
@@ -52,21 +46,22 @@ public final class EverydaySuite {
             warmUpClient();
         }
         if (plan.rows().contains(Row.FIRST_REQUEST)) {
-            inEachRound(this::firstRequest);
+            ComparisonRunner.alternate(plan.rounds(), sides, (side, round) -> firstRequest(side));
         }
         onNewClusters(Row.FIRST_PUTS, this::firstPuts);
         onNewClusters(Row.LIGHT_LOAD, this::lightLoad);
         if (!Collections.disjoint(plan.rows(), SINGLE_MEMBER_ROWS)) {
-            withClusters(sides, 1, this::warmMember);
+            runner.withClusters(sides, 1, this::warmMember);
         }
         if (plan.rows().contains(Row.PUTS_4K)) {
             Phase puts = timed(Scenario.PUT, 4000, CLIENTS);
-            withClusters(sides, CLUSTER_MEMBERS, all -> saturate("3 members, gRPC puts of 4 KB", all, false, puts, 1));
+            runner.withClusters(
+                    sides, CLUSTER_MEMBERS, all -> saturate("3 members, gRPC puts of 4 KB", all, false, puts, 1));
         }
         if (plan.rows().contains(Row.PUTS_512K)) {
             Phase puts = timed(Scenario.PUT, 512 * 1024, HUGE_VALUE_CLIENTS);
             // A third of the warm-up, because this load fills the disk at hundreds of megabytes a second.
-            withClusters(
+            runner.withClusters(
                     sides, CLUSTER_MEMBERS, all -> saturate("3 members, gRPC puts of 512 KiB", all, false, puts, 3));
         }
         onNewClusters(Row.IDLE, this::idle);
@@ -75,7 +70,7 @@ public final class EverydaySuite {
 
     /** Also lets {@code bin/stele} create its class data archive, which happens once per build. */
     private void warmUpClient() throws IOException, InterruptedException {
-        withClusters(sides, 1, all -> {
+        runner.withClusters(sides, 1, all -> {
             try (GrpcCalls calls = new GrpcCalls(all.get(0).memberEndpoints().get(0));
                     ClusterLoad load = new ClusterLoad(all.get(0), false, board)) {
                 calls.put("first");
@@ -88,8 +83,8 @@ public final class EverydaySuite {
     }
 
     private void firstRequest(Side side) throws IOException, InterruptedException {
-        try (BenchCluster cluster = BenchCluster.configure(side, directory.resolve(side.name()), 1, false);
-                GrpcCalls calls = new GrpcCalls(cluster.memberEndpoints().get(0))) {
+        BenchCluster cluster = runner.configure(side.name(), side, 1, false);
+        try (GrpcCalls calls = new GrpcCalls(cluster.memberEndpoints().get(0))) {
             long readyNs = cluster.launch();
             long beginNs = System.nanoTime();
             long cpuBeforeNs = cluster.cpuNs();
@@ -98,7 +93,7 @@ public final class EverydaySuite {
             double cpuNs = (double) (cluster.cpuNs() - cpuBeforeNs);
             board.add(side, "1 member, start to ready", Unit.TIME, (double) readyNs);
             board.add(side, "1 member, connect and first gRPC put", Unit.TIME, tookNs, cpuNs);
-            cluster.deleteData();
+            runner.delete(cluster);
         }
     }
 
@@ -128,7 +123,7 @@ public final class EverydaySuite {
     }
 
     /** Gets come first, while both servers hold the same data. */
-    private void warmMember(List<BenchCluster> clusters) throws InterruptedException {
+    private void warmMember(List<BenchCluster> clusters) throws IOException, InterruptedException {
         if (plan.rows().contains(Row.GRPC_GETS) || plan.rows().contains(Row.NATIVE_GETS)) {
             for (BenchCluster cluster : clusters) {
                 try (ClusterLoad load = new ClusterLoad(cluster, false, board)) {
@@ -149,7 +144,7 @@ public final class EverydaySuite {
     }
 
     private void saturate(String label, List<BenchCluster> clusters, boolean isNative, Phase phase, int warmUpDivisor)
-            throws InterruptedException {
+            throws IOException, InterruptedException {
         List<ClusterLoad> loads = new ArrayList<>();
         try {
             for (BenchCluster cluster : clusters) {
@@ -160,13 +155,10 @@ public final class EverydaySuite {
                     load.run(phase.lasting(plan.warmUp().toNanos() / warmUpDivisor));
                 }
             }
-            for (int round = 0; round < plan.rounds(); round++) {
-                for (ClusterLoad load : loads) {
-                    Measured measured = load.run(phase);
-                    board.add(
-                            load.side(), label, Unit.RATE, measured.result().throughput(), measured.cpuNsPerRequest());
-                }
-            }
+            ComparisonRunner.alternate(plan.rounds(), loads, (load, round) -> {
+                Measured measured = load.run(phase);
+                board.add(load.side(), label, Unit.RATE, measured.result().throughput(), measured.cpuNsPerRequest());
+            });
         } finally {
             loads.forEach(ClusterLoad::close);
         }
@@ -207,35 +199,12 @@ public final class EverydaySuite {
         }
     }
 
-    private void inEachRound(Measurement<Side> measurement) throws IOException, InterruptedException {
-        for (int round = 0; round < plan.rounds(); round++) {
-            for (Side side : sides) {
-                measurement.run(side);
-            }
-        }
-    }
-
     /** Measures a selected row on new clusters, of which only one runs at a time. */
-    private void onNewClusters(Row row, Measurement<BenchCluster> measurement)
+    private void onNewClusters(Row row, ComparisonRunner.Step<BenchCluster> step)
             throws IOException, InterruptedException {
         if (plan.rows().contains(row)) {
-            inEachRound(side -> withClusters(List.of(side), CLUSTER_MEMBERS, all -> measurement.run(all.get(0))));
-        }
-    }
-
-    private void withClusters(List<Side> servers, int members, Measurement<List<BenchCluster>> measurement)
-            throws IOException, InterruptedException {
-        List<BenchCluster> clusters = new ArrayList<>();
-        try {
-            for (Side side : servers) {
-                clusters.add(BenchCluster.start(side, directory.resolve(side.name()), members, false));
-            }
-            measurement.run(clusters);
-            for (BenchCluster cluster : clusters) {
-                cluster.deleteData();
-            }
-        } finally {
-            clusters.forEach(BenchCluster::close);
+            ComparisonRunner.alternate(
+                    plan.rounds(), sides, (side, round) -> runner.withCluster(side, CLUSTER_MEMBERS, step));
         }
     }
 

@@ -10,7 +10,6 @@ import io.stele.perf.versus.ClusterLoad.Measured;
 import io.stele.perf.versus.LargePlan.Row;
 import io.stele.perf.versus.Scoreboard.Unit;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
@@ -29,28 +28,21 @@ public final class LargeSuite {
 
     private final LargePlan plan;
     private final List<Side> sides;
-    private final Path directory;
+    private final ComparisonRunner runner;
     private final Scoreboard board;
     private final KeySpace keys;
 
-    public LargeSuite(LargePlan plan, List<Side> sides, Path directory, Scoreboard board) {
+    public LargeSuite(LargePlan plan, List<Side> sides, ComparisonRunner runner) {
         this.plan = plan;
         this.sides = sides;
-        this.directory = directory;
-        this.board = board;
+        this.runner = runner;
+        board = runner.board();
         keys = KeySpace.hashed(PREFIX, KEY_LENGTH, plan.keyCount(), plan.valueLength(), 1);
     }
 
     public void run() throws IOException, InterruptedException {
-        for (int round = 0; round < plan.rounds(); round++) {
-            for (Side side : sides) {
-                try (BenchCluster cluster =
-                        BenchCluster.start(side, directory.resolve(side.name()), plan.members(), false)) {
-                    measure(cluster);
-                    cluster.deleteData();
-                }
-            }
-        }
+        ComparisonRunner.alternate(
+                plan.rounds(), sides, (side, round) -> runner.withCluster(side, plan.members(), this::measure));
     }
 
     private void measure(BenchCluster cluster) throws IOException, InterruptedException {

@@ -7,7 +7,6 @@ import io.stele.perf.load.Scenario;
 import io.stele.perf.report.Figures;
 import io.stele.perf.report.LoadCurves;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -50,16 +49,15 @@ public final class LatencySuite {
         keys = new KeySpace("bench/", KEY_LENGTH, plan.keyCount, plan.valueLength, 1);
     }
 
-    public void run(List<Side> sides, Path directory, Scoreboard board) throws IOException, InterruptedException {
+    public void run(List<Side> sides, ComparisonRunner runner) throws IOException, InterruptedException {
+        Scoreboard board = runner.board();
         for (Side side : sides) {
             for (Row row : side.admin() == ClusterAdmin.STELE ? plan.rows : Set.of(Row.GRPC)) {
-                try (BenchCluster cluster =
-                        BenchCluster.start(side, directory.resolve(side.name()), plan.members, false)) {
+                runner.withCluster(side, plan.members, cluster -> {
                     try (ClusterLoad load = new ClusterLoad(cluster, row == Row.NATIVE, board)) {
                         measure(row == Row.NATIVE ? "native" : "gRPC", load, board);
                     }
-                    cluster.deleteData();
-                }
+                });
             }
         }
     }

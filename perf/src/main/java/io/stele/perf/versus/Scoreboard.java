@@ -55,11 +55,15 @@ public final class Scoreboard {
         print(side, label + ": " + unit.format.apply(value) + cpu);
     }
 
-    void addFailures(Side side, Map<String, Long> countByReason) {
+    public void addFailures(Side side, Map<String, Long> countByReason) {
         countByReason.forEach((reason, count) -> {
             failedCount += count;
             print(side, count + " requests failed: " + reason);
         });
+    }
+
+    boolean isEmpty() {
+        return rows.isEmpty();
     }
 
     public long failedCount() {

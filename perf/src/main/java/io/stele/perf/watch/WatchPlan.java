@@ -1,20 +1,16 @@
 package io.stele.perf.watch;
 
 /**
- * What a run does.
+ * The settings of a watch run.
  *
- * @param watchers on all keys that are written
- * @param keyWatchers on one key each, beside them
- * @param connections that they share, in turn
+ * @param watchers of all written keys
+ * @param keyWatchers additional watchers of one key each
+ * @param connections shared by the watchers
  * @param rate puts per second
- * @param seconds how long
- * @param keys that are written
- * @param valueLength bytes
- * @param behind puts before the watchers start, which start at the first of them
- * @param stalledConnections of the connections, that stop reading from time to time
- * @param stallSeconds how long each time
- * @param stallEverySeconds from one time to the next
- * @param killEverySeconds how often the leader is killed; 0: never
+ * @param behind puts before the watchers start, which they must catch up on
+ * @param stalledConnections connections that periodically stop reading
+ * @param stallSeconds the length of each stall
+ * @param killEverySeconds the interval between leader kills; 0 for none
  */
 public record WatchPlan(
         int watchers,

@@ -4,22 +4,21 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a run has found.
+ * The outcome of a watch run.
  *
- * @param puts acknowledged
- * @param failedPuts with a failure or without an answer
- * @param events delivered to all watchers
- * @param putLatency from the time a put was due, but for the seconds after the kill of a leader
- * @param calmPutLatency the part of it before connections stalled for the first time, once everything was warm
- * @param stalledPutLatency the part of it while connections were stalled
- * @param killedPutLatency in those seconds
- * @param catchUpLatency the same until all had caught up, if they had to; the other one is since then
- * @param lag of the connections that never stalled, from the sending of a put to its event
- * @param caughtUpNs from the start of the watchers until all had what had been written before; 0: nothing had
- * @param settledNs from the last put until all had everything
- * @param stalledGrowthBytes by how much a server's memory grew at most while connections were stalled; 0 if unknown
- * @param kills of leaders
- * @param violations what was delivered otherwise than the log is, if anything
+ * @param puts acknowledged puts
+ * @param failedPuts puts that failed or got no response
+ * @param events delivered to all watchers together
+ * @param putLatency from when a put was due, without the seconds after a leader kill
+ * @param calmPutLatency its part between the warm-up and the first stall
+ * @param stalledPutLatency its part during stalls
+ * @param killedPutLatency in the seconds after a leader kill
+ * @param catchUpLatency while watchers were catching up, which putLatency leaves out
+ * @param lag from a put to its event, on connections that never stalled
+ * @param caughtUpNs until all watchers had the earlier puts; 0 if there were none
+ * @param settledNs from the last put until all watchers had every event
+ * @param stalledGrowthBytes a server's largest memory growth during a stall; 0 if unknown
+ * @param violations differences between the delivered events and the history
  */
 public record WatchResult(
         long puts,

@@ -19,8 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class ClusterCrashLoopTest {
     @Test
-    void shouldStayLinearizableThroughLeaderFaults(@TempDir Path directory)
-            throws IOException, InterruptedException {
+    void shouldStayLinearizableThroughLeaderFaults(@TempDir Path directory) throws IOException, InterruptedException {
         List<String> rounds = new ArrayList<>();
         List<String> flags = List.of("--checkpoint-bytes=1048576", "--wal-segment-bytes=4194304");
         ClusterCrashLoop loop = new ClusterCrashLoop(directory, MemberHosts.LOOPBACK, 3, 42, flags, rounds::add);

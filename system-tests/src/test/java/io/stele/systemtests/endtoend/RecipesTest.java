@@ -113,7 +113,7 @@ class RecipesTest {
         });
         long beganNs = System.nanoTime();
         for (int i = 0; i < 5; i++) {
-            long ttl = take(renewals); // every 0.67 s: longer than it would live without
+            long ttl = take(renewals); // renewed every 0.67 s, so this outlasts its TTL
             if (ttl == 0) {
                 assertTrue(System.nanoTime() - beganNs > TimeUnit.SECONDS.toNanos(2), "lost before its time");
                 return false;
