@@ -78,11 +78,11 @@ public final class Election {
         CompletableFuture<WaitQueue.Place> entered = queue.enter(session, key, value);
         return queue.orLeave(session, key, entered, entered.thenCompose(place -> {
             Leadership leadership = new Leadership(session, place);
-            boolean saysOtherwise =
+            boolean hasOtherValue =
                     place.before() != null && !place.before().value().equals(value);
-            CompletableFuture<Void> said =
-                    saysOtherwise ? leadership.proclaim(value) : CompletableFuture.completedFuture(null);
-            return said.thenCompose(proclaimed -> queue.awaitTurn(place)).thenApply(turn -> leadership);
+            CompletableFuture<Void> proclaimed =
+                    hasOtherValue ? leadership.proclaim(value) : CompletableFuture.completedFuture(null);
+            return proclaimed.thenCompose(done -> queue.awaitTurn(place)).thenApply(turn -> leadership);
         }));
     }
 

@@ -81,7 +81,7 @@ public final class Observation implements AutoCloseable, WatchListener {
         }
         candidates.clear();
         found.pairs().forEach(pair -> candidates.put(pair.createRevision(), pair));
-        tell();
+        notifyListener();
         WatchOptions options = WatchOptions.DEFAULT
                 .withPrefix()
                 .withStartRevision(found.header().revision() + 1);
@@ -106,7 +106,7 @@ public final class Observation implements AutoCloseable, WatchListener {
             } else {
                 candidates.put(pair.createRevision(), pair);
             }
-            tell();
+            notifyListener();
         }
     }
 
@@ -124,10 +124,10 @@ public final class Observation implements AutoCloseable, WatchListener {
         }
     }
 
-    private void tell() {
+    private void notifyListener() {
         KeyValue leader = candidates.isEmpty() ? null : candidates.firstEntry().getValue();
-        boolean isNews = leader != null && !leader.equals(seen);
-        if (isNews && !isClosed) {
+        boolean isChange = leader != null && !leader.equals(seen);
+        if (isChange && !isClosed) {
             seen = leader;
             try {
                 listener.accept(leader);

@@ -81,11 +81,11 @@ final class WaitQueue {
                         .otherwise(Op.get(key))
                         .commit())
                 .thenApply(result -> {
-                    KeyValue there = result.succeeded()
+                    KeyValue existing = result.succeeded()
                             ? null
                             : ((GetResult) result.results().get(0)).first();
-                    long revision = there == null ? result.header().revision() : there.createRevision();
-                    return new Place(key, revision, there);
+                    long revision = existing == null ? result.header().revision() : existing.createRevision();
+                    return new Place(key, revision, existing);
                 })
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         isLeaseGone(failure) ? new RecipeException(RecipeException.Reason.SESSION_EXPIRED) : failure));

@@ -50,7 +50,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final List<HttpSite> sites;
     private final HostAndOriginFilter originFilter;
     private final PartialRequests reading;
-    private final UnreadResponses.Reservation room;
+    private final UnreadResponses.Reservation reservation;
     private final HeaderBudget.Account heap;
     private final HeldInput held;
     private final boolean onlyMetrics;
@@ -75,7 +75,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         this.sites = sites;
         this.originFilter = originFilter;
         reading = budgets.partial();
-        room = budgets.unread().open();
+        reservation = budgets.unread().open();
         heap = budgets.heap();
         held = budgets.held();
         this.onlyMetrics = onlyMetrics;
@@ -126,7 +126,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private boolean hasBeenRead(Channel channel) {
         if (channel.isWritable()) {
-            room.end();
+            reservation.end();
         }
         return channel.isWritable();
     }
@@ -228,7 +228,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
                 method,
                 keepAlive,
                 new JsonCall(channel, headers, methods.counts(method)),
-                room,
+                reservation,
                 () -> done(channel));
         current = sink;
         String timeout = headers.get(Timeout.HEADER);
@@ -283,7 +283,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             return;
         }
         WebSocketSink<Q, R> sink = new WebSocketSink<>(
-                channel, method, new JsonCall(channel, headers, methods.counts(method)), room, reading);
+                channel, method, new JsonCall(channel, headers, methods.counts(method)), reservation, reading);
         current = sink;
         GatedFrames frames = new GatedFrames(held, reading, sink);
         channel.pipeline()
@@ -313,7 +313,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
         waiting.forEach(FullHttpRequest::release);
         waiting.clear();
-        room.end();
+        reservation.end();
     }
 
     @Override

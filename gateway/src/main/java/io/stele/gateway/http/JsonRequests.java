@@ -13,7 +13,7 @@ final class JsonRequests<Q> {
 
     private final Requests<Q> requests;
     private final ResponseSink<?> sink;
-    private boolean isGoingOn;
+    private boolean isResuming;
     private boolean hasEnded;
 
     JsonRequests(List<Q> messages, Requests<Q> requests, ResponseSink<?> sink) {
@@ -23,14 +23,14 @@ final class JsonRequests<Q> {
     }
 
     void resume() {
-        if (isGoingOn || hasEnded) {
+        if (isResuming || hasEnded) {
             return; // re-entered by a request that completed immediately
         }
-        isGoingOn = true;
+        isResuming = true;
         while (!messages.isEmpty() && !sink.isOver() && requests.takesMore(sink.isReady())) {
             requests.onRequest(messages.remove());
         }
-        isGoingOn = false;
+        isResuming = false;
         if (messages.isEmpty()) {
             hasEnded = true;
             requests.onEnd();

@@ -30,7 +30,7 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
     private final boolean keepAlive;
     private final boolean isStream;
     private final JsonCall call;
-    private final UnreadResponses.Reservation room;
+    private final UnreadResponses.Reservation reservation;
     private final Runnable onDone;
     private JsonRequests<?> requests;
     private Runnable releaseCharge = () -> {};
@@ -49,13 +49,13 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
             Method<?, R> method,
             boolean keepAlive,
             JsonCall call,
-            UnreadResponses.Reservation room,
+            UnreadResponses.Reservation reservation,
             Runnable onDone) {
         this.channel = channel;
         this.method = method;
         this.keepAlive = keepAlive;
         this.call = call;
-        this.room = room;
+        this.reservation = reservation;
         this.onDone = onDone;
         isStream = !method.descriptor().getType().serverSendsOneMessage();
     }
@@ -123,14 +123,14 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
     @Override
     public void reply(R message) {
         if (!isOver) {
-            room.hold(WireMessage.lengthOf(message));
+            reservation.hold(WireMessage.lengthOf(message));
         }
         ResponseSink.super.reply(message);
     }
 
     @Override
     public UnreadResponses.Reservation reservation() {
-        return room;
+        return reservation;
     }
 
     @Override

@@ -30,7 +30,7 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
     private final Channel channel;
     private final Method<Q, R> method;
     private final JsonCall call;
-    private final UnreadResponses.Reservation room;
+    private final UnreadResponses.Reservation reservation;
     private final PartialRequests reading;
     private final boolean isStream;
     private Requests<Q> requests;
@@ -42,12 +42,12 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
             Channel channel,
             Method<Q, R> method,
             JsonCall call,
-            UnreadResponses.Reservation room,
+            UnreadResponses.Reservation reservation,
             PartialRequests reading) {
         this.channel = channel;
         this.method = method;
         this.call = call;
-        this.room = room;
+        this.reservation = reservation;
         this.reading = reading;
         isStream = !method.descriptor().getType().serverSendsOneMessage();
     }
@@ -169,7 +169,7 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
 
     @Override
     public UnreadResponses.Reservation reservation() {
-        return room;
+        return reservation;
     }
 
     @Override

@@ -138,10 +138,10 @@ public final class UnreadResponses extends ChannelOutboundHandlerAdapter {
         while (!waiting.isEmpty() && budget.hasCapacity(held, isReader)) {
             Map.Entry<Reservation, Runnable> next =
                     waiting.entrySet().iterator().next();
-            Reservation room = next.getKey();
+            Reservation reservation = next.getKey();
             Runnable again = next.getValue();
-            waiting.remove(room);
-            room.hold(room.length);
+            waiting.remove(reservation);
+            reservation.hold(reservation.length);
             again.run();
             hasResumed = true;
         }
