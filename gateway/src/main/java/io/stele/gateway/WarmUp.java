@@ -87,7 +87,8 @@ final class WarmUp {
     private MethodTable callAll() {
         MethodTable methods = new MethodTable(false);
         methods.addAll(List.of(
-                Method.of(WireMarshaller.of(KVGrpc.getPutMethod()), (put, answer) -> reply(writer.put(put), answer)),
+                Method.of(
+                        WireMarshaller.of(KVGrpc.getPutMethod()), (put, answer) -> reply(writer.putHead(put), answer)),
                 Method.of(
                         WireMarshaller.of(KVGrpc.getRangeMethod()),
                         (range, answer) -> reply(writer.range(range), answer)),

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
 import io.stele.gateway.etcdserverpb.CompactionRequest;
 import io.stele.gateway.etcdserverpb.Compare;
 import io.stele.gateway.etcdserverpb.DeleteRangeRequest;
@@ -181,6 +183,41 @@ class KvServiceTest {
         }
         for (ListenableFuture<PutResponse> answer : answers) {
             assertTrue(answer.get().getHeader().getRevision() > 1);
+        }
+    }
+
+    /** Long requests are parsed in buffers that the next ones overwrite, unless they wait for a leader check. */
+    @Test
+    void shouldStoreTheValuesOfPipelinedPutsAndTransactions() throws Exception {
+        KVGrpc.KVFutureStub future = KVGrpc.newFutureStub(node.channel());
+        Metadata requireLeader = new Metadata();
+        requireLeader.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+        List<KVGrpc.KVFutureStub> stubs = List.of(
+                future,
+                future.withCompression("gzip"),
+                future.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(requireLeader)));
+        Random random = new Random(3);
+        List<PutRequest> puts = new ArrayList<>();
+        List<ListenableFuture<?>> answers = new ArrayList<>();
+        for (int i = 0; i < 300; i++) {
+            byte[] value = new byte[random.nextInt(1 << (10 + random.nextInt(8)))];
+            random.nextBytes(value);
+            PutRequest put = PutRequest.newBuilder()
+                    .setKey(bytes("pipelined/" + i))
+                    .setValue(ByteString.copyFrom(value))
+                    .build();
+            TxnRequest txn = TxnRequest.newBuilder()
+                    .addSuccess(RequestOp.newBuilder().setRequestPut(put))
+                    .build();
+            KVGrpc.KVFutureStub stub = stubs.get(i % stubs.size());
+            puts.add(put);
+            answers.add(i % 2 == 0 ? stub.put(put) : stub.txn(txn));
+        }
+        for (int i = 0; i < puts.size(); i++) {
+            answers.get(i).get();
+            RangeRequest get =
+                    RangeRequest.newBuilder().setKey(puts.get(i).getKey()).build();
+            assertEquals(puts.get(i).getValue(), kv.range(get).getKvs(0).getValue());
         }
     }
 

@@ -206,7 +206,7 @@ final class PermissionMatrixTest {
                         CloseSessionRequestEncoder.TEMPLATE_ID,
                         CloseSessionRequestEncoder.BLOCK_LENGTH),
                 ok(Role.READER, out.range((RangeRequest) V3Calls.request("Range", "key:'k/a'"))),
-                ok(Role.WRITER, out.put((PutRequest) V3Calls.request("Put", "key:'k/a'"))),
+                ok(Role.WRITER, out.putHead((PutRequest) V3Calls.request("Put", "key:'k/a'"))),
                 ok(Role.WRITER, out.deleteRange((DeleteRangeRequest) V3Calls.request("DeleteRange", "key:'k/b'"))),
                 ok(Role.WRITER, out.txn((TxnRequest) V3Calls.request("Txn", "failure{request_put{key:'k/a'}}"))),
                 of(Role.ROOT, Status.Code.OUT_OF_RANGE, out.compact((CompactionRequest)

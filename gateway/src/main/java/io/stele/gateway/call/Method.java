@@ -14,7 +14,13 @@ public record Method<Q, R>(MethodDescriptor<Q, R> descriptor, Function<ResponseS
 
     /** One request. */
     public static <Q, R> Method<Q, R> of(MethodDescriptor<Q, R> descriptor, BiConsumer<Q, ResponseSink<R>> handler) {
-        return new Method<>(descriptor, answer -> new OneRequest<>(answer, handler));
+        return new Method<>(descriptor, answer -> new OneRequest<>(answer, handler, false));
+    }
+
+    /** One request, of which the handler keeps nothing: see {@link Requests#borrowsRequests}. */
+    public static <Q, R> Method<Q, R> borrowing(
+            MethodDescriptor<Q, R> descriptor, BiConsumer<Q, ResponseSink<R>> handler) {
+        return new Method<>(descriptor, answer -> new OneRequest<>(answer, handler, true));
     }
 
     /** Any number of requests. */
@@ -27,11 +33,18 @@ public record Method<Q, R>(MethodDescriptor<Q, R> descriptor, Function<ResponseS
     private static final class OneRequest<Q, R> implements Requests<Q> {
         private final ResponseSink<R> answer;
         private final BiConsumer<Q, ResponseSink<R>> handler;
+        private final boolean borrowsRequests;
         private boolean hasBegun;
 
-        OneRequest(ResponseSink<R> answer, BiConsumer<Q, ResponseSink<R>> handler) {
+        OneRequest(ResponseSink<R> answer, BiConsumer<Q, ResponseSink<R>> handler, boolean borrowsRequests) {
             this.answer = answer;
             this.handler = handler;
+            this.borrowsRequests = borrowsRequests;
+        }
+
+        @Override
+        public boolean borrowsRequests() {
+            return borrowsRequests;
         }
 
         @Override

@@ -11,4 +11,13 @@ public interface Requests<Q> {
     default boolean takesMore(boolean isCallerReady) {
         return isCallerReady;
     }
+
+    /**
+     * Whether a request's byte strings may point into the connection's receive buffer. That buffer is reused when
+     * {@link #onRequest} returns, so no part of the request may then be left in a field, a callback or an error. A
+     * wrapper that delays requests must not pass this on.
+     */
+    default boolean borrowsRequests() {
+        return false;
+    }
 }

@@ -108,7 +108,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
             while (!isOver && bytes.isReadable()) {
                 isPaused = awaitsCheck(bytes) || (hasRequest && !route.takesOneRequest() && !takesMore());
                 MessageDecoder.Decoded decoded =
-                        isPaused ? null : connection.messages().next(bytes, route, isGzip);
+                        isPaused ? null : connection.messages().next(bytes, route, isGzip, requests.borrowsRequests());
                 if (decoded == null) {
                     break;
                 }

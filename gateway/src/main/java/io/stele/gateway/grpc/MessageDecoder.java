@@ -1,6 +1,7 @@
 package io.stele.gateway.grpc;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.netty.buffer.ByteBuf;
@@ -22,6 +23,9 @@ final class MessageDecoder {
 
     /** The elements of a shorter message are not counted: it cannot have many. */
     private static final int UNCOUNTED_LENGTH_MAX = 1024;
+
+    /** An alias takes more heap than a copy of a short field, which {@link DecodedSize} does not allow for. */
+    private static final int ALIASED_ELEMENTS_MAX = 16;
 
     /** A request, and the heap that it takes. */
     record Decoded(Object message, long size) {}
@@ -57,8 +61,11 @@ final class MessageDecoder {
                 == null;
     }
 
-    /** Reads the next message, or reads nothing and returns null if it is incomplete. */
-    Decoded next(ByteBuf bytes, Routes.Route<?, ?> route, boolean isGzip) throws StatusException {
+    /**
+     * Reads the next message, or reads nothing and returns null if it is incomplete. A borrowed message may point into
+     * {@code bytes}.
+     */
+    Decoded next(ByteBuf bytes, Routes.Route<?, ?> route, boolean isGzip, boolean isBorrowed) throws StatusException {
         if (bytes.readableBytes() < PREFIX_LENGTH) {
             return null;
         }
@@ -87,7 +94,9 @@ final class MessageDecoder {
             if (elementCount > DecodedSize.ELEMENTS_MAX) {
                 throw DecodedSize.refusal(route.descriptor()).asException();
             }
-            CodedInputStream input = CodedInputStream.newInstance(plain);
+            boolean isAliased =
+                    isBorrowed && plain.remaining() > UNCOUNTED_LENGTH_MAX && elementCount <= ALIASED_ELEMENTS_MAX;
+            CodedInputStream input = isAliased ? aliasing(plain) : CodedInputStream.newInstance(plain);
             Object message = route.parser().parseFrom(input);
             input.checkLastTagWas(0);
             traffic.onReceived(input.getTotalBytesRead());
@@ -95,6 +104,13 @@ final class MessageDecoder {
         } catch (IOException e) {
             throw UNREADABLE.withCause(e).asException();
         }
+    }
+
+    /** The byte strings that it reads point into the buffer. */
+    private static CodedInputStream aliasing(ByteBuffer bytes) {
+        CodedInputStream input = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+        input.enableAliasing(true);
+        return input;
     }
 
     private byte[] decompress(ByteBuf body) throws StatusException {

@@ -1,5 +1,6 @@
 package io.stele.gateway.node;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import io.stele.gateway.call.ResponseSink;
@@ -79,7 +80,16 @@ public final class NodeCalls {
     /** Asks what the writer holds, and answers what the reader makes of the reply. */
     public <R> void ask(
             RequestWriter request, ResponseSink<R> answer, BiFunction<ReplyReader, MessageSequence, R> read) {
-        long correlationId = connection.call(answer.caller(), request, new ReplyHandler() {
+        ask(request, ByteString.EMPTY, answer, read);
+    }
+
+    /** Likewise for a request that ends with the bytes of {@code last}. They are copied before this returns. */
+    public <R> void ask(
+            RequestWriter request,
+            ByteString last,
+            ResponseSink<R> answer,
+            BiFunction<ReplyReader, MessageSequence, R> read) {
+        long correlationId = connection.call(answer.caller(), request, last, new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
                 answer.reply(read.apply(reader, reply));

@@ -2,6 +2,7 @@ package io.stele.gateway.node;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -22,6 +23,7 @@ import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.RangeReplyDecoder;
 import io.stele.transport.codec.SnapshotReplyDecoder;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +42,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class NodeConnection implements LocalHandler {
     private static final System.Logger LOG = System.getLogger(NodeConnection.class.getName());
     private static final int CORRELATION_OFFSET = MessageHeaderEncoder.ENCODED_LENGTH;
+    private static final DirectBuffer NO_TAIL = new UnsafeBuffer(new byte[0]);
     private static final Status UNAVAILABLE = Statuses.of(ApiError.STOPPED);
     private static final Status BUSY = Statuses.of(ApiError.TOO_MANY_REQUESTS);
     /** Clients try again to watch only where a member is unavailable. */
@@ -117,6 +120,11 @@ public final class NodeConnection implements LocalHandler {
      * @return the correlation ID, or 0 if the request has already failed
      */
     public long call(Caller caller, RequestWriter request, ReplyHandler handler) {
+        return call(caller, request, ByteString.EMPTY, handler);
+    }
+
+    /** Likewise for a request that ends with the bytes of {@code last}. They are copied before this returns. */
+    public long call(Caller caller, RequestWriter request, ByteString last, ReplyHandler handler) {
         MutableDirectBuffer buffer = request.buffer();
         int length = request.length();
         request.release();
@@ -125,14 +133,16 @@ public final class NodeConnection implements LocalHandler {
             handler.onFailure(refusal);
             return 0;
         }
-        if (length > link.frameLengthMax()) {
+        if (length + last.size() > link.frameLengthMax()) {
             handler.onFailure(Statuses.of(ApiError.REQUEST_TOO_LARGE));
             return 0;
         }
         long correlationId = nextCorrelationId++;
         buffer.putLong(CORRELATION_OFFSET, correlationId, LITTLE_ENDIAN);
-        if (!waiting.isEmpty() || connection.send(caller, buffer, 0, length, this::sendWaiting) != SendResult.QUEUED) {
-            if (!hold(caller, buffer, length)) {
+        DirectBuffer tail = viewOf(last);
+        if (!waiting.isEmpty()
+                || connection.send(caller, buffer, 0, length, tail, this::sendWaiting) != SendResult.QUEUED) {
+            if (!hold(caller, buffer, length, tail)) {
                 handler.onFailure(Statuses.of(ApiError.TOO_MANY_REQUESTS));
                 return 0;
             }
@@ -157,13 +167,23 @@ public final class NodeConnection implements LocalHandler {
         return pushes == NO_PUSHES ? BUSY : BUSY_FOR_WATCHES;
     }
 
-    private boolean hold(Caller caller, DirectBuffer buffer, int length) {
+    private static DirectBuffer viewOf(ByteString bytes) {
+        if (bytes.isEmpty()) {
+            return NO_TAIL;
+        }
+        ByteBuffer view = bytes.asReadOnlyByteBuffer();
+        return new UnsafeBuffer(view, view.position(), view.remaining());
+    }
+
+    private boolean hold(Caller caller, DirectBuffer head, int headLength, DirectBuffer tail) {
+        int length = headLength + tail.capacity();
         if (!budget.hold(length + caller.token().length())) {
             return false;
         }
         ByteBuf copy = PooledByteBufAllocator.DEFAULT.directBuffer(length, length);
         view.wrap(copy.memoryAddress(), length);
-        view.putBytes(0, buffer, 0, length);
+        view.putBytes(0, head, 0, headLength);
+        view.putBytes(headLength, tail, 0, tail.capacity());
         waiting.add(new Waiting(caller, copy.writerIndex(length)));
         return true;
     }
@@ -194,7 +214,7 @@ public final class NodeConnection implements LocalHandler {
                         == SendResult.QUEUED) {
             connection.flush();
         } else {
-            var unused = hold(call.caller, cancel.buffer(), cancel.limit());
+            var unused = hold(call.caller, cancel.buffer(), cancel.limit(), NO_TAIL);
         }
     }
 

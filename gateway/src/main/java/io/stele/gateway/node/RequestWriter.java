@@ -113,9 +113,12 @@ public final class RequestWriter {
         return limit;
     }
 
-    public RequestWriter put(PutRequest request) {
+    /** A put without the bytes of its value, which {@link NodeConnection} sends after it. */
+    public RequestWriter putHead(PutRequest request) {
         limit = 0;
-        writePut(request);
+        writePutWithoutValue(request);
+        buffer.putInt(limit, request.getValue().size(), LITTLE_ENDIAN);
+        limit += LENGTH_LENGTH;
         return this;
     }
 
@@ -345,6 +348,11 @@ public final class RequestWriter {
     }
 
     private void writePut(PutRequest request) {
+        writePutWithoutValue(request);
+        writeBytes(request.getValue());
+    }
+
+    private void writePutWithoutValue(PutRequest request) {
         put.wrapAndApplyHeader(buffer, limit, header);
         put.correlationId(0).sessionId(0).sequence(0).lease(request.getLease());
         put.flags()
@@ -354,7 +362,6 @@ public final class RequestWriter {
                 .ignoreLease(request.getIgnoreLease());
         limit = put.limit();
         writeBytes(request.getKey());
-        writeBytes(request.getValue());
     }
 
     private void writeRange(RangeRequest request) {

@@ -33,9 +33,9 @@ public final class KvService {
         return List.of(
                 Method.of(WireMarshaller.of(KVGrpc.getRangeMethod()), this::range),
                 Method.of(WireMarshaller.of(KVGrpc.getRangeStreamMethod()), this::rangeStream),
-                Method.of(WireMarshaller.of(KVGrpc.getPutMethod()), this::put),
+                Method.borrowing(WireMarshaller.of(KVGrpc.getPutMethod()), this::put),
                 Method.of(KVGrpc.getDeleteRangeMethod(), this::deleteRange),
-                Method.of(KVGrpc.getTxnMethod(), this::txn),
+                Method.borrowing(KVGrpc.getTxnMethod(), this::txn),
                 Method.of(KVGrpc.getCompactMethod(), this::compact));
     }
 
@@ -53,9 +53,10 @@ public final class KvService {
         }
     }
 
+    /** Must not keep the request: see {@link Method#borrowing}. */
     private void put(PutRequest request, ResponseSink<WireMessage> answer) {
         NodeCalls node = calls.get();
-        node.ask(node.writer().put(request), answer, ReplyReader::put);
+        node.ask(node.writer().putHead(request), request.getValue(), answer, ReplyReader::put);
     }
 
     private void deleteRange(DeleteRangeRequest request, ResponseSink<DeleteRangeResponse> answer) {
@@ -63,6 +64,7 @@ public final class KvService {
         node.ask(node.writer().deleteRange(request), answer, ReplyReader::deleteRange);
     }
 
+    /** Must not keep the request: see {@link Method#borrowing}. */
     private void txn(TxnRequest request, ResponseSink<TxnResponse> answer) {
         NodeCalls node = calls.get();
         RequestWriter written = node.writer().txn(request);

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 class GrpcServerTest {
     private static final String UNARY = "/test.Echo/Unary";
     private static final String STREAM = "/test.Echo/Stream";
+    private static final String BORROWING = "/test.Echo/Borrowing";
     private static final int WINDOW = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
     private static final PutRequest FAULTY =
             PutRequest.newBuilder().setLease(13).build();
@@ -47,6 +48,7 @@ class GrpcServerTest {
     private final EmbeddedClient client = new EmbeddedClient(methods, WINDOW);
     private boolean takesMore = true;
     private int cancelCount;
+    private boolean isValueInPlace;
 
     @AfterEach
     void close() {
@@ -73,6 +75,22 @@ class GrpcServerTest {
             assertEquals(sent, requests);
             assertEquals("0 ", client.response(stream).status());
         }
+    }
+
+    /** A message in two frames is joined in a direct buffer, which tells a value in place from a copy on the heap. */
+    @Test
+    void shouldParseInPlaceOnlyForAMethodThatBorrowsItsRequest() {
+        byte[] bytes = framed(message(10_000));
+        for (String path : List.of(UNARY, BORROWING)) {
+            int stream = client.open(headers(path));
+            client.send(stream, Arrays.copyOf(bytes, 100), false);
+            client.send(stream, Arrays.copyOfRange(bytes, 100, bytes.length), true);
+            assertArrayEquals(
+                    path.equals(UNARY) ? new byte[0] : bytes,
+                    client.response(stream).data.toByteArray());
+        }
+        assertTrue(isValueInPlace);
+        assertFalse(requests.get(0).getValue().asReadOnlyByteBuffer().isDirect());
     }
 
     /** Short responses bypass Netty's flow controller, and the others and the errors go through it. */
@@ -361,6 +379,10 @@ class GrpcServerTest {
                     }
                     requests.add(request);
                     note(answer);
+                }),
+                Method.borrowing(descriptor(BORROWING, MethodType.UNARY), (request, answer) -> {
+                    isValueInPlace = request.getValue().asReadOnlyByteBuffer().isDirect();
+                    answer.reply(request);
                 }),
                 Method.streaming(descriptor(STREAM, MethodType.BIDI_STREAMING), this::stream)));
         return table;

@@ -1,12 +1,16 @@
 package io.stele.gateway.node;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
+import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.client.Caller;
@@ -15,30 +19,53 @@ import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.ErrorReplyEncoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.PutRequestDecoder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Callers share a connection to the node, and some of their handlers throw. The test plays the node. */
 @Timeout(60)
 class NodeConnectionTest implements ClientHandler {
-    private final NettyClientLink link = new NettyClientLink(
-            new ClientLinkContext().address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+    private static final ReplyHandler NO_REPLY = new ReplyHandler() {
+        @Override
+        public void onReply(MessageSequence reply) {
+            throw new AssertionError("the node does not reply");
+        }
+
+        @Override
+        public void onFailure(Status status) {
+            assertEquals(Status.Code.UNAVAILABLE, status.getCode(), "only the end of the test fails a request");
+        }
+    };
+
+    private final NettyClientLink link = new NettyClientLink(new ClientLinkContext()
+            .requestBytesMax(16 << 20)
+            .address(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
     private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final EventLoop thread = threads.next();
-    private final NodeConnection connection = new NodeConnection(link, thread, new WaitingBudget(1 << 20));
+    private final NodeConnection connection = new NodeConnection(link, thread, new WaitingBudget(64 << 20));
     private final List<String> results = new CopyOnWriteArrayList<>();
     /** The connection ID and correlation ID of each request. */
     private final List<long[]> requests = new ArrayList<>();
+
+    private final List<byte[]> frames = new ArrayList<>();
 
     @AfterEach
     void close() {
@@ -116,6 +143,46 @@ class NodeConnectionTest implements ClientHandler {
                 results.toString());
     }
 
+    /** The node does not poll meanwhile, so the ring fills and the later requests wait. */
+    @ParameterizedTest
+    @ValueSource(ints = {1_500_000, 12_000_000})
+    void shouldCopyABorrowedValueBeforeItReturns(int lengthMax) throws Exception {
+        int count = 40_000_000 / lengthMax;
+        ByteBuffer borrowed = ByteBuffer.allocateDirect(lengthMax);
+        RequestWriter writer = new RequestWriter();
+        for (int i = 0; i < count; i++) {
+            borrowed.clear().position(i).put(value(i, lengthMax)).flip().position(i);
+            PutRequest put = PutRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("key " + i))
+                    .setValue(UnsafeByteOperations.unsafeWrap(borrowed))
+                    .build();
+            thread.submit(() -> connection.call(Caller.ANONYMOUS, writer.putHead(put), put.getValue(), NO_REPLY))
+                    .sync();
+        }
+        borrowed.clear().put(new byte[lengthMax]);
+
+        while (frames.size() < count) {
+            link.poll(this, 10);
+        }
+        for (int i = 0; i < count; i++) {
+            PutRequestDecoder put = new PutRequestDecoder()
+                    .wrapAndApplyHeader(new UnsafeBuffer(frames.get(i)), 0, new MessageHeaderDecoder());
+            byte[] key = new byte[put.keyLength()];
+            put.getKey(key, 0, key.length);
+            byte[] value = new byte[put.valueLength()];
+            put.getValue(value, 0, value.length);
+            assertEquals("key " + i, new String(key, StandardCharsets.UTF_8));
+            assertArrayEquals(value(i, lengthMax), value);
+            assertEquals(frames.get(i).length, put.limit());
+        }
+    }
+
+    private static byte[] value(int number, int lengthMax) {
+        byte[] value = new byte[number == 0 ? 0 : lengthMax - number];
+        Arrays.fill(value, (byte) number);
+        return value;
+    }
+
     // ---- the node
 
     @Override
@@ -125,6 +192,9 @@ class NodeConnectionTest implements ClientHandler {
 
     @Override
     public void onRequest(long connectionId, DirectBuffer buffer, int offset, int length) {
+        byte[] frame = new byte[length];
+        buffer.getBytes(offset, frame);
+        frames.add(frame);
         requests.add(new long[] {connectionId, ReplySplitter.correlationId(buffer, offset)});
     }
 

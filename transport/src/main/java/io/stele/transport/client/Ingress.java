@@ -36,6 +36,7 @@ final class Ingress implements MessageHandler {
     static final int CONNECTED = 1;
     static final int REQUEST = 2;
     static final int DISCONNECTED = 3;
+    static final DirectBuffer NO_TAIL = new UnsafeBuffer(new byte[0]);
 
     private static final int RECEIVED_OFFSET = Long.BYTES;
     private static final int ATTACHMENT_OFFSET = 2 * Long.BYTES;
@@ -93,18 +94,32 @@ final class Ingress implements MessageHandler {
 
     /** {@code newCaller}: the sender of this and all later requests of the connection; null if unchanged. */
     boolean offerRequest(long connectionId, Caller newCaller, long nowNs, DirectBuffer frame, int offset, int length) {
+        return offerRequest(connectionId, newCaller, nowNs, frame, offset, length, NO_TAIL);
+    }
+
+    /** Likewise for a frame that continues with all of {@code tail}. */
+    boolean offerRequest(
+            long connectionId,
+            Caller newCaller,
+            long nowNs,
+            DirectBuffer frame,
+            int offset,
+            int length,
+            DirectBuffer tail) {
         if (newCaller != null && callerBytes.get() > CALLER_BYTES_MAX) {
             return false;
         }
-        if (RECORD_HEADER_LENGTH + length <= ring.maxMsgLength()) {
+        if (RECORD_HEADER_LENGTH + length + tail.capacity() <= ring.maxMsgLength()) {
             Attachment attachment = newCaller == null ? null : new Attachment(newCaller, null);
-            return write(connectionId, attachment, nowNs, frame, offset, length);
+            return write(connectionId, attachment, nowNs, frame, offset, length, tail);
         }
         if (!hasLongFrame.compareAndSet(false, true)) {
             return false;
         }
-        UnsafeBuffer copy = LongBuffer.copyOf(frame, offset, length);
-        boolean isQueued = write(connectionId, new Attachment(newCaller, copy), nowNs, frame, offset, 0);
+        UnsafeBuffer copy = LongBuffer.allocate(length + tail.capacity());
+        copy.putBytes(0, frame, offset, length);
+        copy.putBytes(length, tail, 0, tail.capacity());
+        boolean isQueued = write(connectionId, new Attachment(newCaller, copy), nowNs, frame, offset, 0, NO_TAIL);
         if (!isQueued) {
             hasLongFrame.set(false);
         }
@@ -112,8 +127,14 @@ final class Ingress implements MessageHandler {
     }
 
     private boolean write(
-            long connectionId, Attachment attachment, long nowNs, DirectBuffer frame, int offset, int length) {
-        int index = ring.tryClaim(REQUEST, RECORD_HEADER_LENGTH + length);
+            long connectionId,
+            Attachment attachment,
+            long nowNs,
+            DirectBuffer frame,
+            int offset,
+            int length,
+            DirectBuffer tail) {
+        int index = ring.tryClaim(REQUEST, RECORD_HEADER_LENGTH + length + tail.capacity());
         if (index < 0) {
             return false;
         }
@@ -127,6 +148,9 @@ final class Ingress implements MessageHandler {
         ring.buffer().putLong(index + RECEIVED_OFFSET, nowNs);
         ring.buffer().putLong(index + ATTACHMENT_OFFSET, attachmentId);
         ring.buffer().putBytes(index + RECORD_HEADER_LENGTH, frame, offset, length);
+        if (tail.capacity() > 0) {
+            ring.buffer().putBytes(index + RECORD_HEADER_LENGTH + length, tail, 0, tail.capacity());
+        }
         ring.commit(index);
         return true;
     }

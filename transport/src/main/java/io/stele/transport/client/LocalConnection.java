@@ -50,12 +50,21 @@ public final class LocalConnection implements Recipient {
      * when it may be tried again.
      */
     public int send(Caller caller, DirectBuffer request, int offset, int length, Runnable whenWritable) {
+        return send(caller, request, offset, length, Ingress.NO_TAIL, whenWritable);
+    }
+
+    /**
+     * Likewise for a frame whose last field has its length in {@code request} and its content in {@code tail}. Neither
+     * buffer is used after the call.
+     */
+    public int send(
+            Caller caller, DirectBuffer request, int offset, int length, DirectBuffer tail, Runnable whenWritable) {
         if (isClosed) {
             return SendResult.CLOSED;
         }
-        assert RequestFrame.check(request, offset, length) == GoodbyeReason.CLOSING : "not a request";
+        assert RequestFrame.check(request, offset, length + tail.capacity()) == GoodbyeReason.CLOSING : "not a request";
         Caller newCaller = caller.equals(lastCaller) ? null : caller;
-        if (!link.ingress().offerRequest(id, newCaller, loop.nowNs(), request, offset, length)) {
+        if (!link.ingress().offerRequest(id, newCaller, loop.nowNs(), request, offset, length, tail)) {
             if (onCapacity == null) {
                 loop.block(this);
                 loop.announce();
