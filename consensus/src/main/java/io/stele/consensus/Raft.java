@@ -3,6 +3,7 @@ package io.stele.consensus;
 import io.stele.consensus.log.Entry;
 import io.stele.consensus.log.LogReader;
 import io.stele.consensus.log.RaftLog;
+import io.stele.consensus.log.StagingArea;
 import io.stele.consensus.membership.Membership;
 import io.stele.consensus.membership.MembershipChange;
 import io.stele.consensus.progress.Progress;
@@ -68,19 +69,26 @@ public final class Raft implements Leadership, Proposer {
     private long reportedLeaderId;
 
     public Raft(RaftConfig config, LogReader log, HardState hardState, Membership membership) {
-        this(config, log, hardState, membership, RaftTrace.NONE);
+        this(config, log, StagingArea.NONE, hardState, membership, RaftTrace.NONE);
     }
 
     /**
      * Starts a member.
      *
      * @param log the entries of earlier runs, all durable
+     * @param staging where new entries wait for the next {@link Ready}
      * @param hardState the persisted term and vote, and the applied index
      * @param membership the configuration as of the applied index
      */
-    public Raft(RaftConfig config, LogReader log, HardState hardState, Membership membership, RaftTrace trace) {
+    public Raft(
+            RaftConfig config,
+            LogReader log,
+            StagingArea staging,
+            HardState hardState,
+            Membership membership,
+            RaftTrace trace) {
         this.config = config.validate();
-        this.log = new RaftLog(log, hardState.applied(), config.unstableBytesMax());
+        this.log = new RaftLog(log, staging, hardState.applied(), config.unstableBytesMax());
         this.trace = trace;
         this.term = hardState.term();
         this.vote = hardState.vote();

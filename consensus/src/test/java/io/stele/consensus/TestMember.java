@@ -141,6 +141,7 @@ final class TestMember {
         raft = new Raft(
                 config,
                 log,
+                new SmallStagingArea(),
                 new HardState(hardState.term(), hardState.vote(), checkpoint.logIndex()),
                 membership,
                 trace);

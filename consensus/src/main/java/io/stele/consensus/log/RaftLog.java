@@ -39,9 +39,9 @@ public final class RaftLog {
     private long truncateFrom;
     private long lostFrom;
 
-    public RaftLog(LogReader reader, long applied, int unstableBytesMax) {
+    public RaftLog(LogReader reader, StagingArea staging, long applied, int unstableBytesMax) {
         this.reader = reader;
-        this.unstable = new UnstableLog(unstableBytesMax);
+        this.unstable = new UnstableLog(staging, unstableBytesMax);
         this.lastIndex = reader.lastIndex();
         this.lastTerm = reader.term(lastIndex);
         this.committed = applied;

@@ -8,8 +8,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Entries that have been accepted but not yet handed over to the write-ahead log: those of one duty cycle.
  *
- * <p>Payloads are copied into one arena that is reset with every {@code advance()}. It grows while a node warms up, up
- * to a limit, and is never allocated again after that. A very long payload gets an array of its own, for one cycle.
+ * <p>Payloads are copied into the {@link StagingArea} and, when that is full, into an arena. Both are reset with every
+ * {@code advance()}. The arena grows up to a limit and never shrinks. A very long payload gets an array of its own, for
+ * one cycle.
  */
 final class UnstableLog {
     private static final int ARENA_INITIAL_LENGTH = 4096;
@@ -19,11 +20,13 @@ final class UnstableLog {
     private final EntryList entries = new EntryList();
     private final UnsafeBuffer arena = new UnsafeBuffer(new byte[ARENA_INITIAL_LENGTH]);
     private final List<UnsafeBuffer> longPayloads = new ArrayList<>();
+    private final StagingArea staging;
     private final int bytesMax;
     private int used;
-    private int longBytes;
+    private int bytesOutsideArena;
 
-    UnstableLog(int bytesMax) {
+    UnstableLog(StagingArea staging, int bytesMax) {
+        this.staging = staging;
         this.bytesMax = bytesMax;
     }
 
@@ -45,18 +48,24 @@ final class UnstableLog {
     }
 
     boolean hasCapacityFor(int length) {
-        return length <= bytesMax - used - longBytes;
+        return length <= bytesMax - used - bytesOutsideArena;
     }
 
     void append(long logIndex, long term, byte type, DirectBuffer buffer, int offset, int length) {
         assert isEmpty() || logIndex == firstIndex() + entries.count() : "gap at " + logIndex;
         assert hasCapacityFor(length) : "arena is full";
+        int stagedOffset = staging.add(buffer, offset, length);
+        if (stagedOffset != StagingArea.NO_SPACE) {
+            entries.add(logIndex, term, type, staging.buffer(), stagedOffset, length);
+            bytesOutsideArena += length;
+            return;
+        }
         if (length > ARENA_ENTRY_LENGTH_MAX) {
             UnsafeBuffer payload = new UnsafeBuffer(new byte[length]);
             payload.putBytes(0, buffer, offset, length);
             longPayloads.add(payload);
             entries.add(logIndex, term, type, payload, 0, length);
-            longBytes += length;
+            bytesOutsideArena += length;
             return;
         }
         if (length > arena.capacity() - used) {
@@ -69,7 +78,7 @@ final class UnstableLog {
         used += length;
     }
 
-    /** Forgets the entries from an index on. Their bytes stay in the arena until it is reset. */
+    /** Forgets the entries from an index on. Their bytes stay until {@link #clear}. */
     void truncateFrom(long logIndex) {
         entries.cut((int) (logIndex - firstIndex()));
     }
@@ -77,7 +86,8 @@ final class UnstableLog {
     void clear() {
         entries.clear();
         used = 0;
-        longBytes = 0;
+        bytesOutsideArena = 0;
+        staging.clear();
         while (!longPayloads.isEmpty()) {
             longPayloads.remove(longPayloads.size() - 1).wrap(NO_BYTES); // pooled entries still refer to the buffer
         }

@@ -3,10 +3,19 @@ package io.stele.storage.wal;
 import io.stele.storage.file.Checksum;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Collects records for a segment, so that they are written with one system call.
+ * Collects records for a segment, so that they are written with one system call. A record is made in two steps: its
+ * payload is added, and later its header is sealed in front of it. A payload that is never sealed is never written.
+ *
+ * <pre>
+ *   0                     begin               end                used
+ *   +---------------------+-------------------+------------------+------+
+ *   | written or skipped  | sealed records    | payloads only    | free |
+ *   +---------------------+-------------------+------------------+------+
+ * </pre>
  *
  * <p>Records are not built in the segment's mapping, because a sync write-protects the pages that it flushes. That
  * interrupts the node thread's processor and makes the next store to each page fault. A positioned write avoids both.
@@ -14,7 +23,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class RecordBatch {
     private ByteBuffer bytes;
     private UnsafeBuffer records;
-    private int length;
+    private int begin;
+    private int end;
+    private int used;
 
     RecordBatch(int capacity) {
         allocate(capacity);
@@ -25,37 +36,71 @@ final class RecordBatch {
         records = new UnsafeBuffer(bytes);
     }
 
+    DirectBuffer buffer() {
+        return records;
+    }
+
+    /** Whether no sealed record waits to be written. */
     boolean isEmpty() {
-        return length == 0;
+        return begin == end;
     }
 
     boolean hasSpace(int frameLength) {
-        return frameLength <= records.capacity() - length;
+        return frameLength <= records.capacity() - used;
     }
 
-    /** Grows, for a record that is longer than any before. The batch must be empty. */
+    /** Clears the batch, which must be empty, and grows it for a record that is longer than any before. */
     void makeSpace(int frameLength) {
         assert isEmpty() : "records would be lost";
+        clear();
         if (!hasSpace(frameLength)) {
             allocate(frameLength);
         }
     }
 
-    /** Adds the record that belongs at {@code offset} of a segment; returns its digest. */
-    long add(WalSegment segment, int offset, WalSegment.Draft record, Checksum checksum) {
-        int at = length;
-        length += segment.build(records, at, offset, record, checksum);
+    /** Copies a payload and computes its checksum; returns the offset of its record. */
+    int addPayload(DirectBuffer payload, int offset, int length, Checksum checksum) {
+        int at = used;
+        int payloadAt = at + WalDescriptor.RECORD_HEADER_LENGTH;
+        if (length > 0) {
+            records.putBytes(payloadAt, payload, offset, length);
+        }
+        WalDescriptor.describePayload(records, at, length, checksum.compute(records, payloadAt, length));
+        used += WalDescriptor.frameLength(length);
+        return at;
+    }
+
+    /** Whether a payload of this length was added for a record at {@code at}, and can still be sealed. */
+    boolean holdsPayload(int at, int length) {
+        return at >= end && at < used && WalDescriptor.length(records, at) == length;
+    }
+
+    /** Whether the record at {@code at} can be written together with the sealed ones. */
+    boolean isNext(int at) {
+        return isEmpty() || at == end;
+    }
+
+    /** Completes the record at {@code at}, which belongs at {@code offset} of a segment; returns its digest. */
+    long seal(int at, WalSegment segment, int offset, WalSegment.Draft record, Checksum checksum) {
+        assert isNext(at) : "a gap between records";
+        if (isEmpty()) {
+            begin = at;
+        }
+        segment.seal(records, at, offset, record, checksum);
+        end = at + WalDescriptor.frameLength(WalDescriptor.length(records, at));
         return WalDescriptor.digest(records, at);
     }
 
     void clear() {
-        length = 0;
+        begin = 0;
+        end = 0;
+        used = 0;
     }
 
-    /** Writes all records to the segment that they were built for, where they end at {@code endOffset}. */
+    /** Writes the sealed records to the segment that they were sealed for, where they end at {@code endOffset}. */
     void writeTo(WalSegment segment, int endOffset) {
-        bytes.limit(length).position(0);
-        segment.write(endOffset - length, bytes);
-        clear();
+        bytes.limit(end).position(begin);
+        segment.write(endOffset - (end - begin), bytes);
+        begin = end;
     }
 }

@@ -16,9 +16,9 @@ import org.agrona.DirectBuffer;
  * <p>Threads, and what each may call:
  *
  * <pre>
- *   node thread    append, flush, canAppend, read, term, firstIndex, lastIndex, appendedPosition, truncateFrom,
- *                  releaseTo, reset. Writes only to the page cache; never waits for the disk as long as
- *                  {@link #canAppend} returns true.
+ *   node thread    stage, append, flush, canAppend, read, term, firstIndex, lastIndex, appendedPosition,
+ *                  truncateFrom, releaseTo, reset. Writes only to the page cache; never waits for the disk as
+ *                  long as {@link #canAppend} returns true.
  *   sync thread    sync: makes all records flushed before the call durable (group commit).
  *   pool thread    doWork: prepares the next segment, recycles released ones. May be the sync thread, but then a
  *                  commit may wait for a segment of zeros to reach the disk.
@@ -36,6 +36,7 @@ public final class Wal implements AutoCloseable {
 
     private static final int SEGMENTS_CAPACITY = 16;
     private static final int BATCH_LENGTH = 256 * 1024;
+    private static final int STAGING_LENGTH = 1024 * 1024;
 
     /** The unit in which file systems usually write. */
     private static final int DISK_BLOCK_BYTES = 4096;
@@ -54,7 +55,12 @@ public final class Wal implements AutoCloseable {
     private WalSegment active;
 
     /** Records that are appended but not written yet; they end at the tail. */
-    private final RecordBatch batch;
+    private RecordBatch batch;
+
+    /** {@link #batch} is one of these two: the records of {@link #stage}, or all others. */
+    private final RecordBatch staged;
+
+    private final RecordBatch copies;
 
     private int tail;
     private long digest;
@@ -86,7 +92,9 @@ public final class Wal implements AutoCloseable {
         this.pool = pool;
         this.ring = ring;
         this.entries = entries;
-        batch = new RecordBatch(Math.min(context.segmentLength(), BATCH_LENGTH));
+        staged = new RecordBatch(Math.min(context.segmentLength(), STAGING_LENGTH));
+        copies = new RecordBatch(Math.min(context.segmentLength(), BATCH_LENGTH));
+        batch = copies;
     }
 
     /** Opens or creates the log of a data directory. Every entry is durable when this returns. */
@@ -160,11 +168,33 @@ public final class Wal implements AutoCloseable {
             throw new IllegalArgumentException(
                     "entry of " + length + " bytes is longer than " + context.entryLengthMax());
         }
-        record.type = type;
-        record.payload = buffer;
-        record.payloadOffset = offset;
-        long position = write(WalDescriptor.KIND_ENTRY, index, term, length);
-        entries.onEntry(index, term, position);
+        reserve(length);
+        int at = buffer == staged.buffer() ? adopt(offset, length) : copy(buffer, offset, length);
+        entries.onEntry(index, term, seal(at, WalDescriptor.KIND_ENTRY, type, index, term, length));
+    }
+
+    /** Whether {@link #stage} has space for a payload of this length. */
+    public boolean canStage(int length) {
+        return staged.hasSpace(WalDescriptor.frameLength(length));
+    }
+
+    /**
+     * Copies and checksums the payload of an entry that may be appended later; returns its offset in {@link
+     * #stagingBuffer()}. {@link #append} writes it from there without a copy. Staged payloads are appended in their
+     * order; any may be left out.
+     */
+    public int stage(DirectBuffer payload, int offset, int length) {
+        return staged.addPayload(payload, offset, length, checksum) + WalDescriptor.RECORD_HEADER_LENGTH;
+    }
+
+    public DirectBuffer stagingBuffer() {
+        return staged.buffer();
+    }
+
+    /** Flushes, and frees the space of all staged payloads. */
+    public void clearStaged() {
+        flush();
+        staged.clear();
     }
 
     /** Writes what was appended since the last call, in one go: the next {@link #sync()} makes it durable. */
@@ -447,48 +477,66 @@ public final class Wal implements AutoCloseable {
     }
 
     private void writeControl(byte kind, long index, long term) {
-        record.type = 0;
-        write(kind, index, term, 0);
+        reserve(0);
+        seal(copy(null, 0, 0), kind, (byte) 0, index, term, 0);
         flush();
     }
 
-    private long write(byte kind, long index, long term, int length) {
+    /** Rolls to a segment that has space for a payload of this length. */
+    private void reserve(int length) {
         throwIfFailed();
         int frameLength = WalDescriptor.frameLength(length);
         while (active.capacity() - tail < frameLength) {
             roll(frameLength);
         }
-        return put(kind, index, term, length);
     }
 
-    private long put(byte kind, long index, long term, int length) {
+    /** Selects the batch of copies and adds a payload to it; returns the offset of its record there. */
+    private int copy(DirectBuffer payload, int offset, int length) {
+        int frameLength = WalDescriptor.frameLength(length);
+        if (batch != copies || copies.isEmpty() || !copies.hasSpace(frameLength)) {
+            flush();
+            copies.makeSpace(frameLength);
+            batch = copies;
+        }
+        return copies.addPayload(payload, offset, length, checksum);
+    }
+
+    /** Selects the batch of staged payloads; returns the offset of this payload's record there. */
+    private int adopt(int payloadOffset, int length) {
+        int at = payloadOffset - WalDescriptor.RECORD_HEADER_LENGTH;
+        if (!staged.holdsPayload(at, length)) {
+            throw new IllegalArgumentException("no payload of " + length + " bytes is staged at " + payloadOffset);
+        }
+        if (batch != staged || !staged.isNext(at)) {
+            flush();
+            batch = staged;
+        }
+        return at;
+    }
+
+    /** Completes the record at {@code at} of the selected batch; returns its position. */
+    private long seal(int at, byte kind, byte type, long index, long term, int length) {
         record.kind = kind;
+        record.type = type;
         record.index = index;
         record.term = term;
-        record.length = length;
         record.previousDigest = digest;
         record.durablePosition = durablePosition.get();
-        int frameLength = WalDescriptor.frameLength(length);
-        if (!batch.hasSpace(frameLength)) {
-            flush();
-            batch.makeSpace(frameLength);
-        }
         int offset = tail;
-        digest = batch.add(active, offset, record, checksum);
-        tail += frameLength;
+        digest = batch.seal(at, active, offset, record, checksum);
+        tail += WalDescriptor.frameLength(length);
         return active.position(offset);
     }
 
     private void roll(int frameLength) {
         flush();
-        byte type = record.type;
         WalSegment full = active;
         int end = tail;
         WalSegment next = pool.acquire(frameLength);
-        // The sync thread follows the link only after seeing a position beyond it, which put() publishes after this.
+        // The sync thread follows the link only after seeing a position beyond it, which flush() publishes after this.
         full.continueIn(next, end);
         activate(next);
-        record.type = type;
     }
 
     private void activate(WalSegment segment) {
@@ -498,8 +546,7 @@ public final class Wal implements AutoCloseable {
         addSegment(segment);
         active = segment;
         tail = WalDescriptor.SEGMENT_HEADER_LENGTH;
-        record.type = 0;
-        put(WalDescriptor.KIND_BASE, entries.lastIndex(), entries.lastTerm(), 0);
+        seal(copy(null, 0, 0), WalDescriptor.KIND_BASE, (byte) 0, entries.lastIndex(), entries.lastTerm(), 0);
     }
 
     private void addSegment(WalSegment segment) {

@@ -167,10 +167,14 @@ final class WalDescriptor {
         return segment.getLong(SALT_OFFSET, ORDER);
     }
 
-    /** Writes all of a record's header but its checksum; the payload is in place already. */
-    static void writeRecordHeader(
-            MutableDirectBuffer buffer, int offset, byte kind, byte type, long index, long term, int length) {
+    /** Writes the fields of a record's header that depend on its payload alone. */
+    static void describePayload(MutableDirectBuffer buffer, int offset, int length, int payloadCrc) {
         buffer.putInt(offset + LENGTH_OFFSET, length, ORDER);
+        buffer.putInt(offset + PAYLOAD_CRC_OFFSET, payloadCrc, ORDER);
+    }
+
+    /** Writes the fields of a record's header that say what it is. */
+    static void writeRecordHeader(MutableDirectBuffer buffer, int offset, byte kind, byte type, long index, long term) {
         buffer.putLong(offset + INDEX_OFFSET, index, ORDER);
         buffer.putLong(offset + TERM_OFFSET, term, ORDER);
         buffer.putByte(offset + KIND_OFFSET, kind);
@@ -178,13 +182,12 @@ final class WalDescriptor {
         buffer.putShort(offset + RESERVED_OFFSET, (short) 0, ORDER);
     }
 
-    /** Completes a record's header with its position, chain digest, durable position and payload checksum. */
+    /** Completes a record's header with its position, chain digest and durable position. */
     static void sealRecordHeader(
-            MutableDirectBuffer buffer, int offset, long position, long previousDigest, long durable, int payloadCrc) {
+            MutableDirectBuffer buffer, int offset, long position, long previousDigest, long durable) {
         buffer.putLong(offset + POSITION_OFFSET, position, ORDER);
         buffer.putLong(offset + DIGEST_OFFSET, previousDigest, ORDER);
         buffer.putLong(offset + DURABLE_OFFSET, durable, ORDER);
-        buffer.putInt(offset + PAYLOAD_CRC_OFFSET, payloadCrc, ORDER);
     }
 
     static void headerCrc(MutableDirectBuffer buffer, int offset, int crc) {

@@ -105,20 +105,11 @@ final class WalSegment implements AutoCloseable {
         return WalDescriptor.position(generation, offset);
     }
 
-    /**
-     * Builds in {@code target} at {@code at} the record for {@code offset} of this segment; returns its frame length.
-     */
-    int build(MutableDirectBuffer target, int at, int offset, Draft record, Checksum checksum) {
-        int length = record.length;
-        if (length > 0) {
-            target.putBytes(at + WalDescriptor.RECORD_HEADER_LENGTH, record.payload, record.payloadOffset, length);
-        }
-        int payloadCrc = checksum.compute(target, at + WalDescriptor.RECORD_HEADER_LENGTH, length);
-        WalDescriptor.writeRecordHeader(target, at, record.kind, record.type, record.index, record.term, length);
-        WalDescriptor.sealRecordHeader(
-                target, at, position(offset), record.previousDigest, record.durablePosition, payloadCrc);
+    /** Completes in {@code target} at {@code at} the header of the record for {@code offset} of this segment. */
+    void seal(MutableDirectBuffer target, int at, int offset, Draft record, Checksum checksum) {
+        WalDescriptor.writeRecordHeader(target, at, record.kind, record.type, record.index, record.term);
+        WalDescriptor.sealRecordHeader(target, at, position(offset), record.previousDigest, record.durablePosition);
         WalDescriptor.headerCrc(target, at, WalDescriptor.computeHeaderCrc(target, at, checksum, salt));
-        return WalDescriptor.frameLength(length);
     }
 
     /** True if this entry lies at {@code offset}, undamaged. */
@@ -214,8 +205,5 @@ final class WalSegment implements AutoCloseable {
         long term;
         long previousDigest;
         long durablePosition;
-        DirectBuffer payload;
-        int payloadOffset;
-        int length;
     }
 }

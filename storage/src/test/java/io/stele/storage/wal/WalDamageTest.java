@@ -378,7 +378,8 @@ class WalDamageTest {
         draft.index = 77;
         draft.term = 77;
         draft.durablePosition = WalDescriptor.position(1, 4000);
-        segment.build(segment.buffer(), offset, offset, draft, new Checksum());
+        WalDescriptor.describePayload(segment.buffer(), offset, 0, 0);
+        segment.seal(segment.buffer(), offset, offset, draft, new Checksum());
         UnsafeBuffer bytes = new UnsafeBuffer(new byte[WalDescriptor.RECORD_HEADER_LENGTH]);
         segment.buffer().getBytes(offset, bytes, 0, bytes.capacity());
         return bytes;

@@ -112,7 +112,13 @@ final class WalModel {
             step(new State(after.entries, index, term), () -> {
                 UnsafeBuffer buffer = new UnsafeBuffer(new byte[text.length()]);
                 buffer.putStringWithoutLengthAscii(0, text.toString());
-                wal.append(index, term, (byte) 3, buffer, 0, text.length());
+                if (index % 2 == 0 && wal.canStage(text.length())) {
+                    int offset = wal.stage(buffer, 0, text.length());
+                    wal.append(index, term, (byte) 3, wal.stagingBuffer(), offset, text.length());
+                    wal.clearStaged();
+                } else {
+                    wal.append(index, term, (byte) 3, buffer, 0, text.length());
+                }
                 wal.flush();
             });
         }

@@ -53,7 +53,7 @@ public final class RaftSetup {
                 .unstableBytesMax(Math.max(cycleBytes, ENTRY_BYTES_MAX + APPEND_BYTES_MAX))
                 .uncommittedBytesMax(UNCOMMITTED_BYTES_MAX + cycleBytes);
         HardState hardState = new HardState(superblock.term(), superblock.vote(), appliedIndex);
-        Raft raft = new Raft(raftConfig, new WalLogReader(wal), hardState, membership, trace);
+        Raft raft = new Raft(raftConfig, new WalLogReader(wal), new WalStagingArea(wal), hardState, membership, trace);
         raft.raiseVoteFloor(superblock.voteFloorIndex(), superblock.voteFloorTerm());
         if (superblock.isStateLost()) {
             raft.electionPriority(ElectionPriority.INELIGIBLE);
