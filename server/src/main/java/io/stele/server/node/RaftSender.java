@@ -42,7 +42,7 @@ final class RaftSender {
     private final SnapshotSenders snapshots;
     private final RoundTrips roundTrips;
     private final Entry entry = new Entry();
-    private final MessageWriter writer = new MessageWriter();
+    private final MessageWriter writer;
     private final List<Outbox> outboxes = new ArrayList<>();
     private final ArrayDeque<PendingAppend> spare = new ArrayDeque<>();
 
@@ -55,6 +55,7 @@ final class RaftSender {
         this.peers = peers;
         this.snapshots = snapshots;
         this.roundTrips = roundTrips;
+        writer = new MessageWriter(log::verifyCopy);
     }
 
     /** Sends the queued appends. */

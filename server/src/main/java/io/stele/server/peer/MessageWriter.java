@@ -4,7 +4,9 @@ import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.log.Entry;
 import io.stele.consensus.log.LogReader;
+import io.stele.transport.Crc32cAlgebra;
 import io.stele.transport.LongBuffer;
+import io.stele.transport.peer.ChecksummedFrame;
 import io.stele.transport.peer.codec.LogEntryEncoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
 import io.stele.transport.peer.codec.RaftMessageEncoder;
@@ -16,19 +18,30 @@ import org.agrona.MutableDirectBuffer;
  * Makes frames of the consensus core's messages; see {@code peer-messages.xml}.
  *
  * <p>The entries of an append are read from the log here. Followers at the same index get equal appends, so the last
- * encoding is reused.
+ * encoding is reused. One pass over each copied payload both verifies it and checksums the frame.
  */
 public final class MessageWriter {
     private static final int INITIAL_LENGTH = 16 * 1024;
     private static final int ENTRY_HEADER_LENGTH =
             MessageHeaderEncoder.ENCODED_LENGTH + LogEntryEncoder.BLOCK_LENGTH + LogEntryEncoder.payloadHeaderLength();
 
+    /** Compares the copy of an entry's payload with the log's record. */
+    @FunctionalInterface
+    public interface CopyCheck {
+        /** Throws unless the record is intact and its payload has this CRC32C. */
+        void verify(long logIndex, int payloadCrc);
+    }
+
+    private final CopyCheck check;
+    private final AppendChecksum checksum = new AppendChecksum();
+    private final ChecksummedFrame checksummed = new ChecksummedFrame();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final RaftMessageEncoder message = new RaftMessageEncoder();
     private final LogEntryEncoder logEntry = new LogEntryEncoder();
     private final Entry entry = new Entry();
     private final ExpandableArrayBuffer reused = new ExpandableArrayBuffer(INITIAL_LENGTH);
     private MutableDirectBuffer buffer = reused;
+    private boolean isChecksummed;
     private int length;
 
     private boolean holdsAppend;
@@ -39,9 +52,13 @@ public final class MessageWriter {
     private int heldCount;
     private boolean heldFlag;
 
+    public MessageWriter(CopyCheck check) {
+        this.check = check;
+    }
+
     /** The frame is {@code [0, length())} of it, until the next call. */
     public DirectBuffer buffer() {
-        return buffer;
+        return isChecksummed ? checksummed : buffer;
     }
 
     public int length() {
@@ -83,19 +100,26 @@ public final class MessageWriter {
                 .entryType((byte) 0);
         message.putPayload(buffer, 0, 0);
         int at = message.limit();
+        checksum.begin();
         for (int i = 1; i <= append.entryCount; i++) {
             if (!log.read(append.logIndex + i, entry)) {
                 return false;
             }
             at = putEntry(at);
+            check.verify(entry.logIndex(), checksum.ofPayload(buffer, at - entry.length(), entry.length()));
         }
         length = at;
+        isChecksummed = buffer == reused && length >= Crc32cAlgebra.WORTHWHILE_LENGTH;
+        if (isChecksummed) {
+            checksummed.reset(buffer, length, checksum.ofFrame(buffer, length));
+        }
         hold(append);
         return true;
     }
 
     private void begin(MessageType type, long term, int entryCount) {
         holdsAppend = false;
+        isChecksummed = false;
         buffer = reused;
         message.wrapAndApplyHeader(buffer, 0, header)
                 .term(term)

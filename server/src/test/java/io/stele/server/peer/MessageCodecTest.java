@@ -8,16 +8,22 @@ import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.log.Entry;
 import io.stele.consensus.log.LogReader;
+import io.stele.transport.Crc32c;
+import io.stele.transport.Crc32cAlgebra;
 import io.stele.transport.MalformedMessageException;
+import io.stele.transport.peer.ChecksummedFrame;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 final class MessageCodecTest {
     private final Random random = new Random(11);
-    private final MessageWriter writer = new MessageWriter();
+    private final Map<Long, Integer> verified = new HashMap<>();
+    private final MessageWriter writer = new MessageWriter(verified::put);
     private final MessageReader reader = new MessageReader();
 
     /** A log of random entries, all of one term. */
@@ -106,6 +112,33 @@ final class MessageCodecTest {
         assertFalse(writer.writeAppend(new PendingAppend().set(append), log), "beyond the log");
         append.log(3, 5).entryCount(1);
         assertFalse(writer.writeAppend(new PendingAppend().set(append), log), "another entry in its place");
+    }
+
+    @Test
+    void shouldVerifyEachPayloadAndKnowTheChecksumOfALongAppend() {
+        Crc32c crc = new Crc32c();
+        for (int term = 1; term <= 300; term++) {
+            Log log = new Log(term);
+            Map<Long, Integer> expected = new HashMap<>();
+            for (long i = 1, count = random.nextInt(8); i <= count; i++) {
+                byte[] payload = new byte[random.nextInt(1 << (2 * random.nextInt(9)))];
+                random.nextBytes(payload);
+                log.payloads.add(payload);
+                expected.put(i, crc.of(new UnsafeBuffer(payload), 0, payload.length));
+            }
+            verified.clear();
+            Message append = new Message().reset(MessageType.APPEND, 5, 6, term).entryCount(expected.size());
+
+            assertTrue(writer.writeAppend(new PendingAppend().set(append), log));
+
+            assertEquals(expected, verified);
+            assertEquals(append.toString(), read().toString());
+            assertEquals(
+                    writer.length() >= Crc32cAlgebra.WORTHWHILE_LENGTH, writer.buffer() instanceof ChecksummedFrame);
+            if (writer.buffer() instanceof ChecksummedFrame frame) {
+                assertEquals(crc.of(frame, 0, writer.length()), frame.crc());
+            }
+        }
     }
 
     @Test

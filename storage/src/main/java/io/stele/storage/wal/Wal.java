@@ -46,6 +46,9 @@ public final class Wal implements AutoCloseable {
     private final HeaderRing ring;
     private final EntryIndex entries;
     private final Checksum checksum = new Checksum();
+    /** A checksum allocates when it changes between buffers, so reads have their own. */
+    private final Checksum readChecksum = new Checksum();
+
     private final WalSegment.Draft record = new WalSegment.Draft();
 
     /** Live segments by generation modulo length; {@code active} is the newest. */
@@ -269,18 +272,32 @@ public final class Wal implements AutoCloseable {
         WalSegment segment = segment(position);
         int offset = WalDescriptor.offset(position);
         boolean isFresh = segment == active && offset >= tail - context.freshBytes();
-        if (!isFresh && !segment.holds(index, offset, checksum)) {
-            damaged = true;
-            throw new StorageException(
-                    Kind.CORRUPT,
-                    segment.name() + " offset " + offset + ": entry " + index
-                            + " has been damaged since it was written");
+        if (!isFresh && !segment.holds(index, offset, readChecksum)) {
+            throw damage(index, segment, offset);
         }
         view.wrap(segment.buffer(), offset);
         return true;
     }
 
-    /** Whether {@link #read} has found a damaged entry. */
+    /** Verifies an entry that was just read, by the CRC32C that the caller has computed of its payload or of a copy. */
+    public void verifyCopy(long index, int payloadCrc) {
+        long position = entries.position(index);
+        WalSegment segment = segment(position);
+        int offset = WalDescriptor.offset(position);
+        if (!segment.validHeader(offset, readChecksum)
+                || WalDescriptor.payloadCrc(segment.buffer(), offset) != payloadCrc) {
+            throw damage(index, segment, offset);
+        }
+    }
+
+    private StorageException damage(long index, WalSegment segment, int offset) {
+        damaged = true;
+        return new StorageException(
+                Kind.CORRUPT,
+                segment.name() + " offset " + offset + ": entry " + index + " has been damaged since it was written");
+    }
+
+    /** Whether a read has found a damaged entry. */
     public boolean isDamaged() {
         return damaged;
     }

@@ -18,6 +18,7 @@ import static io.stele.transport.peer.PeerFrameDescriptor.STREAM_KIND_OFFSET;
 import static io.stele.transport.peer.PeerFrameDescriptor.VERSION;
 import static io.stele.transport.peer.PeerFrameDescriptor.VERSION_OFFSET;
 
+import io.stele.transport.Crc32c;
 import io.stele.transport.LongBuffer;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
@@ -43,7 +44,7 @@ public final class FrameGate {
     private final PeerCounters counters;
     private final RefusalListener refusals;
     private final Outlet outlet;
-    private final FrameChecksum checksum = new FrameChecksum();
+    private final Crc32c checksum = new Crc32c();
     private final Long2ObjectHashMap<Sender> senders = new Long2ObjectHashMap<>();
 
     /** Told of each refused piece. */

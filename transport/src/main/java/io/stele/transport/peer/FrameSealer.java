@@ -16,6 +16,8 @@ import static io.stele.transport.peer.PeerFrameDescriptor.STREAM_KIND_OFFSET;
 import static io.stele.transport.peer.PeerFrameDescriptor.VERSION;
 import static io.stele.transport.peer.PeerFrameDescriptor.VERSION_OFFSET;
 
+import io.stele.transport.Crc32c;
+import io.stele.transport.Crc32cAlgebra;
 import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -26,7 +28,7 @@ public final class FrameSealer {
 
     private final UnsafeBuffer header = new UnsafeBuffer(new byte[HEADER_LENGTH]);
     private final UnsafeBuffer challenge = new UnsafeBuffer(new byte[CHALLENGE_LENGTH]);
-    private final FrameChecksum checksum = new FrameChecksum();
+    private final Crc32c checksum = new Crc32c();
 
     public FrameSealer(PeerIdentity identity) {
         header.putByte(VERSION_OFFSET, VERSION);
@@ -66,8 +68,15 @@ public final class FrameSealer {
         header.putInt(FRAME_LENGTH_OFFSET, frameLength, LITTLE);
         header.putInt(PIECE_OFFSET_OFFSET, pieceAt, LITTLE);
         checksum.begin().update(header, CHECKED_OFFSET, HEADER_LENGTH - CHECKED_OFFSET);
-        checksum.update(buffer, offset, length);
-        header.putInt(CRC_OFFSET, checksum.value(), LITTLE);
+        int crc = buffer instanceof ChecksummedFrame frame && length == frame.capacity()
+                ? Crc32cAlgebra.concat(checksum.value(), frame.crc(), length)
+                : checksum.update(buffer, offset, length).value();
+        header.putInt(CRC_OFFSET, crc, LITTLE);
+    }
+
+    /** Drops the references to the frames that were sealed, so that a long one can be freed. */
+    void forgetFrames() {
+        checksum.forgetBuffers();
     }
 
     /** Valid until the next {@link #seal}. */

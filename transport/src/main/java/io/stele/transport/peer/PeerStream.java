@@ -183,6 +183,7 @@ final class PeerStream {
     private void forget() {
         isUnfinished = false;
         unfinished.wrap(0, 0);
+        sealer.forgetFrames();
     }
 
     private int offer(int pieceAt, DirectBuffer buffer, int offset, int length) {

@@ -3,6 +3,7 @@ package io.stele.transport.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.transport.Crc32c;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,8 +42,11 @@ class FrameGateTest {
     }
 
     private static UnsafeBuffer piece(FrameSealer sealer, byte[] frame, int from, int to) {
-        UnsafeBuffer body = new UnsafeBuffer(frame);
-        sealer.seal(2, StreamKind.BULK, frame.length, from, body, from, to - from);
+        return piece(sealer, new UnsafeBuffer(frame), from, to);
+    }
+
+    private static UnsafeBuffer piece(FrameSealer sealer, UnsafeBuffer body, int from, int to) {
+        sealer.seal(2, StreamKind.BULK, body.capacity(), from, body, from, to - from);
         UnsafeBuffer piece = new UnsafeBuffer(new byte[sealer.headerLength() + to - from]);
         piece.putBytes(0, sealer.header(), 0, sealer.headerLength());
         piece.putBytes(sealer.headerLength(), body, from, to - from);
@@ -63,6 +67,25 @@ class FrameGateTest {
         assertEquals(0, received.frames.size());
         take(piece(frame, 9999, LENGTH_MAX));
         org.junit.jupiter.api.Assertions.assertArrayEquals(frame, received.frames.get(0));
+    }
+
+    @Test
+    void shouldAcceptAFrameWithAKnownChecksumOnlyWhileItIsUnchanged() {
+        gate.addPeer(9);
+        byte[] bytes = new byte[LENGTH_MAX];
+        new Random(1).nextBytes(bytes);
+        ChecksummedFrame frame = new ChecksummedFrame();
+        frame.reset(new UnsafeBuffer(bytes), LENGTH_MAX, new Crc32c().of(new UnsafeBuffer(bytes), 0, LENGTH_MAX));
+        assertEquals(piece(bytes, 0, LENGTH_MAX), piece(sealer, frame, 0, LENGTH_MAX));
+        take(piece(sealer, frame, 0, LENGTH_MAX));
+        take(piece(sealer, frame, 0, 4000));
+        take(piece(sealer, frame, 4000, LENGTH_MAX));
+        assertEquals(2, received.frames.size());
+
+        bytes[5000] ^= 1;
+        take(piece(sealer, frame, 0, LENGTH_MAX));
+        assertEquals(2, received.frames.size());
+        assertEquals(1, counters.refused(PeerRefusal.CHECKSUM));
     }
 
     @Test
@@ -241,7 +264,7 @@ class FrameGateTest {
                 piece.putByte(random.nextInt(Math.min(64, piece.capacity())), (byte) random.nextInt());
             }
             if (random.nextBoolean()) { // a checksum that is right, so that the rest is looked at
-                FrameChecksum checksum = new FrameChecksum();
+                Crc32c checksum = new Crc32c();
                 piece.putInt(
                         0,
                         checksum.begin().update(piece, 4, piece.capacity() - 4).value(),

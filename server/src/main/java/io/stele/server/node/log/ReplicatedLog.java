@@ -190,6 +190,11 @@ public final class ReplicatedLog {
         }
     }
 
+    /** Throws unless the WAL's record of an entry is intact and a copy with this CRC32C equals its payload. */
+    public void verifyCopy(long logIndex, int payloadCrc) {
+        wal.verifyCopy(logIndex, payloadCrc);
+    }
+
     /** The term of an entry; negative if the WAL does not hold it. */
     public long termAt(long logIndex) {
         return wal.term(logIndex);

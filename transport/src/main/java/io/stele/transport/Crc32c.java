@@ -1,13 +1,14 @@
-package io.stele.transport.peer;
+package io.stele.transport;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
 
 /**
  * CRC32C over pieces of buffers, without garbage as long as they lie in the same memory as the last ones. One thread.
  */
-final class FrameChecksum {
+public final class Crc32c {
     private static final int SCRATCH_LENGTH = 4096;
     private static final int WINDOWS = 8; // power of two; terms of a few streams
 
@@ -17,16 +18,27 @@ final class FrameChecksum {
     private byte[] scratch;
     private int nextWindow;
 
-    FrameChecksum begin() {
+    public Crc32c begin() {
         crc.reset();
         return this;
     }
 
-    int value() {
+    public int value() {
         return (int) crc.getValue();
     }
 
-    FrameChecksum update(DirectBuffer buffer, int offset, int length) {
+    /** The checksum of one range. */
+    public int of(DirectBuffer buffer, int offset, int length) {
+        return begin().update(buffer, offset, length).value();
+    }
+
+    /** Drops the references to the buffers that were read, which would keep a {@link LongBuffer}'s memory. */
+    public void forgetBuffers() {
+        Arrays.fill(origins, null);
+        Arrays.fill(windows, null);
+    }
+
+    public Crc32c update(DirectBuffer buffer, int offset, int length) {
         buffer.boundsCheck(offset, length);
         byte[] array = buffer.byteArray();
         ByteBuffer bytes = buffer.byteBuffer();
