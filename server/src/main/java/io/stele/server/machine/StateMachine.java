@@ -46,6 +46,8 @@ import io.stele.server.machine.request.Permission;
 import io.stele.server.machine.request.RequestType;
 import io.stele.storage.page.PageStore;
 import io.stele.transport.ApiError;
+import io.stele.transport.Crc32c;
+import io.stele.transport.Crc32cAlgebra;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.CloseSessionRequestDecoder;
 import io.stele.transport.codec.CompactRequestDecoder;
@@ -106,6 +108,7 @@ public final class StateMachine {
     private final List<RangeScan> spareScans = new ArrayList<>();
     private final Consumer<RangeScan> takeBack = this::release;
 
+    private final Crc32c crc = new Crc32c();
     private final MessageSequence sequence = new MessageSequence();
     private final CompactRequestDecoder compact = new CompactRequestDecoder();
     private final OpenSessionRequestDecoder openSession = new OpenSessionRequestDecoder();
@@ -349,12 +352,35 @@ public final class StateMachine {
         }
     }
 
+    /** Whether a change of this entry's bytes would be found in the checksum of the value that it stores. */
+    public boolean carriesChecksum(byte entryType, DirectBuffer buffer, int offset, int length) {
+        return length >= Crc32cAlgebra.WORTHWHILE_LENGTH
+                && entryType == COMMAND
+                && MessageSequence.measure(buffer, offset, offset + length) == length
+                && sequence.wrap(buffer, offset, length).next()
+                && sequence.templateId() == PutRequestDecoder.TEMPLATE_ID
+                && operations.carriesChecksum(sequence, length);
+    }
+
+    /** Applies an entry that has no checksum yet. */
+    public void apply(
+            long logIndex, long term, byte entryType, DirectBuffer buffer, int offset, int length, ReplyEncoder reply) {
+        apply(logIndex, term, entryType, buffer, offset, length, crc.of(buffer, offset, length), reply);
+    }
+
     /**
      * Executes the log entry that follows the last one applied. {@code reply} is null if no client waits here. An entry
      * of an unsupported feature level throws UnsupportedVersionException and changes nothing.
      */
     public void apply(
-            long logIndex, long term, byte entryType, DirectBuffer buffer, int offset, int length, ReplyEncoder reply) {
+            long logIndex,
+            long term,
+            byte entryType,
+            DirectBuffer buffer,
+            int offset,
+            int length,
+            int entryCrc,
+            ReplyEncoder reply) {
         if (logIndex != metadata.appliedIndex() + 1) {
             throw new IllegalStateException(
                     "cannot apply entry " + logIndex + " at applied index " + metadata.appliedIndex());
@@ -366,6 +392,7 @@ public final class StateMachine {
                     entryType == COMMAND ? impliedPrincipal(type) : principals.principal(buffer, offset, length);
             int requestLength = PrincipalEntry.requestLength(entryType, buffer, offset, length);
             sequence.wrap(buffer, offset, requestLength).next();
+            space.onEntry(buffer, offset, length, entryCrc);
             applyCommand(type, principal, logIndex, term, requestLength, reply);
         } else if (entryType == MEMBERSHIP) {
             members.apply(buffer, offset, length);

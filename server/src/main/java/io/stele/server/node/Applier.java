@@ -7,6 +7,7 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.request.Completions;
 import io.stele.server.node.state.StateStore;
 import io.stele.storage.wal.EntryView;
+import io.stele.transport.Crc32c;
 import io.stele.transport.LongBuffer;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
@@ -29,6 +30,7 @@ final class Applier {
     private final CycleTime time;
     private final Diagnostics diagnostics;
     private final Runnable betweenLongSteps;
+    private final Crc32c crc = new Crc32c();
     private final EntryView entry = new EntryView();
     private long committedTo;
     private long prefetchedTo;
@@ -89,6 +91,13 @@ final class Applier {
         }
     }
 
+    /** The payload of a long put is not read here: its checksum goes with the value, and is verified on each read. */
+    private void verify(long logIndex) {
+        boolean isCarried =
+                state.machine().carriesChecksum(entry.type(), entry.buffer(), entry.offset(), entry.length());
+        log.verifyCopy(logIndex, isCarried ? entry.crc() : crc.of(entry.buffer(), entry.offset(), entry.length()));
+    }
+
     /** Returns whether a client of this member waited for the entry. */
     private boolean apply(long logIndex) {
         log.read(logIndex, entry);
@@ -98,6 +107,7 @@ final class Applier {
                 betweenLongSteps.run();
             } while (state.growFor(entry.length()));
         }
+        verify(logIndex);
         ReplyEncoder reply = completions.beforeApply(logIndex, entry.term());
         state.apply(logIndex, entry, reply);
         isLong |= reply != null && reply.length() > LongBuffer.HEAP_LENGTH_MAX;

@@ -66,7 +66,7 @@ final class EventRecordDescriptor {
                 .lease(change.lease());
         event.flags().clear().deleted(change.isTombstone());
         event.putKey(change.buffer(), change.keyOffset(), change.keyLength());
-        event.putValue(change.buffer(), change.valueOffset(), change.valueLength());
+        event.putValue(change.valueBuffer(), change.valueOffset(), change.valueLength());
         buffer.putInt(offset + LENGTH, lengthOf(change), LITTLE_ENDIAN);
         buffer.putInt(offset + WIRE_LENGTH, event.limit() - offset - HEADER_LENGTH, LITTLE_ENDIAN);
         buffer.putLong(offset + MAIN, main, LITTLE_ENDIAN);

@@ -24,6 +24,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,9 @@ class AllocationTest {
         private final List<Integer> lengths = new ArrayList<>();
         private final Router router = new Router();
         private final RequestCodec compact = new RequestCodec();
+
+        /** Entries lie in one buffer, as in the WAL: a checksum allocates for each buffer that it has not seen. */
+        private final MutableDirectBuffer segment = new ExpandableDirectByteBuffer();
 
         private long sessionId;
         private long sequence;
@@ -124,7 +128,8 @@ class AllocationTest {
         }
 
         private void apply(DirectBuffer buffer, int length) {
-            machine.apply(machine.appliedIndex() + 1, 1, StateMachine.COMMAND, buffer, 0, length, reply);
+            segment.putBytes(0, buffer, 0, length);
+            machine.apply(machine.appliedIndex() + 1, 1, StateMachine.COMMAND, segment, 0, length, reply);
         }
 
         private void add(Request request) {

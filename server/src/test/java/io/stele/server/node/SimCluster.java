@@ -94,6 +94,9 @@ public final class SimCluster implements AutoCloseable {
         /** CPU time of the node's thread. */
         public long cpuNs;
 
+        /** How much of the WAL's end is read without verification. */
+        int walFreshBytes = 1024;
+
         Member(String name) {
             this.name = name;
         }
@@ -119,7 +122,7 @@ public final class SimCluster implements AutoCloseable {
                     .log(log -> log.segmentLength(64 * 1024)
                             .headerCount(256)
                             .spareSegmentMax(1)
-                            .freshBytes(1024))
+                            .freshBytes(walFreshBytes))
                     .pages(pages -> pages.regionBytes(1024 * 1024))
                     .checkpointBytes(256 * 1024)
                     .reserveBytes(reserveBytes)

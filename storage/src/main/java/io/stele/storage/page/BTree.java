@@ -37,6 +37,7 @@ public final class BTree {
 
     private UnsafeBuffer extentRef;
     private UnsafeBuffer summaryBytes;
+    private final SplitValue whole = new SplitValue();
     private final Slice summarizedKey = new Slice();
     private final PageChecksum valueChecksum = new PageChecksum();
 
@@ -92,6 +93,28 @@ public final class BTree {
     }
 
     /**
+     * Like {@link #put}, uncounted, for a value that {@link #belongsInExtent} and lies outside the store. The value is
+     * neither joined nor checksummed: it is stored with the given CRC32C, and reads fail if that is wrong. Returns
+     * false, and puts nothing, if there is no space for an extent.
+     */
+    public boolean tryPutInExtent(DirectBuffer key, int keyOffset, int keyLength, SplitValue value, int crc) {
+        assert belongsInExtent(value.length()) : "a value of " + value.length() + " bytes";
+        requireLengths(keyLength, value.length());
+        store.requireSpaceForPut();
+        searchKey.set(key, keyOffset, keyLength);
+        sought = false;
+        try {
+            long position = store.findExtent(value.length());
+            if (position >= 0) {
+                putExtent(position, value, PageChecksum.fromCrc(crc), 0);
+            }
+            return position >= 0;
+        } finally {
+            pages.finishRewrites();
+        }
+    }
+
+    /**
      * Seeks to a key's position, so that {@link #putSought} need not search again. Returns whether the key is present
      * and, if so, points at its value. The tree must not be used between the two calls.
      */
@@ -125,7 +148,8 @@ public final class BTree {
             if (belongsInExtent(valueLength)) {
                 long position = store.findExtent(valueLength);
                 if (position >= 0) {
-                    return putExtent(position, value, valueOffset, valueLength, flags | FLAG_OVERFLOW | FLAG_EXTENT);
+                    int checksum = valueChecksum.of(value, valueOffset, valueLength);
+                    return putExtent(position, whole.wrap(value, valueOffset, valueLength), checksum, flags);
                 }
             }
             if (valueLength > RUN_REF_BYTES && isBetterInRun(entryBytes, valueLength)) {
@@ -342,7 +366,7 @@ public final class BTree {
     }
 
     /** From a quarter of a block on, a value would be copied with its leaf too often. */
-    boolean belongsInExtent(int valueLength) {
+    public boolean belongsInExtent(int valueLength) {
         return summary != null && valueLength >= pages.blockBytes() / 4 && valueLength <= store.extentLengthMax();
     }
 
@@ -360,15 +384,16 @@ public final class BTree {
         }
     }
 
-    private boolean putExtent(long position, DirectBuffer value, int offset, int length, int flags) {
+    private boolean putExtent(long position, SplitValue value, int checksum, int flags) {
+        int length = value.length();
         summarizedKey.wrap(searchKey.bytes(), 0, searchKey.length());
-        int summaryLength = summary.write(summarizedKey, value, offset, length, summaryBytes);
+        int summaryLength = summary.write(summarizedKey, value, summaryBytes);
         ValueReference.pointAtExtent(extentRef, 0, position, pages.blockBytes(), store.epoch());
         extentRef.putInt(RUN_LENGTH, length);
-        extentRef.putInt(RUN_CRC, valueChecksum.of(value, offset, length));
-        store.writeExtent(position, value, offset, length);
+        extentRef.putInt(RUN_CRC, checksum);
+        store.writeExtent(position, value);
         try {
-            return putEntry(extentRef, 0, EXTENT_SUMMARY + summaryLength, flags);
+            return putEntry(extentRef, 0, EXTENT_SUMMARY + summaryLength, flags | FLAG_OVERFLOW | FLAG_EXTENT);
         } catch (StorageException e) {
             store.values().free(position, length, store.epoch());
             throw e;

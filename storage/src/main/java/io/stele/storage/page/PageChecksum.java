@@ -8,7 +8,10 @@ final class PageChecksum {
     private final Checksum checksum = new Checksum();
 
     int of(DirectBuffer buffer, int offset, int length) {
-        int value = checksum.compute(buffer, offset, length);
-        return value == 0 ? 1 : value;
+        return fromCrc(checksum.compute(buffer, offset, length));
+    }
+
+    static int fromCrc(int crc) {
+        return crc == 0 ? 1 : crc;
     }
 }

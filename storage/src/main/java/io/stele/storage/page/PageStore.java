@@ -10,7 +10,6 @@ import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StoredFile;
 import io.stele.storage.file.UnsupportedVersionException;
 import java.util.Arrays;
-import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.IntIntConsumer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -454,11 +453,12 @@ public final class PageStore implements AutoCloseable {
     }
 
     /** Takes a place that was just found, and writes a value to it. A failure leaves the place free. */
-    void writeExtent(long position, DirectBuffer value, int offset, int length) {
+    void writeExtent(long position, SplitValue value) {
+        int length = value.length();
         mutatedInEpoch = true;
         values.take(position, length);
         try {
-            valueWriter.write(position, value, offset, length);
+            valueWriter.write(position, value);
         } catch (StorageException e) {
             values.free(position, length, epoch);
             throw e;

@@ -14,6 +14,7 @@ final class Relocator {
     private final ValueSpace values;
     private final int regionBytes;
     private final Slice value = new Slice();
+    private final SplitValue moved = new SplitValue();
     private int pageEnd;
     private int firstSpareRegion;
     private int valueEndRegion;
@@ -129,7 +130,7 @@ final class Relocator {
 
     private void moveExtent(UnsafeBuffer b, int p, int index, long position) {
         ValueReference.read(pages, b, p, index, value);
-        store.writeExtent(position, value.buffer(), value.offset(), value.length());
+        store.writeExtent(position, moved.wrap(value.buffer(), value.offset(), value.length()));
         ValueReference.free(store, b, p, index);
         ValueReference.pointAtExtent(
                 b, ValueReference.offset(b, p, index), position, pages.blockBytes(), store.epoch());

@@ -5,7 +5,6 @@ import static io.stele.storage.page.PageDescriptor.UNITS_PER_BLOCK;
 import io.stele.storage.file.StorageException;
 import java.nio.ByteBuffer;
 import org.agrona.BitUtil;
-import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -39,38 +38,29 @@ final class ValueWriter {
     }
 
     /** Afterwards the value is either in the buffer or in the file, as a whole. */
-    void write(long position, DirectBuffer source, int offset, int length) {
+    void write(long position, SplitValue value) {
         if (buffer == null) {
             bytes = ByteBuffer.allocateDirect(capacity);
             buffer = new UnsafeBuffer(bytes);
         }
-        if (source == buffer) { // a value that is being moved, and that the buffer is about to overwrite
-            write(
-                    position,
-                    new UnsafeBuffer(new Slice().wrap(source, offset, length).toByteArray()),
-                    0,
-                    length);
-            return;
+        Slice head = value.head;
+        if (head.buffer() == buffer) { // a value that is being moved, and that the buffer is about to overwrite
+            head = new Slice().wrap(new UnsafeBuffer(head.toByteArray()), 0, head.length());
         }
+        int length = value.length();
         if (position != base + end || length > capacity - end || position % file.meta().regionBytes == 0) {
             flush();
         }
         if (begin == end) {
             moveTo(position);
         }
-        int done = 0;
-        while (length - done > capacity - end) {
-            int count = capacity - end;
-            append(source, offset + done, count);
-            done += count;
-            flush();
-            moveTo(position + done);
-        }
-        append(source, offset + done, length - done);
+        boolean isWrittenInParts = length > capacity - end;
+        append(head);
+        append(value.tail);
         int unitEnd = BitUtil.align(end, blockBytes / UNITS_PER_BLOCK);
         buffer.setMemory(end, unitEnd - end, (byte) 0);
         end = unitEnd;
-        if (done > 0) {
+        if (isWrittenInParts) {
             flush();
         }
     }
@@ -127,8 +117,17 @@ final class ValueWriter {
         end = begin;
     }
 
-    private void append(DirectBuffer source, int offset, int length) {
-        buffer.putBytes(end, source, offset, length);
-        end += length;
+    private void append(Slice source) {
+        int done = 0;
+        while (done < source.length()) {
+            if (end == capacity) {
+                flush();
+                moveTo(base + capacity);
+            }
+            int count = Math.min(source.length() - done, capacity - end);
+            buffer.putBytes(end, source.buffer(), source.offset() + done, count);
+            end += count;
+            done += count;
+        }
     }
 }

@@ -14,6 +14,7 @@ public final class EntryView {
     private DirectBuffer buffer = new UnsafeBuffer(0, 0);
     private int offset;
     private int length;
+    private int crc;
 
     public long index() {
         return index;
@@ -41,6 +42,11 @@ public final class EntryView {
         return length;
     }
 
+    /** The CRC32C that the payload had when it was appended. */
+    public int crc() {
+        return crc;
+    }
+
     void wrap(DirectBuffer segment, int recordOffset) {
         index = WalDescriptor.index(segment, recordOffset);
         term = WalDescriptor.term(segment, recordOffset);
@@ -48,5 +54,6 @@ public final class EntryView {
         buffer = segment;
         offset = recordOffset + WalDescriptor.RECORD_HEADER_LENGTH;
         length = WalDescriptor.length(segment, recordOffset);
+        crc = WalDescriptor.payloadCrc(segment, recordOffset);
     }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.storage.file.Checksum;
 import io.stele.storage.file.DiskWrites;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
@@ -15,6 +16,7 @@ import io.stele.storage.file.sim.SimDisk;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -182,10 +184,42 @@ final class ExtentTest {
         assertIntactAfterRestart();
     }
 
+    /** Parts end before, at and beyond the end of the write buffer, which takes 32 KiB here. */
+    @Test
+    void shouldStoreASplitValueUnderTheGivenChecksum() {
+        useExtents();
+        BTree tree = store.tree(1);
+        List<byte[]> values = new ArrayList<>();
+        for (int headLength : new int[] {0, 50, 32_767, 32_768, 32_769}) {
+            for (int tailLength : new int[] {1024, 10_000, 32_768 - 50, 32_768, 100_000}) {
+                byte[] value = new byte[headLength + tailLength];
+                random.nextBytes(value);
+                assertTrue(putSplit(values.size(), value, headLength, 0));
+                values.add(value);
+            }
+        }
+        assertTrue(putSplit(values.size(), new byte[5000], 50, 1));
+
+        Slice found = new Slice();
+        for (int i = 0; i < values.size(); i++) {
+            assertTrue(tree.get(new UnsafeBuffer(new byte[] {(byte) i}), 0, 1, found));
+            assertArrayEquals(values.get(i), found.toByteArray());
+        }
+        assertCorrupt(() -> tree.get(new UnsafeBuffer(new byte[] {(byte) values.size()}), 0, 1, found));
+    }
+
+    private boolean putSplit(int key, byte[] value, int headLength, int crcError) {
+        SplitValue split = new SplitValue();
+        split.head.wrap(new UnsafeBuffer(Arrays.copyOf(value, headLength)), 0, headLength);
+        split.tail.wrap(new UnsafeBuffer(value), headLength, value.length - headLength);
+        int crc = new Checksum().compute(new UnsafeBuffer(value), 0, value.length) ^ crcError;
+        return store.tree(1).tryPutInExtent(new UnsafeBuffer(new byte[] {(byte) key}), 0, 1, split, crc);
+    }
+
     @Test
     void shouldFindADamagedValueButStillGiveItsSummary() {
-        store.tree(1).useExtents((key, value, offset, length, into) -> {
-            into.putBytes(0, value, offset, 4);
+        store.tree(1).useExtents((key, value, into) -> {
+            into.putBytes(0, value.head.buffer(), value.head.offset(), 4);
             return 4;
         });
         putUntil(1, 10_000);
@@ -213,7 +247,7 @@ final class ExtentTest {
     void shouldReportUnitsThatNoTreeReaches() {
         useExtents();
         putUntil(1, 10_000);
-        store.writeExtent(store.findExtent(2000), new UnsafeBuffer(new byte[2000]), 0, 2000);
+        store.writeExtent(store.findExtent(2000), new SplitValue().wrap(new UnsafeBuffer(new byte[2000]), 0, 2000));
         store.checkpoint();
         List<String> expected = List.of("block 258: has a unit that is neither reachable nor free");
         assertEquals(expected, PageCheck.check(store).problems());

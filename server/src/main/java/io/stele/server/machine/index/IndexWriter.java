@@ -49,7 +49,7 @@ final class IndexWriter implements KeyObserver {
      */
     int update(Index index, DirectBuffer key, int offset, int length, RevisionView version, long revision) {
         boolean isParsed = extractor.extract(
-                index.source(), version.buffer(), version.valueOffset(), version.valueLength(), labels);
+                index.source(), version.valueBuffer(), version.valueOffset(), version.valueLength(), labels);
         after.encode(revision, isParsed, labels, length - index.prefixLength());
         Slice stored =
                 tree.at(index, IndexDescriptor.RECORDS, key, offset, length).seekForPut();

@@ -16,8 +16,8 @@ public interface ChangeListener {
     };
 
     /**
-     * Called for a put, or with a tombstone for a deletion. The view is valid only during the call. When history is
-     * being read, returning false stops before this change.
+     * Called for a put, or with a tombstone for a deletion. The view is valid only during the call, and its value may
+     * lie in a buffer of its own. When history is being read, returning false stops before this change.
      */
     boolean onChange(long main, int sub, RevisionView change);
 

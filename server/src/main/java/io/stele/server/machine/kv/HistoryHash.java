@@ -128,7 +128,7 @@ public final class HistoryHash implements AutoCloseable {
     /** Hashes the fields that clients can see, not the links between versions. */
     static long hash(long main, int sub, RevisionView version) {
         return StateDigest.hash(
-                seed(main, sub, version), version.buffer(), version.valueOffset(), version.valueLength());
+                seed(main, sub, version), version.valueBuffer(), version.valueOffset(), version.valueLength());
     }
 
     /** The part of {@link #hash} that does not depend on the value. */

@@ -13,6 +13,7 @@ import io.stele.server.machine.record.TreeIds;
 import io.stele.storage.page.BTree;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.Slice;
+import io.stele.storage.page.SplitValue;
 import java.util.stream.Stream;
 import org.agrona.BufferUtil;
 import org.agrona.DirectBuffer;
@@ -50,6 +51,8 @@ public final class KeySpace {
 
     private final VersionChain chain;
     private final VersionSummary summary = new VersionSummary();
+    private final EntryChecksum entry = new EntryChecksum();
+    private final SplitValue version = new SplitValue();
     private final Slice slice = new Slice();
     private final KeyRecord[] deleted =
             Stream.generate(KeyRecord::new).limit(NEIGHBOURS_MAX).toArray(KeyRecord[]::new);
@@ -123,6 +126,18 @@ public final class KeySpace {
 
     KeyObserver observer() {
         return observer;
+    }
+
+    /** Names the log entry that is applied next, and its CRC32C. Its bytes must not change while it is applied. */
+    public void onEntry(DirectBuffer buffer, int offset, int length, int crc) {
+        entry.reset(buffer, offset, length, crc);
+    }
+
+    /** Whether a value, if put, is stored with a checksum that is derived from its entry's. */
+    boolean carriesChecksum(int valueLength, int entryLength) {
+        return EntryChecksum.isDerived(valueLength, entryLength)
+                && revisions.belongsInExtent(valueLength)
+                && revisions.belongsInExtent(entryLength + RevisionDescriptor.HEADER_LENGTH_MAX);
     }
 
     public void begin() {
@@ -252,10 +267,9 @@ public final class KeySpace {
         next.modSubRevision = changes;
         next.version = existing == null ? 1 : existing.version + 1;
         next.lease = lease;
-        int length = encodeContent(key, keyOffset, keyLength, older(key, keyOffset, keyLength, existing), valueLength);
-        revisionScratch.putBytes(length, value, valueOffset, valueLength);
+        int headLength = encodeHead(key, keyOffset, keyLength, older(key, keyOffset, keyLength, existing));
         summary.reset();
-        append(length + valueLength);
+        append(headLength, value, valueOffset, valueLength);
         next.valueHash = summary.valueHash(change);
         keys.putSought(keyRecordScratch, 0, KeyDescriptor.encode(keyRecordScratch, 0, next), true);
         index.update(key, keyOffset, keyLength, next);
@@ -316,9 +330,9 @@ public final class KeySpace {
         next.modSubRevision = changes;
         next.version = 0;
         next.lease = 0;
-        int contentLength = encodeContent(key, offset, length, previous, 0);
+        int headLength = encodeHead(key, offset, length, previous);
         digest.removeKey(key, offset, length, previous);
-        append(contentLength);
+        append(headLength, revisionScratch, headLength, 0);
         TombstoneDescriptor.encode(tombstoneScratch, 0, next);
         tombstones.put(key, offset, length, tombstoneScratch, 0, TombstoneDescriptor.LENGTH, false);
         index.remove(key, offset, length);
@@ -340,26 +354,44 @@ public final class KeySpace {
         return tombstone;
     }
 
-    /** Encodes everything but the value and reserves space for that; returns the encoded length. */
-    private int encodeContent(DirectBuffer key, int offset, int length, KeyRecord older, int valueLength) {
+    /** Encodes the next version's tree key, and its content up to the value; returns the length of that content. */
+    private int encodeHead(DirectBuffer key, int offset, int length, KeyRecord older) {
         chain.extend(older, next);
-        int lengthMax = RevisionDescriptor.HEADER_LENGTH_MAX + length + valueLength;
-        if (revisionScratch.capacity() < lengthMax) {
-            revisionScratch = scratch(lengthMax + lengthMax / 2);
-        }
+        RevisionDescriptor.encodeKey(revisionKeyScratch, 0, next.modRevision, next.modSubRevision);
+        expandScratch(0, RevisionDescriptor.HEADER_LENGTH_MAX + length);
         int headerLength = RevisionDescriptor.encodeHeader(revisionScratch, next, older, length);
         revisionScratch.putBytes(headerLength, key, offset, length);
         return headerLength + length;
     }
 
-    private void append(int contentLength) {
-        RevisionDescriptor.encodeKey(revisionKeyScratch, 0, next.modRevision, next.modSubRevision);
-        boolean inserted = revisions.put(
-                revisionKeyScratch, 0, RevisionDescriptor.KEY_LENGTH, revisionScratch, 0, contentLength, false);
-        assert inserted : "a revision is written once";
+    private void expandScratch(int keptLength, int length) {
+        if (revisionScratch.capacity() < length) {
+            UnsafeBuffer larger = scratch(length + length / 2);
+            larger.putBytes(0, revisionScratch, 0, keptLength);
+            revisionScratch = larger;
+        }
+    }
+
+    /** Adds the version whose head was just encoded. A long value goes from its log entry straight to an extent. */
+    private void append(int headLength, DirectBuffer value, int offset, int length) {
+        int keyLength = RevisionDescriptor.KEY_LENGTH;
+        int contentLength = headLength + length;
+        version.head.wrap(revisionScratch, 0, headLength);
+        version.tail.wrap(value, offset, length);
+        long countBefore = revisions.entryCount();
+        boolean isStored = revisions.belongsInExtent(contentLength)
+                && entry.covers(value, offset, length)
+                && revisions.tryPutInExtent(revisionKeyScratch, 0, keyLength, version, entry.of(version));
+        if (!isStored) {
+            expandScratch(headLength, contentLength);
+            revisionScratch.putBytes(headLength, value, offset, length);
+            version.head.wrap(revisionScratch, 0, contentLength);
+            version.tail.wrap(revisionScratch, contentLength, 0);
+            revisions.put(revisionKeyScratch, 0, keyLength, revisionScratch, 0, contentLength, false);
+        }
+        assert revisions.entryCount() > countBefore : "a revision is written once";
         appendedBytes += contentLength;
-        change.slice.wrap(revisionScratch, 0, contentLength);
-        observer.onChange(next.modRevision, change.wrap());
+        observer.onChange(next.modRevision, change.wrap(version));
         listener.onChange(next.modRevision, next.modSubRevision, change);
     }
 

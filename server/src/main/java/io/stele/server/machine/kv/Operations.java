@@ -51,6 +51,17 @@ public final class Operations {
         return space.find(sequence.buffer(), keyOffset, put.keyLength(), record) ? null : ApiError.KEY_NOT_FOUND;
     }
 
+    /** Whether the sequence's put is sure to store its value, under a checksum derived from the entry's. */
+    public boolean carriesChecksum(MessageSequence sequence, int entryLength) {
+        put.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        put.skipKey();
+        boolean mayBeRefused = put.lease() != 0
+                || put.sessionId() != 0
+                || put.flags().ignoreValue()
+                || put.flags().ignoreLease();
+        return !mayBeRefused && space.carriesChecksum(put.valueLength(), entryLength);
+    }
+
     /** Does the put that the sequence is on. */
     public void put(MessageSequence sequence, ReplyEncoder reply, boolean nested) {
         DirectBuffer buffer = sequence.buffer();

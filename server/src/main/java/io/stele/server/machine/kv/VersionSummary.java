@@ -10,8 +10,8 @@ import io.stele.storage.page.BTree;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.Slice;
+import io.stele.storage.page.SplitValue;
 import io.stele.storage.page.ValueSummary;
-import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -41,22 +41,21 @@ public final class VersionSummary implements ValueSummary {
     }
 
     @Override
-    public int write(Slice key, DirectBuffer value, int offset, int length, MutableDirectBuffer into) {
-        version.slice.wrap(value, offset, length);
-        if (key.length() != RevisionDescriptor.KEY_LENGTH || version.tryWrap() != null) {
+    public int write(Slice key, SplitValue value, MutableDirectBuffer into) {
+        if (key.length() != RevisionDescriptor.KEY_LENGTH || version.tryWrap(value) != null) {
             return 0; // from a damaged snapshot, which is rejected when it is complete
         }
-        int copiedLength = version.valueOffset() - offset;
+        int copiedLength = value.length() - version.valueLength();
         if (HEADER + copiedLength > into.capacity()) {
             return 0;
         }
         long main = RevisionDescriptor.main(key.buffer(), key.offset());
         int sub = RevisionDescriptor.sub(key.buffer(), key.offset());
         long seed = HistoryHash.seed(main, sub, version);
-        StateDigest.hashBoth(seed, value, version.valueOffset(), version.valueLength(), hashes);
+        StateDigest.hashBoth(seed, version.valueBuffer(), version.valueOffset(), version.valueLength(), hashes);
         hasHashed = true;
         into.putLong(0, hashes[1], LITTLE_ENDIAN);
-        into.putBytes(HEADER, value, offset, copiedLength);
+        into.putBytes(HEADER, value.head.buffer(), value.head.offset(), copiedLength);
         return HEADER + copiedLength;
     }
 
@@ -67,7 +66,7 @@ public final class VersionSummary implements ValueSummary {
 
     /** The {@link StateDigest#valueHash} of the version that was just put. Its summary has usually computed it. */
     public long valueHash(RevisionView put) {
-        return hasHashed ? hashes[0] : StateDigest.valueHash(put.buffer(), put.valueOffset(), put.valueLength());
+        return hasHashed ? hashes[0] : StateDigest.valueHash(put.valueBuffer(), put.valueOffset(), put.valueLength());
     }
 
     /** The header and key of the version at the cursor. The view's value may be missing. */

@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.server.machine.kv.VersionChain;
 import io.stele.storage.page.Slice;
+import io.stele.storage.page.SplitValue;
 import org.agrona.DirectBuffer;
 
 /** One version as it lies in the page store: valid until the next mutation. */
@@ -16,17 +17,40 @@ public final class RevisionView {
 
     private boolean tombstone;
 
+    /** Null if the value follows the key in {@link #slice}. */
+    private Slice separateValue;
+
     /** Decodes what {@link #slice} points at. */
     public RevisionView wrap() {
-        String problem = tryWrap();
+        return orThrow(tryWrap());
+    }
+
+    /** Decodes a version that is whole in the head, or whose value is the tail. */
+    public RevisionView wrap(SplitValue version) {
+        return orThrow(tryWrap(version));
+    }
+
+    private RevisionView orThrow(String problem) {
         if (problem != null) {
             throw new IllegalStateException(problem);
         }
         return this;
     }
 
-    /** Likewise, but returns why the bytes are not a version; null if they are one. */
+    /** Like {@link #wrap(SplitValue)}, but returns why the bytes are not a version; null if they are one. */
+    public String tryWrap(SplitValue version) {
+        slice.wrap(version.head.buffer(), version.head.offset(), version.head.length());
+        String problem = tryWrap();
+        if (problem == null && version.tail.length() > 0) {
+            assert valueLength() == 0 : "a value in two parts";
+            separateValue = version.tail;
+        }
+        return problem;
+    }
+
+    /** Like {@link #wrap()}, but returns why the bytes are not a version; null if they are one. */
     public String tryWrap() {
+        separateValue = null;
         DirectBuffer buffer = slice.buffer();
         int offset = slice.offset();
         flags = slice.length() < RevisionDescriptor.OPTIONAL
@@ -133,11 +157,16 @@ public final class RevisionView {
         return keyLength;
     }
 
+    /** The same as {@link #buffer()} for a stored version, but not for one that is being put. */
+    public DirectBuffer valueBuffer() {
+        return separateValue == null ? slice.buffer() : separateValue.buffer();
+    }
+
     public int valueOffset() {
-        return keyOffset() + keyLength;
+        return separateValue == null ? keyOffset() + keyLength : separateValue.offset();
     }
 
     public int valueLength() {
-        return slice.length() - headerLength - keyLength;
+        return separateValue == null ? slice.length() - headerLength - keyLength : separateValue.length();
     }
 }

@@ -183,7 +183,15 @@ public final class StateStore implements StateView, AutoCloseable {
 
     /** Applies the next committed entry. {@code reply} is null if no client of this member waits for it. */
     public void apply(long logIndex, EntryView entry, ReplyEncoder reply) {
-        machine.apply(logIndex, entry.term(), entry.type(), entry.buffer(), entry.offset(), entry.length(), reply);
+        machine.apply(
+                logIndex,
+                entry.term(),
+                entry.type(),
+                entry.buffer(),
+                entry.offset(),
+                entry.length(),
+                entry.crc(),
+                reply);
         recordDigest();
     }
 
