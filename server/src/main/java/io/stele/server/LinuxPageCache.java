@@ -32,7 +32,9 @@ final class LinuxPageCache implements PageCacheControl {
     private static final int RUSAGE_LONGS = 18;
     private static final int RUSAGE_BLOCKS_READ = 11;
     private static final int RUSAGE_BLOCK_BYTES = 512;
-    private static final long SAMPLE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** The kernel adds up all threads of the process for a sample, which takes some tens of microseconds. */
+    private static final long SAMPLE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final long[] usage = new long[RUSAGE_LONGS];
     private final DiskReadRate reads = new DiskReadRate(System.nanoTime());
