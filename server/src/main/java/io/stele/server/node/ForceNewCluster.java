@@ -2,11 +2,11 @@ package io.stele.server.node;
 
 import io.stele.consensus.membership.Membership;
 import io.stele.server.machine.StateMachine;
+import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.OpenState;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.wal.EntryView;
-import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.Wal;
 import java.util.Arrays;
 import java.util.stream.Collectors;
@@ -24,23 +24,23 @@ final class ForceNewCluster {
     private static final Logger LOG = LoggerFactory.getLogger(ForceNewCluster.class);
     private static final int ENTRIES_AT_ONCE = 1024;
 
-    private final Superblock superblock;
+    private final MemberMetadata metadata;
     private final Wal wal;
     private final PageStore store;
     private final StateMachine machine;
     private final long memberId;
 
-    ForceNewCluster(Superblock superblock, Wal wal, OpenState state) {
-        this.superblock = superblock;
+    ForceNewCluster(MemberMetadata metadata, Wal wal, OpenState state) {
+        this.metadata = metadata;
         this.wal = wal;
         store = state.store();
         machine = state.machine();
-        memberId = superblock.memberId();
+        memberId = metadata.memberId();
     }
 
     /** Does nothing for a member that has no cluster yet; one that has no others only applies its log. */
     void begin() {
-        if (superblock.isStateLost()) {
+        if (metadata.isFenced()) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
                     "--force-new-cluster: the state of this member is damaged or has diverged; use"
@@ -66,7 +66,7 @@ final class ForceNewCluster {
         }
         store.checkpoint(); // makes the applied state durable before the WAL is released
         clearVoteFloor();
-        LOG.warn("remove --force-new-cluster before the next start: it would remove every member" + " added since");
+        LOG.warn("remove --force-new-cluster before the next start: it would remove every member added since");
     }
 
     private void applyLog() {
@@ -85,9 +85,9 @@ final class ForceNewCluster {
 
     /** Clears the vote floor: the lost entries could only have come from the removed members. */
     private void clearVoteFloor() {
-        if (superblock.voteFloorTerm() > 0) {
+        if (metadata.hasVoteFloor()) {
             LOG.error("the WAL was damaged earlier: acknowledged entries after index {} are lost", wal.lastIndex());
-            superblock.saveVoteFloor(0, 0);
+            metadata.clearVoteFloor();
         }
     }
 

@@ -15,6 +15,7 @@ import io.stele.server.node.health.WarmUpPolicy;
 import io.stele.server.node.log.RaftSetup;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.PeerRegistry;
+import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.request.RequestPipeline;
 import io.stele.server.node.snapshot.SnapshotReceiver;
 import io.stele.server.node.state.BackgroundWork;
@@ -41,7 +42,7 @@ import org.agrona.CloseHelper;
 public final class Node implements AutoCloseable {
     private final FileStore files;
     private final NodeIdentity identity;
-    private final Superblock superblock;
+    private final MemberMetadata metadata;
     private final Wal wal;
     private final Raft raft;
     private final StateStore state;
@@ -63,12 +64,12 @@ public final class Node implements AutoCloseable {
             ClientLink clientLink) {
         files = context.files;
         identity = storage.identity();
-        superblock = storage.superblock();
+        metadata = storage.metadata();
         wal = storage.wal();
         syncAgent = new SyncAgent(wal, context.clock);
         backgroundBudget = new BackgroundBudget(context.clock.nanoTime());
         checkpointAgent = new CheckpointAgent(wal, context.clock, backgroundBudget);
-        spaceAgent = new SpaceAgent(superblock, wal, storage.state().store(), storage.space());
+        spaceAgent = new SpaceAgent(metadata, wal, storage.state().store(), storage.space());
 
         CycleTime time = new CycleTime(context.clock);
         state = new StateStore(
@@ -78,21 +79,21 @@ public final class Node implements AutoCloseable {
                 spaceAgent,
                 new BackgroundWork(backgroundBudget, context.clock, context.growthWindowNs),
                 context.clock,
-                superblock,
+                metadata,
                 storage.state());
         Membership membership = state.machine().members().membership();
-        raft = RaftSetup.start(config, superblock, wal, storage.appliedIndex(), membership, context.trace);
-        MemberLevel level = new MemberLevel(
-                superblock, context.featureLevel, config.server().featureLevelMax());
+        raft = RaftSetup.start(config, metadata.inspect(), wal, storage.appliedIndex(), membership, context.trace);
+        MemberLevel level =
+                new MemberLevel(metadata, context.featureLevel, config.server().featureLevelMax());
         level.adopt("the state", state.machine().featureLevel());
-        ReplicatedLog log = new ReplicatedLog(raft, wal, superblock, syncAgent, spaceAgent::wake, level, config);
+        ReplicatedLog log = new ReplicatedLog(raft, wal, metadata, syncAgent, spaceAgent::wake, level, config);
         peers = new PeerRegistry(identity.memberId(), peerLink, state, storage.seedMembers(), time.nanoTime());
         Diagnostics diagnostics = new Diagnostics(config, log, state, peers, time.nanoTime());
         counters = diagnostics.counters();
         pipeline = new RequestPipeline(clientLink, state, time, config, log, peers, diagnostics);
         nodeAgent = new NodeAgent(
                 new Owners(config, time, log, state, peers, pipeline, diagnostics),
-                superblock,
+                metadata,
                 new SnapshotReceiver(
                         log, state, peers, checkpointAgent, spaceAgent, storage.exchange(), counters.snapshots()),
                 context.cpuClock);
@@ -160,9 +161,9 @@ public final class Node implements AutoCloseable {
         return wal;
     }
 
-    /** The superblock; for the thread that runs the agents. */
+    /** The superblock itself; for the simulator and tests. */
     public Superblock superblock() {
-        return superblock;
+        return metadata.inspect();
     }
 
     /** The Raft core; for the thread that runs the agents. */
@@ -243,7 +244,7 @@ public final class Node implements AutoCloseable {
                 state.finalCheckpoint();
             }
         } finally {
-            CloseHelper.closeAll(state, wal, superblock, files);
+            CloseHelper.closeAll(state, wal, metadata, files);
         }
     }
 }

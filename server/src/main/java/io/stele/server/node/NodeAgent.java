@@ -21,6 +21,7 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.IncarnationHandshake;
 import io.stele.server.node.member.PeerRegistry;
 import io.stele.server.node.member.ProvisionalPeers;
+import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.request.RequestPipeline;
 import io.stele.server.node.snapshot.Checkpoints;
 import io.stele.server.node.snapshot.SnapshotReceiver;
@@ -28,7 +29,6 @@ import io.stele.server.node.snapshot.SnapshotSenders;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.StateStore;
 import io.stele.storage.file.StorageException;
-import io.stele.storage.wal.Superblock;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
@@ -78,7 +78,7 @@ public final class NodeAgent implements Agent {
     private volatile NodeStatus status = new NodeStatus(false, 0, 0, false, false, false, false);
     private volatile boolean isPublished;
 
-    NodeAgent(Owners owners, Superblock superblock, SnapshotReceiver receiver, NanoClock cpuClock) {
+    NodeAgent(Owners owners, MemberMetadata metadata, SnapshotReceiver receiver, NanoClock cpuClock) {
         config = owners.config();
         time = owners.time();
         tickNs = config.tickNs();
@@ -96,7 +96,7 @@ public final class NodeAgent implements Agent {
                 log, state, peers, snapshots, diagnostics.counters().roundTrips());
         applier = new Applier(log, state, pipeline.completions(), time, diagnostics, this::yieldBetweenLongSteps);
         provisionalPeers = new ProvisionalPeers(raft, state, peers);
-        handshake = new IncarnationHandshake(config, superblock, log, state, peers, provisionalPeers, nowNs);
+        handshake = new IncarnationHandshake(config, metadata, log, state, peers, provisionalPeers, nowNs);
         corruptionCheck = new CorruptionCheck(
                 raft, state, state.integrity(), state.digests(), peers, config.heartbeatNs(), nowNs);
         recovery = new StateRecovery(log, state, peers, snapshots, pipeline::onFenced);

@@ -8,7 +8,7 @@ import io.stele.server.node.request.RequestPipeline;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.StateStore;
 
-/** The four owners of the node's state, with the settings and observers that they share. Used for wiring only. */
+/** The main owners of the node's state, with the settings and observers that they share. Used for wiring only. */
 record Owners(
         NodeConfig config,
         CycleTime time,

@@ -4,10 +4,12 @@ import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.Version;
+import io.stele.server.machine.FeatureLevel;
 import io.stele.server.machine.record.MachineLimits;
 import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.node.agent.SpaceGuard;
 import io.stele.server.node.log.RaftSetup;
+import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.state.OpenState;
 import io.stele.server.node.state.SnapshotInstall;
@@ -46,7 +48,7 @@ final class StorageRecovery implements AutoCloseable {
     private final DiskWrites writes = new DiskWrites();
     private final WalContext walContext;
     private BallastedFileStore files;
-    private Superblock superblock;
+    private MemberMetadata metadata;
     private NodeIdentity identity;
     private SnapshotInstall exchange;
     private Wal wal;
@@ -61,7 +63,7 @@ final class StorageRecovery implements AutoCloseable {
      */
     record Recovered(
             NodeIdentity identity,
-            Superblock superblock,
+            MemberMetadata metadata,
             Wal wal,
             SnapshotInstall exchange,
             OpenState state,
@@ -87,7 +89,7 @@ final class StorageRecovery implements AutoCloseable {
 
     Recovered recover() {
         DirectoryVersions.check(context.files, context.featureLevel);
-        openSuperblock();
+        openMetadata();
         files = new BallastedFileStore(context.files, ballastBytes());
         MachineLimits limits = context.machine.apply(new MachineLimits()
                 .requestLengthMax(config.maxRequestBytes())
@@ -98,25 +100,25 @@ final class StorageRecovery implements AutoCloseable {
         exchange = new SnapshotInstall(
                 files, context.files, pages -> context.pages.apply(pages.writes(writes)), context.index, limits);
         openLogAndState();
-        superblock.saveIncarnation(superblock.incarnation() + 1);
+        metadata.beginIncarnationAfter(metadata.incarnation());
         if (config.cluster().forcesNew()) {
-            new ForceNewCluster(superblock, wal, state).begin();
+            new ForceNewCluster(metadata, wal, state).begin();
         }
         bootstrap();
         wal.releaseTo(appliedIndex(), context.walRetainedBytes);
         SpaceGuard space = new SpaceGuard(files, reserveBytes(), ballastBytes() > 0, context.spaceListener);
-        return new Recovered(identity, superblock, wal, exchange, state, space, seedMembers, appliedIndex());
+        return new Recovered(identity, metadata, wal, exchange, state, space, seedMembers, appliedIndex());
     }
 
     /** Closes what was opened; for a start that fails. */
     @Override
     public void close() {
-        CloseHelper.closeAll(state, wal, superblock, context.files);
+        CloseHelper.closeAll(state, wal, metadata, context.files);
     }
 
-    private void openSuperblock() {
+    private void openMetadata() {
         if (Superblock.exists(context.files)) {
-            superblock = Superblock.open(context.files);
+            metadata = MemberMetadata.open(context.files);
         } else if (context.files.list().stream().anyMatch(name -> name.startsWith("wal") || name.startsWith("pages"))) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
@@ -126,15 +128,15 @@ final class StorageRecovery implements AutoCloseable {
             NodeIdentity fresh = config.cluster().existing()
                     ? context.joining.get().identity()
                     : NodeIdentity.of(config.cluster(), config.name(), context.seed);
-            superblock = Superblock.create(context.files, fresh.clusterId(), fresh.memberId());
+            metadata = MemberMetadata.create(context.files, fresh.clusterId(), fresh.memberId(), 0, FeatureLevel.BASE);
         }
 
-        identity = new NodeIdentity(superblock.clusterId(), superblock.memberId());
+        identity = new NodeIdentity(metadata.clusterId(), metadata.memberId());
     }
 
     /** No log entry holds the initial membership. It is persisted before peers are contacted, and overrides flags. */
     private void bootstrap() {
-        if (!hasNoMembers() || superblock.isStateLost()) {
+        if (!hasNoMembers() || metadata.isFenced()) {
             return;
         }
         if (config.cluster().existing()) {
@@ -169,7 +171,7 @@ final class StorageRecovery implements AutoCloseable {
         }
         StorageException damage = stateDamage == null ? logDamage : stateDamage;
         if (damage == null) {
-            if (superblock.isStateLost() && hasNoMembers()) { // the damaged pages were deleted
+            if (metadata.isFenced() && hasNoMembers()) { // the damaged pages were deleted
                 seedMembers = discoverMembers();
             }
             return;
@@ -179,7 +181,7 @@ final class StorageRecovery implements AutoCloseable {
         }
         if (stateDamage != null) {
             LOG.error("the page file is damaged: {}; recovering from the other members", stateDamage.getMessage());
-            superblock.saveStateLost(true);
+            metadata.fence();
             seedMembers = discoverMembers();
             state = exchange.openPlaceholder();
         }
@@ -271,13 +273,13 @@ final class StorageRecovery implements AutoCloseable {
         wal = null;
         WalSalvage salvage = WalSalvage.examine(files);
         boolean isEndKnown = salvage.lastIndex() != WalSalvage.UNKNOWN && !isMismatched;
-        raiseVoteFloor(
+        metadata.raiseVoteFloor(
                 isEndKnown ? salvage.lastIndex() : WalSalvage.UNKNOWN,
-                isEndKnown ? salvage.lastTerm() : superblock.term());
+                isEndKnown ? salvage.lastTerm() : metadata.term());
         salvage.cut();
         wal = Wal.open(files, walContext);
         boolean endsBeforeState = wal.lastIndex() < state.machine().appliedIndex();
-        if (endsBeforeState || (!superblock.isStateLost() && !continuesState())) {
+        if (endsBeforeState || (!metadata.isFenced() && !continuesState())) {
             startOver();
         }
         LOG.error(
@@ -288,18 +290,10 @@ final class StorageRecovery implements AutoCloseable {
                 isEndKnown ? Long.toString(salvage.lastIndex()) : "?");
     }
 
-    /** Persists the vote floor, before any entry is discarded. */
-    private void raiseVoteFloor(long logIndex, long logTerm) {
-        long term = superblock.voteFloorTerm();
-        if (logTerm > term || (logTerm == term && logIndex > superblock.voteFloorIndex())) {
-            superblock.saveVoteFloor(logIndex, logTerm);
-        }
-    }
-
     /** The applied index for Raft. Without a state it is the last released entry, which had been applied. */
     private long appliedIndex() {
         long applied = state.machine().appliedIndex();
-        assert applied >= wal.firstIndex() - 1 || superblock.isStateLost() : applied;
+        assert applied >= wal.firstIndex() - 1 || metadata.isFenced() : applied;
         return Math.max(applied, wal.firstIndex() - 1);
     }
 }

@@ -1,7 +1,7 @@
 package io.stele.server.node.agent;
 
+import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.page.PageStore;
-import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.Wal;
 import org.agrona.concurrent.Agent;
 
@@ -11,7 +11,7 @@ import org.agrona.concurrent.Agent;
  * because a checkpoint takes long, and a busy node needs space meanwhile.
  */
 public final class SpaceAgent implements Agent {
-    private final Superblock superblock;
+    private final MemberMetadata metadata;
     private final Wal wal;
     private final SpaceGuard space;
     private Wakeable node = Wakeable.NEVER_ASLEEP;
@@ -20,8 +20,8 @@ public final class SpaceAgent implements Agent {
     private volatile boolean holdWanted;
     private volatile boolean held;
 
-    public SpaceAgent(Superblock superblock, Wal wal, PageStore store, SpaceGuard space) {
-        this.superblock = superblock;
+    public SpaceAgent(MemberMetadata metadata, Wal wal, PageStore store, SpaceGuard space) {
+        this.metadata = metadata;
         this.wal = wal;
         this.store = store;
         this.space = space;
@@ -40,7 +40,7 @@ public final class SpaceAgent implements Agent {
 
     /** Any thread: whether there is work that the node thread would otherwise have to do itself. */
     public boolean isWanted() {
-        return wal.wantsWork() || store.wantsBackgroundWork() || superblock.hasNotes();
+        return wal.wantsWork() || store.wantsBackgroundWork() || metadata.hasStaged();
     }
 
     /** Node thread: asks this agent not to touch the store, or allows it again. */
@@ -76,7 +76,7 @@ public final class SpaceAgent implements Agent {
         if (space.measure()) {
             node.wake();
         }
-        workCount += superblock.saveNotes() ? 1 : 0;
+        workCount += metadata.saveStaged() ? 1 : 0;
         return workCount;
     }
 

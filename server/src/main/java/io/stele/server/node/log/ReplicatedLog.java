@@ -15,10 +15,10 @@ import io.stele.server.machine.FeatureLevel;
 import io.stele.server.node.agent.Durations;
 import io.stele.server.node.agent.SyncAgent;
 import io.stele.server.node.agent.Wakeable;
+import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.MemberLevel;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.storage.wal.EntryView;
-import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.Wal;
 import io.stele.storage.wal.WalSalvage;
 
@@ -41,7 +41,7 @@ public final class ReplicatedLog {
 
     private final Raft raft;
     private final Wal wal;
-    private final Superblock superblock;
+    private final MemberMetadata metadata;
     private final SyncAgent sync;
     private final Wakeable segmentRecycler;
     private final MemberLevel level;
@@ -56,7 +56,7 @@ public final class ReplicatedLog {
     public ReplicatedLog(
             Raft raft,
             Wal wal,
-            Superblock superblock,
+            MemberMetadata metadata,
             SyncAgent sync,
             Wakeable segmentRecycler,
             MemberLevel level,
@@ -64,15 +64,15 @@ public final class ReplicatedLog {
         this.level = level;
         this.raft = raft;
         this.wal = wal;
-        this.superblock = superblock;
+        this.metadata = metadata;
         this.sync = sync;
         this.segmentRecycler = segmentRecycler;
         reader = new WalLogReader(wal);
         inlineFsync = new InlineFsync(raft, sync, config.inlineFsync());
         fsyncMark = sync.durable();
         authFloor = new AuthFloor(wal, raft.appliedIndex());
-        if (superblock.voteFloorTerm() != 0) {
-            authFloor.moveTo(Math.max(superblock.voteFloorIndex(), wal.lastIndex()), superblock.voteFloorTerm());
+        if (metadata.hasVoteFloor()) {
+            authFloor.moveTo(Math.max(metadata.voteFloorIndex(), wal.lastIndex()), metadata.voteFloorTerm());
         }
     }
 
@@ -163,8 +163,7 @@ public final class ReplicatedLog {
 
     /** After a disk rollback: durably gives up voting through {@code term}, and sets an unbounded vote floor. */
     public void abstainThrough(long term) {
-        superblock.save(term, raft.memberId());
-        superblock.saveVoteFloor(WalSalvage.UNKNOWN, term);
+        metadata.abstainThrough(term);
         raft.abstainThrough(term);
         raft.raiseVoteFloor(WalSalvage.UNKNOWN, term);
         authFloor.moveTo(WalSalvage.UNKNOWN, term);
@@ -172,10 +171,10 @@ public final class ReplicatedLog {
 
     /** Removes the persisted vote floor once the log has reached it; returns whether it did. */
     public boolean clearReachedVoteFloor() {
-        if (superblock.voteFloorTerm() == 0 || raft.hasVoteFloor()) {
+        if (!metadata.hasVoteFloor() || raft.hasVoteFloor()) {
             return false;
         }
-        superblock.saveVoteFloor(0, 0);
+        metadata.clearVoteFloor();
         authFloor.moveTo(wal.lastIndex(), raft.term());
         return true;
     }
@@ -269,7 +268,7 @@ public final class ReplicatedLog {
             listener.onRoleChanged();
         }
         if (ready.hardStateChanged()) {
-            superblock.save(ready.term(), ready.vote());
+            metadata.saveHardState(ready.term(), ready.vote());
         }
         if (ready.snapshotIndex() > 0) {
             listener.installSnapshot();

@@ -6,9 +6,9 @@ import io.stele.consensus.membership.Membership;
 import io.stele.server.config.Version;
 import io.stele.server.machine.FeatureLevel;
 import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.StateView;
-import io.stele.storage.wal.Superblock;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.IntroductionDecoder;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects a member that was started from an old copy of its data directory, and so has forgotten votes and acknowledged
- * entries. The superblock and the wire format call the incarnation number "life".
+ * entries. The message schema calls the handshake {@code Introduction}, and the incarnation number {@code life}.
  *
  * <ol>
  *   <li>A member persists an incarnation number and sends it to all peers, which persist it before they acknowledge it.
@@ -39,24 +39,24 @@ import org.slf4j.LoggerFactory;
  */
 public final class IncarnationHandshake {
     private static final Logger LOG = LoggerFactory.getLogger(IncarnationHandshake.class);
-    private static final long ASK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long SEND_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long REPEAT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** The incarnation number rises at this interval, so a restored VM image that is older than this is detected. */
     private static final long INCARNATION_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
-    private static final long TAKEN_FOR_ANOTHER_NS = TimeUnit.SECONDS.toNanos(8);
+    private static final long UNACKNOWLEDGED_WARNING_NS = TimeUnit.SECONDS.toNanos(8);
     private static final long NEVER = Long.MIN_VALUE;
 
     /** Far more terms than can have passed unnoticed: with pre-vote, each one takes a real election. */
-    private static final long TERMS_LEFT_OUT = 1 << 16;
+    private static final long ABSTENTION_TERMS = 1 << 16;
 
     private static final int BLOCK_LENGTH_MIN = IntroductionDecoder.appliedIndexEncodingOffset();
     private static final int BLOCK_LENGTH_WITH_STATE = IntroductionDecoder.voterCountEncodingOffset();
     private static final int BLOCK_LENGTH_WITH_VOTERS = IntroductionDecoder.offeredLevelEncodingOffset();
 
     private final NodeConfig config;
-    private final Superblock superblock;
+    private final MemberMetadata metadata;
     private final ReplicatedLog log;
     private final StateView state;
     private final PeerRegistry peers;
@@ -69,31 +69,31 @@ public final class IncarnationHandshake {
     private final IntroductionDecoder introduction = new IntroductionDecoder();
     private final IntroductionEncoder encoder = new IntroductionEncoder();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
-    private long nextAskNs;
+    private long nextSendNs;
     private long nextRepeatNs;
     private long nextIncarnationNs;
-    private long takenForAnotherSinceNs = NEVER;
-    private long lastDoubtedBootId;
+    private long unacknowledgedSinceNs = NEVER;
+    private long lastStaleBootId;
     private int announcedLevel;
     private boolean isComplete;
 
     public IncarnationHandshake(
             NodeConfig config,
-            Superblock superblock,
+            MemberMetadata metadata,
             ReplicatedLog log,
             StateView state,
             PeerRegistry peers,
             ProvisionalPeers provisionalPeers,
             long nowNs) {
         this.config = config;
-        this.superblock = superblock;
+        this.metadata = metadata;
         this.log = log;
         this.state = state;
         this.peers = peers;
         raft = log.status();
         acknowledgedBy = peers.acknowledgedBy();
         this.provisionalPeers = provisionalPeers;
-        nextAskNs = nowNs;
+        nextSendNs = nowNs;
         nextRepeatNs = nowNs;
         nextIncarnationNs = nowNs + INCARNATION_INTERVAL_NS;
     }
@@ -109,11 +109,11 @@ public final class IncarnationHandshake {
     }
 
     public int doWork(long nowNs) {
-        if (nowNs - nextAskNs < 0) {
+        if (nowNs - nextSendNs < 0) {
             return 0;
         }
-        nextAskNs = nowNs + ASK_INTERVAL_NS;
-        if (superblock.takeNotes()) {
+        nextSendNs = nowNs + SEND_INTERVAL_NS;
+        if (metadata.publishStaged()) {
             nextRepeatNs = nowNs; // the incarnation number may have risen
         }
         checkComplete(nowNs);
@@ -137,7 +137,7 @@ public final class IncarnationHandshake {
     private void advanceIncarnation(long nowNs) {
         if (isComplete && nowNs - nextIncarnationNs >= 0 && knownIds().length > 1) {
             nextIncarnationNs = nowNs + INCARNATION_INTERVAL_NS;
-            superblock.noteIncarnation(superblock.incarnation() + 1);
+            metadata.stageNextIncarnation();
         }
     }
 
@@ -163,11 +163,9 @@ public final class IncarnationHandshake {
         if (isComplete || !isAcknowledgedByQuorum(raft.membership())) {
             return;
         }
-        long incarnation = superblock.incarnation();
-        if (incarnation < Superblock.FIRST_VOTING_INCARNATION) {
-            superblock.saveIncarnation(incarnation + Superblock.FIRST_VOTING_INCARNATION);
+        if (metadata.beginVotingIncarnation()) {
             acknowledgedBy.clear();
-            nextAskNs = nowNs;
+            nextSendNs = nowNs;
         }
         isComplete = isAcknowledgedByQuorum(raft.membership());
     }
@@ -192,10 +190,10 @@ public final class IncarnationHandshake {
 
     private void sendHandshake(long memberId, boolean asks) {
         encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
-                .life(superblock.incarnation())
+                .life(metadata.incarnation())
                 .bootId(config.bootId())
-                .knownLife(superblock.peerIncarnation(memberId))
-                .knownBootId(superblock.peerBootId(memberId))
+                .knownLife(metadata.peerIncarnation(memberId))
+                .knownBootId(metadata.peerBootId(memberId))
                 .term(raft.term())
                 .asks((byte) (asks ? 1 : 0))
                 .appliedIndex(state.machine().appliedIndex())
@@ -241,47 +239,44 @@ public final class IncarnationHandshake {
     }
 
     private void recordPeer(long memberId, long incarnation, long bootId) {
-        long known = superblock.peerIncarnation(memberId);
-        if (incarnation > known && bootId == superblock.peerBootId(memberId)) {
-            superblock.notePeer(memberId, incarnation, bootId); // the same process, so the save can wait
-        } else if (incarnation > known) {
-            superblock.savePeer(memberId, incarnation, bootId);
-        } else if (bootId != superblock.peerBootId(memberId) && bootId != lastDoubtedBootId) {
-            lastDoubtedBootId = bootId;
+        if (!metadata.recordPeer(memberId, incarnation, bootId)
+                && bootId != metadata.peerBootId(memberId)
+                && bootId != lastStaleBootId) {
+            lastStaleBootId = bootId;
             LOG.warn(
                     "member {} reported stale incarnation {} (highest seen: {}); check for a restored or"
                             + " emptied data directory, or a second process with the same member ID",
                     peers.describe(memberId),
                     incarnation,
-                    known);
+                    metadata.peerIncarnation(memberId));
         }
     }
 
     private void checkOwnIncarnation(long memberId, long knownIncarnation, long knownBootId, long term, long nowNs) {
         if (knownBootId == config.bootId()) {
-            if (knownIncarnation > superblock.incarnation()) {
+            if (knownIncarnation > metadata.incarnation()) {
                 throw new RollbackDetectedException("rollback of the running process detected (a restored VM?): member "
                         + peers.describe(memberId) + " has seen incarnation " + knownIncarnation
                         + ", and this process has "
-                        + superblock.incarnation());
+                        + metadata.incarnation());
             }
-            takenForAnotherSinceNs = NEVER;
-            if (knownIncarnation == superblock.incarnation()) {
+            unacknowledgedSinceNs = NEVER;
+            if (knownIncarnation == metadata.incarnation()) {
                 acknowledgedBy.add(memberId);
                 checkComplete(nowNs);
             }
             return;
         }
         acknowledgedBy.remove(memberId);
-        if (knownIncarnation >= superblock.incarnation()) {
+        if (knownIncarnation >= metadata.incarnation()) {
             onRollback(memberId, knownIncarnation, term);
         }
-        if (takenForAnotherSinceNs == NEVER) {
-            takenForAnotherSinceNs = nowNs;
+        if (unacknowledgedSinceNs == NEVER) {
+            unacknowledgedSinceNs = nowNs;
         }
-        boolean isDoubted = knownBootId != 0 && acknowledgedBy.isEmpty();
-        if (isDoubted && nowNs - takenForAnotherSinceNs >= TAKEN_FOR_ANOTHER_NS) {
-            takenForAnotherSinceNs = nowNs;
+        boolean isRefusedByAll = knownBootId != 0 && acknowledgedBy.isEmpty();
+        if (isRefusedByAll && nowNs - unacknowledgedSinceNs >= UNACKNOWLEDGED_WARNING_NS) {
+            unacknowledgedSinceNs = nowNs;
             LOG.error(
                     "member {} does not acknowledge this member, {}; check for a second process with the"
                             + " same member ID, or for UDP that is blocked in one direction",
@@ -297,11 +292,11 @@ public final class IncarnationHandshake {
                         + " ID. This member stays out of elections until it has caught up",
                 peers.describe(memberId),
                 knownIncarnation,
-                superblock.incarnation());
+                metadata.incarnation());
         isComplete = false;
         acknowledgedBy.clear();
-        long term = Math.max(peerTerm, raft.term()) + TERMS_LEFT_OUT;
+        long term = Math.max(peerTerm, raft.term()) + ABSTENTION_TERMS;
         log.abstainThrough(term);
-        superblock.saveIncarnation(knownIncarnation + 1);
+        metadata.beginIncarnationAfter(knownIncarnation);
     }
 }

@@ -1,7 +1,7 @@
 package io.stele.server.node.state;
 
+import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.file.FileStore;
-import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.Wal;
 import io.stele.storage.wal.WalContext;
 import java.security.SecureRandom;
@@ -19,7 +19,7 @@ public final class MemberDirectory {
             wal.reset(logIndex, logTerm);
             wal.sync();
         }
-        Superblock.create(files, identity.clusterId(), identity.memberId(), logTerm, featureLevel)
+        MemberMetadata.create(files, identity.clusterId(), identity.memberId(), logTerm, featureLevel)
                 .close();
     }
 }

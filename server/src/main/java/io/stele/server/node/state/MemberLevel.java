@@ -2,8 +2,8 @@ package io.stele.server.node.state;
 
 import io.stele.consensus.log.Entry;
 import io.stele.server.machine.EntryLevel;
+import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.file.UnsupportedVersionException;
-import io.stele.storage.wal.Superblock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 public final class MemberLevel {
     private static final Logger LOG = LoggerFactory.getLogger(MemberLevel.class);
 
-    private final Superblock superblock;
+    private final MemberMetadata metadata;
     private final int supported;
     private final int configuredMax;
 
@@ -22,8 +22,8 @@ public final class MemberLevel {
      * @param supported the highest level that this build understands
      * @param configuredMax {@code --feature-level-max}: it keeps the cluster's level from rising, and never lowers it
      */
-    public MemberLevel(Superblock superblock, int supported, int configuredMax) {
-        this.superblock = superblock;
+    public MemberLevel(MemberMetadata metadata, int supported, int configuredMax) {
+        this.metadata = metadata;
         this.supported = supported;
         this.configuredMax = configuredMax;
     }
@@ -34,7 +34,7 @@ public final class MemberLevel {
     }
 
     public int onDisk() {
-        return superblock.featureLevel();
+        return metadata.featureLevel();
     }
 
     /** Stops the member, with its disk unchanged, if it does not understand {@code level}. */
@@ -48,7 +48,7 @@ public final class MemberLevel {
     public void adopt(String subject, int level) {
         require(subject, level);
         if (level > onDisk()) {
-            superblock.raiseFeatureLevel(level);
+            metadata.raiseFeatureLevel(level);
             LOG.info("the data directory is now at feature level {}; releases below that level cannot open it", level);
         }
     }

@@ -1,6 +1,6 @@
 package io.stele.server.node.state;
 
-import io.stele.storage.wal.Superblock;
+import io.stele.server.node.metadata.MemberMetadata;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,15 +17,15 @@ import org.slf4j.LoggerFactory;
 public final class StateIntegrity {
     private static final Logger LOG = LoggerFactory.getLogger(StateIntegrity.class);
 
-    private final Superblock superblock;
+    private final MemberMetadata metadata;
     private volatile boolean fenced;
     private volatile boolean corrupt;
     private volatile long fencedCount;
     private long agreementCount;
 
-    StateIntegrity(Superblock superblock) {
-        this.superblock = superblock;
-        fenced = superblock.isStateLost();
+    StateIntegrity(MemberMetadata metadata) {
+        this.metadata = metadata;
+        fenced = metadata.isFenced();
         if (fenced) {
             LOG.warn("this member is fenced: it refuses requests until it has installed a snapshot");
         }
@@ -62,13 +62,13 @@ public final class StateIntegrity {
         fenced = true;
         long countBefore = fencedCount; // one thread writes
         fencedCount = countBefore + 1;
-        superblock.saveStateLost(true);
+        metadata.fence();
     }
 
     /** Ends the fencing, after a snapshot has durably replaced the state. */
     void unfence(long logIndex) {
         if (fenced) {
-            superblock.saveStateLost(false);
+            metadata.unfence();
             fenced = false;
             LOG.warn("repaired from a snapshot at index {}; this member serves requests again", logIndex);
         }

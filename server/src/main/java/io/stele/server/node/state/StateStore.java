@@ -8,12 +8,12 @@ import io.stele.server.node.agent.CheckpointAgent;
 import io.stele.server.node.agent.Durations;
 import io.stele.server.node.agent.SpaceAgent;
 import io.stele.server.node.agent.SpaceGuard;
+import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.Checkpoint;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.ReadView;
 import io.stele.storage.wal.EntryView;
-import io.stele.storage.wal.Superblock;
 import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,14 +45,14 @@ public final class StateStore implements StateView, AutoCloseable {
             SpaceAgent spaceAgent,
             BackgroundWork background,
             NanoClock clock,
-            Superblock superblock,
+            MemberMetadata metadata,
             OpenState recovered) {
         this.exchange = exchange;
         this.space = space;
         this.checkpointAgent = checkpointAgent;
         this.spaceAgent = spaceAgent;
         this.clock = clock;
-        integrity = new StateIntegrity(superblock);
+        integrity = new StateIntegrity(metadata);
         this.background = background;
         adopt(recovered);
         durableMemberChanges = machine.members().changeCount();

@@ -1,0 +1,186 @@
+package io.stele.server.node.metadata;
+
+import io.stele.storage.file.FileStore;
+import io.stele.storage.wal.Superblock;
+import io.stele.storage.wal.WalSalvage;
+
+/**
+ * Owns the superblock: the member's identity, term and vote, vote floor, fencing, feature level and incarnations. Its
+ * methods are the only transitions that this state may make.
+ *
+ * <p>Used by the node thread. A change is durable when its method returns, unless it is staged: then another thread
+ * saves it, and it becomes visible with {@link #publishStaged}.
+ */
+public final class MemberMetadata implements AutoCloseable {
+    private final Superblock superblock;
+
+    private MemberMetadata(Superblock superblock) {
+        this.superblock = superblock;
+    }
+
+    public static MemberMetadata open(FileStore files) {
+        return new MemberMetadata(Superblock.open(files));
+    }
+
+    /** Gives a data directory its identity. {@code term} and {@code featureLevel} are those of the state in it. */
+    public static MemberMetadata create(FileStore files, long clusterId, long memberId, long term, int featureLevel) {
+        return new MemberMetadata(Superblock.create(files, clusterId, memberId, term, featureLevel));
+    }
+
+    public long clusterId() {
+        return superblock.clusterId();
+    }
+
+    public long memberId() {
+        return superblock.memberId();
+    }
+
+    // Term, vote and vote floor
+
+    public long term() {
+        return superblock.term();
+    }
+
+    public long vote() {
+        return superblock.vote();
+    }
+
+    public void saveHardState(long term, long vote) {
+        superblock.save(term, vote);
+    }
+
+    /** The vote floor is the last entry that the member may have acknowledged before it lost part of its log. */
+    public boolean hasVoteFloor() {
+        return superblock.voteFloorTerm() != 0;
+    }
+
+    public long voteFloorIndex() {
+        return superblock.voteFloorIndex();
+    }
+
+    public long voteFloorTerm() {
+        return superblock.voteFloorTerm();
+    }
+
+    /** Call before discarding entries. A higher floor from an earlier loss stays. */
+    public void raiseVoteFloor(long logIndex, long logTerm) {
+        if (logTerm > voteFloorTerm() || (logTerm == voteFloorTerm() && logIndex > voteFloorIndex())) {
+            superblock.saveVoteFloor(logIndex, logTerm);
+        }
+    }
+
+    /** After a disk rollback: spends the vote of {@code term} on this member, and sets an unbounded vote floor. */
+    public void abstainThrough(long term) {
+        superblock.save(term, memberId());
+        superblock.saveVoteFloor(WalSalvage.UNKNOWN, term);
+    }
+
+    public void clearVoteFloor() {
+        superblock.saveVoteFloor(0, 0);
+    }
+
+    // Fencing and feature level
+
+    /** Whether the state must not be served, and has to be replaced by a snapshot. */
+    public boolean isFenced() {
+        return superblock.isStateLost();
+    }
+
+    public void fence() {
+        superblock.saveStateLost(true);
+    }
+
+    /** Call once a snapshot has durably replaced the state. */
+    public void unfence() {
+        superblock.saveStateLost(false);
+    }
+
+    /** The highest feature level of anything that may be in the data directory. */
+    public int featureLevel() {
+        return superblock.featureLevel();
+    }
+
+    /** Call before writing anything of that level. The level never falls. */
+    public void raiseFeatureLevel(int level) {
+        superblock.raiseFeatureLevel(level);
+    }
+
+    // Incarnations
+
+    public long incarnation() {
+        return superblock.incarnation();
+    }
+
+    /** Takes an incarnation above one that was used: this member's last, or a later one that a peer remembers. */
+    public void beginIncarnationAfter(long usedIncarnation) {
+        assert usedIncarnation >= incarnation();
+        superblock.saveIncarnation(usedIncarnation + 1);
+    }
+
+    /** Raises a new directory's incarnation into the range that may vote; false if it is there already. */
+    public boolean beginVotingIncarnation() {
+        if (incarnation() >= Superblock.FIRST_VOTING_INCARNATION) {
+            return false;
+        }
+        superblock.saveIncarnation(incarnation() + Superblock.FIRST_VOTING_INCARNATION);
+        return true;
+    }
+
+    /** The periodic rise. No message depends on it, so the node thread need not wait for the fsyncs. */
+    public void stageNextIncarnation() {
+        superblock.noteIncarnation(incarnation() + 1);
+    }
+
+    /** The highest incarnation seen of a peer; 0 if none. */
+    public long peerIncarnation(long peerId) {
+        return superblock.peerIncarnation(peerId);
+    }
+
+    /** The boot ID of that incarnation. */
+    public long peerBootId(long peerId) {
+        return superblock.peerBootId(peerId);
+    }
+
+    /**
+     * Remembers a peer's incarnation; false if it is not above the highest seen. That of a restarted peer is saved at
+     * once, because the peer waits for the acknowledgement before it votes. A periodic rise is staged.
+     */
+    public boolean recordPeer(long peerId, long incarnation, long bootId) {
+        if (incarnation <= peerIncarnation(peerId)) {
+            return false;
+        }
+        if (bootId == peerBootId(peerId)) {
+            superblock.notePeer(peerId, incarnation, bootId);
+        } else {
+            superblock.savePeer(peerId, incarnation, bootId);
+        }
+        return true;
+    }
+
+    // Staged changes
+
+    /** Any thread: whether there is work for {@link #saveStaged}. */
+    public boolean hasStaged() {
+        return superblock.hasNotes();
+    }
+
+    /** Any thread: makes the staged changes durable; false if there were none. */
+    public boolean saveStaged() {
+        return superblock.saveNotes();
+    }
+
+    /** Makes the staged changes that are now durable visible; false if there are none. */
+    public boolean publishStaged() {
+        return superblock.takeNotes();
+    }
+
+    /** For reads at start-up, and for the simulator's and the tests' checks. */
+    public Superblock inspect() {
+        return superblock;
+    }
+
+    @Override
+    public void close() {
+        superblock.close();
+    }
+}
