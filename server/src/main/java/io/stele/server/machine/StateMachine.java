@@ -584,7 +584,29 @@ public final class StateMachine {
             case CLOSE_SESSION -> executeCloseSession(principal, reply);
             case ALARM -> systemOperations.alarm(sequence, space.revision(), reply);
             case DOWNGRADE -> systemOperations.downgrade(sequence, limits.clusterVersion(), space.revision(), reply);
-            default -> throw new IllegalStateException("command " + type + " has no handler");
+            case RANGE,
+                    SELECT,
+                    CANCEL,
+                    LEASE_KEEP_ALIVE,
+                    LEASE_TIME_TO_LIVE,
+                    LEASE_LEASES,
+                    WATCH_CREATE,
+                    SELECT_WATCH,
+                    WATCH_CANCEL,
+                    WATCH_PROGRESS,
+                    AUTH_READ,
+                    AUTHENTICATE,
+                    ACCESS_CHECK,
+                    MEMBER_LIST,
+                    MEMBER_CHANGE,
+                    MOVE_LEADER,
+                    STATUS,
+                    METRICS,
+                    DIAGNOSTICS,
+                    SNAPSHOT,
+                    HASH_KV,
+                    DEFRAGMENT,
+                    INDEX_LIST -> throw new IllegalStateException(type + " is not a command of the log");
         }
         if (reply != null) {
             reply.finish(correlationId(), space.revision());
@@ -621,8 +643,8 @@ public final class StateMachine {
         }
     }
 
-    private void executeTxn(int offset, int length, YieldHook beating, ReplyEncoder reply) {
-        ApiError error = txn.prepare(sequence.buffer(), offset, length, beating);
+    private void executeTxn(int offset, int length, YieldHook hook, ReplyEncoder reply) {
+        ApiError error = txn.prepare(sequence.buffer(), offset, length, hook);
         if (error == null) {
             txn.execute(offset, reply);
             counts.txns++;

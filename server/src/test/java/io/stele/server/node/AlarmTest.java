@@ -4,16 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.server.machine.AuthRequests;
 import io.stele.server.machine.cluster.AlarmTable;
 import io.stele.transport.codec.AlarmRequestEncoder;
+import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.CompactRequestEncoder;
 import io.stele.transport.codec.DeleteRangeRequestEncoder;
 import io.stele.transport.codec.LeaseGrantRequestEncoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.PermissionType;
 import io.stele.transport.codec.StatusReplyDecoder;
 import io.stele.transport.codec.StatusRequestEncoder;
 import io.stele.transport.peer.sim.SimPeerFaults;
+import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -65,6 +69,26 @@ final class AlarmTest {
             cluster.until("ready", () -> follower.node.status().ready());
             assertEquals(NO_SPACE, follower.putNow("k", "v"));
             cluster.until("raised", () -> isRaised(leader, 1));
+        }
+    }
+
+    @Test
+    void shouldRefuseNewRolesAndGrantsBeyondTheQuotaButAllowTheirRemoval() {
+        try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR, QUOTA)) {
+            SimCluster.Member member = cluster.leader();
+            String longKey = "k".repeat(2000);
+            String answer = "ok";
+            for (int i = 0; i < 1000 && answer.equals("ok"); i++) {
+                answer = ask(member, AuthRequests.change(AuthChange.ROLE_ADD, "role" + i, ""));
+                if (answer.equals("ok")) {
+                    answer = ask(member, AuthRequests.grant("role" + i, PermissionType.READ, longKey, ""));
+                }
+            }
+            assertEquals(NO_SPACE, answer);
+            assertTrue(member.node.store().spaceUsed() < 2 * QUOTA);
+            cluster.until("raised", () -> isRaised(member, AlarmTable.NO_SPACE));
+            assertEquals("ok", ask(member, AuthRequests.revoke("role0", longKey, "")));
+            assertEquals("ok", ask(member, AuthRequests.change(AuthChange.ROLE_DELETE, "role1", "")));
         }
     }
 
@@ -139,6 +163,11 @@ final class AlarmTest {
     private String ask(SimCluster.Member member, int length) {
         member.send(buffer, length);
         return member.answer();
+    }
+
+    private String ask(SimCluster.Member member, DirectBuffer request) {
+        buffer.putBytes(0, request, 0, request.capacity());
+        return ask(member, request.capacity());
     }
 
     private String errors(SimCluster.Member member) {

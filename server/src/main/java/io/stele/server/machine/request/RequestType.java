@@ -46,8 +46,9 @@ import io.stele.transport.codec.WatchProgressRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * The request table: one row for each request type, whichever protocol carried it. There is no default row. A request
- * in the schema without a row fails a test, and a row without a handler does not compile.
+ * The request table: one row for each request type, whichever protocol carried it. No row or column has a default. A
+ * request in the schema without a row fails a test, and a row that {@code Handlers} or {@code StateMachine} does not
+ * list fails the build.
  */
 public enum RequestType {
     PUT(
@@ -57,7 +58,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.OPERATION,
             Permission.KEYS,
-            Effect.ADDS),
+            Effect.ADDS,
+            QuotaCost.KEY_VALUE),
     RANGE(
             RangeRequestDecoder.TEMPLATE_ID,
             1,
@@ -65,7 +67,8 @@ public enum RequestType {
             Availability.STALE_READS,
             Validator.OPERATION,
             Permission.KEYS,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     DELETE_RANGE(
             DeleteRangeRequestDecoder.TEMPLATE_ID,
             1,
@@ -73,7 +76,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.OPERATION,
             Permission.KEYS,
-            Effect.DELETES_RANGE),
+            Effect.DELETES_RANGE,
+            QuotaCost.NONE),
     TXN(
             TxnRequestDecoder.TEMPLATE_ID,
             1,
@@ -81,7 +85,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.TXN,
             Permission.KEYS,
-            Effect.BY_OPERATIONS),
+            Effect.BY_OPERATIONS,
+            QuotaCost.BY_OPERATIONS),
     COMPACT(
             CompactRequestDecoder.TEMPLATE_ID,
             1,
@@ -89,7 +94,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.LENGTH_ONLY,
             Permission.ROOT,
-            Effect.COMPACTS),
+            Effect.COMPACTS,
+            QuotaCost.NONE),
     CANCEL(
             CancelRequestDecoder.TEMPLATE_ID,
             1,
@@ -97,7 +103,8 @@ public enum RequestType {
             Availability.ALWAYS,
             Validator.NONE,
             Permission.PUBLIC,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     OPEN_SESSION(
             OpenSessionRequestDecoder.TEMPLATE_ID,
             1,
@@ -105,7 +112,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.LENGTH_ONLY,
             Permission.USER,
-            Effect.SMALL_RECORD),
+            Effect.SMALL_RECORD,
+            QuotaCost.EXEMPT),
     CLOSE_SESSION(
             CloseSessionRequestDecoder.TEMPLATE_ID,
             1,
@@ -113,7 +121,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.LENGTH_ONLY,
             Permission.USER,
-            Effect.BOOKKEEPING),
+            Effect.BOOKKEEPING,
+            QuotaCost.NONE),
     LEASE_GRANT(
             LeaseGrantRequestDecoder.TEMPLATE_ID,
             1,
@@ -121,7 +130,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.LEASE_GRANT,
             Permission.USER,
-            Effect.ADDS),
+            Effect.ADDS,
+            QuotaCost.LEASE),
     LEASE_REVOKE(
             LeaseRevokeRequestDecoder.TEMPLATE_ID,
             1,
@@ -129,7 +139,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.LENGTH_ONLY,
             Permission.LEASE_REVOKE,
-            Effect.REVOKES_LEASE),
+            Effect.REVOKES_LEASE,
+            QuotaCost.NONE),
     LEASE_KEEP_ALIVE(
             LeaseKeepAliveRequestDecoder.TEMPLATE_ID,
             1,
@@ -137,7 +148,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.NONE,
             Permission.LEASE_KEEP_ALIVE,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     LEASE_TIME_TO_LIVE(
             LeaseTimeToLiveRequestDecoder.TEMPLATE_ID,
             1,
@@ -145,7 +157,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.NONE,
             Permission.LEASE_TIME_TO_LIVE,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     /** The scan itself requires read permission for the keys of each lease, slice by slice. */
     LEASE_LEASES(
             LeaseLeasesRequestDecoder.TEMPLATE_ID,
@@ -154,7 +167,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.LENGTH_ONLY,
             Permission.USER,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     LEASE_EXPIRE(
             LeaseExpireRequestDecoder.TEMPLATE_ID,
             1,
@@ -162,7 +176,8 @@ public enum RequestType {
             Availability.INTERNAL,
             Validator.NONE,
             Permission.INTERNAL,
-            Effect.EXPIRES_LEASE),
+            Effect.EXPIRES_LEASE,
+            QuotaCost.NONE),
     LEASE_CHECKPOINT(
             LeaseCheckpointRequestDecoder.TEMPLATE_ID,
             1,
@@ -170,7 +185,8 @@ public enum RequestType {
             Availability.INTERNAL,
             Validator.NONE,
             Permission.INTERNAL,
-            Effect.BOOKKEEPING),
+            Effect.BOOKKEEPING,
+            QuotaCost.NONE),
     WATCH_CREATE(
             WatchCreateRequestDecoder.TEMPLATE_ID,
             1,
@@ -178,7 +194,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.NONE,
             Permission.WATCH,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     WATCH_CANCEL(
             WatchCancelRequestDecoder.TEMPLATE_ID,
             1,
@@ -186,7 +203,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.NONE,
             Permission.PUBLIC,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     WATCH_PROGRESS(
             WatchProgressRequestDecoder.TEMPLATE_ID,
             1,
@@ -194,7 +212,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.NONE,
             Permission.PUBLIC,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     AUTH_CHANGE(
             AuthChangeRequestDecoder.TEMPLATE_ID,
             1,
@@ -202,7 +221,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.AUTH_CHANGE,
             Permission.ROOT,
-            Effect.CHANGES_AUTH),
+            Effect.CHANGES_AUTH,
+            QuotaCost.BY_AUTH_CHANGE),
     AUTH_READ(
             AuthReadRequestDecoder.TEMPLATE_ID,
             1,
@@ -210,7 +230,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.LENGTH_ONLY,
             Permission.AUTH_READ,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     MEMBER_LIST(
             MemberListRequestDecoder.TEMPLATE_ID,
             1,
@@ -218,7 +239,8 @@ public enum RequestType {
             Availability.DISCOVERY,
             Validator.NONE,
             Permission.USER_OR_PROBE,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     MEMBER_CHANGE(
             MemberChangeRequestDecoder.TEMPLATE_ID,
             1,
@@ -226,7 +248,8 @@ public enum RequestType {
             Availability.REPAIR,
             Validator.NONE,
             Permission.ROOT,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.EXEMPT),
     MOVE_LEADER(
             MoveLeaderRequestDecoder.TEMPLATE_ID,
             1,
@@ -234,7 +257,8 @@ public enum RequestType {
             Availability.REPAIR,
             Validator.NONE,
             Permission.ROOT,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     ALARM(
             AlarmRequestDecoder.TEMPLATE_ID,
             1,
@@ -242,7 +266,8 @@ public enum RequestType {
             Availability.REPAIR,
             Validator.ALARM,
             Permission.ALARM,
-            Effect.SMALL_RECORD),
+            Effect.SMALL_RECORD,
+            QuotaCost.EXEMPT),
     STATUS(
             StatusRequestDecoder.TEMPLATE_ID,
             1,
@@ -250,7 +275,8 @@ public enum RequestType {
             Availability.ALWAYS_ON_ANY_PORT,
             Validator.NONE,
             Permission.USER_OR_PROBE,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     METRICS(
             MetricsRequestDecoder.TEMPLATE_ID,
             1,
@@ -258,7 +284,8 @@ public enum RequestType {
             Availability.ALWAYS,
             Validator.NONE,
             Permission.PUBLIC,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     SNAPSHOT(
             SnapshotRequestDecoder.TEMPLATE_ID,
             1,
@@ -266,7 +293,8 @@ public enum RequestType {
             Availability.MEMBERS,
             Validator.NONE,
             Permission.ROOT,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     HASH_KV(
             HashKvRequestDecoder.TEMPLATE_ID,
             1,
@@ -274,7 +302,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.NONE,
             Permission.ROOT,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     DEFRAGMENT(
             DefragmentRequestDecoder.TEMPLATE_ID,
             1,
@@ -282,7 +311,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.NONE,
             Permission.ROOT,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     DOWNGRADE(
             DowngradeRequestDecoder.TEMPLATE_ID,
             1,
@@ -290,7 +320,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.DOWNGRADE,
             Permission.ROOT,
-            Effect.SMALL_RECORD),
+            Effect.SMALL_RECORD,
+            QuotaCost.EXEMPT),
     AUTHENTICATE(
             AuthenticateRequestDecoder.TEMPLATE_ID,
             1,
@@ -298,7 +329,8 @@ public enum RequestType {
             Availability.REPAIR,
             Validator.LOGIN,
             Permission.PUBLIC,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     ACCESS_CHECK(
             AccessCheckRequestDecoder.TEMPLATE_ID,
             1,
@@ -306,7 +338,8 @@ public enum RequestType {
             Availability.MEMBERS,
             Validator.LENGTH_ONLY,
             Permission.ACCESS_CHECK,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     TOKEN(
             TokenRequestDecoder.TEMPLATE_ID,
             2,
@@ -314,7 +347,8 @@ public enum RequestType {
             Availability.INTERNAL_REPAIR,
             Validator.NONE,
             Permission.INTERNAL,
-            Effect.SMALL_RECORD),
+            Effect.SMALL_RECORD,
+            QuotaCost.EXEMPT),
     FEATURE_LEVEL(
             FeatureLevelRequestDecoder.TEMPLATE_ID,
             1,
@@ -322,7 +356,8 @@ public enum RequestType {
             Availability.INTERNAL,
             Validator.NONE,
             Permission.INTERNAL,
-            Effect.BOOKKEEPING),
+            Effect.BOOKKEEPING,
+            QuotaCost.NONE),
     INDEX_CREATE(
             IndexCreateRequestDecoder.TEMPLATE_ID,
             2,
@@ -330,7 +365,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.INDEX_CREATE,
             Permission.ROOT,
-            Effect.ADDS),
+            Effect.ADDS,
+            QuotaCost.INDEX),
     INDEX_DROP(
             IndexDropRequestDecoder.TEMPLATE_ID,
             2,
@@ -338,7 +374,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.LENGTH_ONLY,
             Permission.ROOT,
-            Effect.DROPS_INDEX),
+            Effect.DROPS_INDEX,
+            QuotaCost.NONE),
     INDEX_LIST(
             IndexListRequestDecoder.TEMPLATE_ID,
             2,
@@ -346,7 +383,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.LENGTH_ONLY,
             Permission.ROOT,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     INDEX_BUILD(
             IndexBuildRequestDecoder.TEMPLATE_ID,
             2,
@@ -354,7 +392,8 @@ public enum RequestType {
             Availability.INTERNAL,
             Validator.NONE,
             Permission.INTERNAL,
-            Effect.ADDS),
+            Effect.ADDS,
+            QuotaCost.INDEX),
     INDEX_PURGE(
             IndexPurgeRequestDecoder.TEMPLATE_ID,
             2,
@@ -362,7 +401,8 @@ public enum RequestType {
             Availability.INTERNAL,
             Validator.NONE,
             Permission.INTERNAL,
-            Effect.PURGES_INDEX),
+            Effect.PURGES_INDEX,
+            QuotaCost.NONE),
     SELECT(
             SelectRequestDecoder.TEMPLATE_ID,
             2,
@@ -370,7 +410,8 @@ public enum RequestType {
             Availability.STALE_READS,
             Validator.SELECT,
             Permission.KEYS,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     SELECT_WATCH(
             SelectWatchRequestDecoder.TEMPLATE_ID,
             2,
@@ -378,7 +419,8 @@ public enum RequestType {
             Availability.VOTERS,
             Validator.NONE,
             Permission.WATCH,
-            Effect.NONE),
+            Effect.NONE,
+            QuotaCost.NONE),
     DIAGNOSTICS(
             DiagnosticsRequestDecoder.TEMPLATE_ID,
             1,
@@ -386,7 +428,8 @@ public enum RequestType {
             Availability.ALWAYS,
             Validator.NONE,
             Permission.ROOT,
-            Effect.NONE);
+            Effect.NONE,
+            QuotaCost.NONE);
 
     /** Template IDs from 100 on are replies. */
     private static final RequestType[] BY_TEMPLATE = new RequestType[100];
@@ -404,6 +447,7 @@ public enum RequestType {
     private final Validator validator;
     private final Permission permission;
     private final Effect effect;
+    private final QuotaCost quotaCost;
 
     RequestType(
             int templateId,
@@ -412,7 +456,8 @@ public enum RequestType {
             Availability availability,
             Validator validator,
             Permission permission,
-            Effect effect) {
+            Effect effect,
+            QuotaCost quotaCost) {
         this.templateId = templateId;
         this.featureLevel = featureLevel;
         this.routeRule = routeRule;
@@ -420,6 +465,7 @@ public enum RequestType {
         this.validator = validator;
         this.permission = permission;
         this.effect = effect;
+        this.quotaCost = quotaCost;
     }
 
     public int templateId() {
@@ -449,6 +495,10 @@ public enum RequestType {
 
     public Effect effect() {
         return effect;
+    }
+
+    public QuotaCost quotaCost() {
+        return quotaCost;
     }
 
     /** The row of a template, or null if it has none. */

@@ -1,29 +1,20 @@
 package io.stele.server.node.request;
 
+import io.stele.server.machine.request.QuotaCost;
+import io.stele.server.machine.request.RequestType;
 import io.stele.server.node.health.AlarmKeeper;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.IndexBuildRequestDecoder;
-import io.stele.transport.codec.IndexCreateRequestDecoder;
-import io.stele.transport.codec.LeaseGrantRequestDecoder;
-import io.stele.transport.codec.PutRequestDecoder;
 import org.agrona.DirectBuffer;
 
 /**
  * Enforces {@code --quota-backend-bytes} on live data and history. It measures the pages in use, not the file, which
  * may be longer and shrinks by itself after compaction.
  *
- * <p>A request that would exceed the quota, at etcd's cost for it, is rejected before it is proposed; requests already
- * in flight may exceed it slightly. Either case raises an alarm, see {@link AlarmKeeper}.
+ * <p>A request that would exceed the quota, at its {@link QuotaCost}, is rejected before it is proposed; requests
+ * already in flight may exceed it slightly. Either case raises an alarm, see {@link AlarmKeeper}.
  */
 public final class QuotaGuard {
-    /** The cost of a pair in addition to its bytes, and of a lease, as in etcd. */
-    private static final int PAIR_COST = 256;
-
-    private static final int LEASE_COST = 64;
-    /** Of an index definition, or of a slice of a build. */
-    private static final int INDEX_COST = 4096;
-
     private final StateView state;
     private final long quotaBytes;
     private final MessageSequence parts = new MessageSequence();
@@ -48,8 +39,8 @@ public final class QuotaGuard {
             return false;
         }
         long left = quotaBytes - state.spaceUsed();
-        if (left > (long) length * PAIR_COST) {
-            return false; // no request of this length can cost that much
+        if (left > QuotaCost.bytesMax(length)) {
+            return false;
         }
         long cost = cost(request, offset, length);
         boolean refused = cost > 0 && cost > left;
@@ -57,7 +48,7 @@ public final class QuotaGuard {
         return refused;
     }
 
-    /** Whether it is, or a request would have been, beyond the quota since this was asked last. */
+    /** Whether the data exceeded the quota, or a request was refused, since the previous call. */
     public boolean pollExceeded() {
         boolean exceeded = wasExceeded;
         wasExceeded = false;
@@ -73,14 +64,8 @@ public final class QuotaGuard {
         parts.wrap(request, offset, length);
         long cost = 0;
         while (parts.next()) {
-            if (parts.templateId() == PutRequestDecoder.TEMPLATE_ID) {
-                cost += PAIR_COST + parts.messageLength();
-            } else if (parts.templateId() == LeaseGrantRequestDecoder.TEMPLATE_ID) {
-                cost += LEASE_COST;
-            } else if (parts.templateId() == IndexCreateRequestDecoder.TEMPLATE_ID
-                    || parts.templateId() == IndexBuildRequestDecoder.TEMPLATE_ID) {
-                cost += INDEX_COST;
-            }
+            RequestType type = RequestType.of(parts.templateId()); // null for a comparison
+            cost += type == null ? 0 : type.quotaCost().bytes(parts);
         }
         return cost;
     }
