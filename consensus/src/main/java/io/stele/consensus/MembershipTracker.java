@@ -41,7 +41,7 @@ final class MembershipTracker {
         return active;
     }
 
-    /** Whether another configuration has become active since this was last asked. */
+    /** Whether another configuration has become active since the previous call. */
     boolean takeChanged() {
         boolean was = changed;
         changed = false;

@@ -35,9 +35,9 @@ public final class ProposeResult {
             case -1 -> "not leader";
             case -2 -> "no leader";
             case -3 -> "leadership is being transferred";
-            case -4 -> "too much under way";
+            case -4 -> "too many uncommitted proposals";
             case -5 -> "too large";
-            case -6 -> "another membership change is under way";
+            case -6 -> "another membership change is in progress";
             case -7 -> "membership change does not fit";
             default -> "unknown result " + result;
         };

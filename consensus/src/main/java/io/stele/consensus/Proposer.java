@@ -11,6 +11,6 @@ public interface Proposer extends RaftStatus {
     /** Proposes a membership change; it becomes active when its entry is committed. Returns like {@link #propose}. */
     long proposeMembership(MembershipChange change);
 
-    /** Asks for a linearizable read; the answer comes with a later batch, as a read index or as a dropped read. */
+    /** Requests a linearizable read. A later batch reports its read index, or that it was dropped. */
     void requestRead(long requestId);
 }

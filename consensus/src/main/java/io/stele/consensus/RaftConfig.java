@@ -75,7 +75,9 @@ public final class RaftConfig {
         return this;
     }
 
-    /** What may be accepted, in bytes, between two batches; by default four of the longest entries or appends. */
+    /**
+     * The bytes of entries that may be accepted between two batches; by default four of the longest entries or appends.
+     */
     public RaftConfig unstableBytesMax(int bytes) {
         unstableBytesMax = bytes;
         return this;
@@ -97,13 +99,13 @@ public final class RaftConfig {
         return this;
     }
 
-    /** What may be proposed and not yet committed, in bytes; by default 64 MiB, or four of the longest entries. */
+    /** The limit on uncommitted bytes; by default 64 MiB, or four of the longest entries. */
     public RaftConfig uncommittedBytesMax(long bytes) {
         uncommittedBytesMax = bytes;
         return this;
     }
 
-    /** How far the entries handed out for applying may be ahead of what has been applied. */
+    /** How far the entries reported for applying may be ahead of the applied index. */
     public RaftConfig applyingEntriesMax(int count) {
         applyingEntriesMax = count;
         return this;
@@ -191,7 +193,7 @@ public final class RaftConfig {
         check(
                 unstableBytesMax() >= Math.max(entryBytesMax, appendBytesMax)
                         && unstableBytesMax() <= Limits.UNSTABLE_BYTES_MAX,
-                "unstableBytesMax must have room for the longest entry and append");
+                "unstableBytesMax must fit the longest entry and append");
         check(
                 inflightMessagesMax > 0 && inflightMessagesMax <= Limits.INFLIGHT_MESSAGES_MAX,
                 "inflightMessagesMax is out of range");
@@ -201,7 +203,7 @@ public final class RaftConfig {
                         && uncommittedEntriesMax <= Limits.UNCOMMITTED_ENTRIES_MAX
                         && Integer.bitCount(uncommittedEntriesMax) == 1,
                 "uncommittedEntriesMax must be a power of two within its limit");
-        check(uncommittedBytesMax() >= entryBytesMax, "uncommittedBytesMax must have room for the longest entry");
+        check(uncommittedBytesMax() >= entryBytesMax, "uncommittedBytesMax must fit the longest entry");
         check(applyingEntriesMax > 0, "applyingEntriesMax is out of range");
         check(readsMax > 0 && readsMax <= Limits.READS_MAX, "readsMax is out of range");
         return this;

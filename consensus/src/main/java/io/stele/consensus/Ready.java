@@ -78,7 +78,7 @@ public final class Ready {
         return lostFrom;
     }
 
-    /** What to append; their payloads are valid until {@code advance()}. */
+    /** The entries to append; their payloads are valid until {@code advance()}. */
     public EntryList entries() {
         return entries;
     }
@@ -114,7 +114,7 @@ public final class Ready {
         return readIds.getLong(place);
     }
 
-    /** What must be applied before the read is served. */
+    /** The log index that must be applied before the read is served. */
     public long readIndex(int place) {
         return readIndices.getLong(place);
     }
@@ -127,12 +127,12 @@ public final class Ready {
         return droppedReads.getLong(place);
     }
 
-    /** Whether role, term or leader differ from the last batch; ask the core. */
+    /** Whether the role, term or leader has changed since the last batch; the core has the new values. */
     public boolean roleChanged() {
         return roleChanged;
     }
 
-    /** Whether another membership has become active; ask the core. */
+    /** Whether another membership has become active; the core has the new one. */
     public boolean membershipChanged() {
         return membershipChanged;
     }

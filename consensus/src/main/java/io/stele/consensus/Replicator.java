@@ -57,8 +57,8 @@ final class Replicator {
             return;
         }
         if (message.logIndex() > log.lastIndex()) {
-            throw new IllegalStateException(
-                    "acknowledges what is not in the log up to " + log.lastIndex() + ": " + message);
+            throw new IllegalStateException("a follower acknowledged an entry beyond the leader's last index "
+                    + log.lastIndex() + ": " + message);
         }
         if (isNewLoss(member, message)) {
             member.onShortened(message.logIndex(), message.logIndex(), message.commit());

@@ -77,7 +77,8 @@ final class TermRules {
             return; // no reply: the rival retries, and goes next if this campaign fails
         }
         MessageType reply = preVote ? MessageType.PRE_VOTE_REPLY : MessageType.VOTE_REPLY;
-        // A grant carries the term asked for, a refusal ours: a pre-candidate that is behind learns it.
+        // A grant carries the requested term. A refusal carries this member's, so that a lagging pre-candidate learns
+        // it.
         raft.sendElection(reply, message.from(), grants ? message.term() : raft.term())
                 .flag(!grants);
         if (grants && !preVote) {

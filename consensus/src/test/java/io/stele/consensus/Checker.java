@@ -23,7 +23,7 @@ final class Checker implements RaftTrace {
     private final Map<Long, Long> leaders = new TreeMap<>();
     private final Map<Place, Link> links = new HashMap<>();
     private final Map<Place, Long> votes = new HashMap<>(); // of (member, term)
-    private final List<Stored> committed = new ArrayList<>(); // place i holds the entry with index i + 1
+    private final List<Stored> committed = new ArrayList<>(); // element i holds the entry with index i + 1
     private final Map<Long, Long> readFloors = new HashMap<>();
     private final Map<Long, Integer> readsSeen = new HashMap<>();
     private int truncations;
@@ -31,15 +31,15 @@ final class Checker implements RaftTrace {
     private int memberships;
     private int joints;
 
-    private Consumer<String> story = line -> {};
+    private Consumer<String> transcript = line -> {};
 
     Checker(Map<Long, TestMember> members) {
         this.members = members;
     }
 
     /** Sets a listener for the transcript of a script. */
-    void tell(Consumer<String> listener) {
-        story = listener;
+    void transcribe(Consumer<String> listener) {
+        transcript = listener;
     }
 
     long committed() {
@@ -72,19 +72,19 @@ final class Checker implements RaftTrace {
 
     @Override
     public void onTruncate(long memberId, long fromIndex) {
-        story.accept(memberId + " cuts its log from " + fromIndex);
+        transcript.accept(memberId + " truncates its log from " + fromIndex);
         truncations++;
     }
 
     @Override
     public void onSnapshot(long memberId, long logIndex, long term) {
-        story.accept(memberId + " takes a snapshot up to " + logIndex + "/" + term);
+        transcript.accept(memberId + " takes a snapshot up to " + logIndex + "/" + term);
         snapshots++;
     }
 
     @Override
     public void onMembership(long memberId, long logIndex, Membership membership) {
-        story.accept(memberId + " changes at " + logIndex + " to " + membership);
+        transcript.accept(memberId + " changes at " + logIndex + " to " + membership);
         memberships++;
         joints += membership.isJoint() ? 1 : 0;
     }
@@ -102,7 +102,7 @@ final class Checker implements RaftTrace {
 
     @Override
     public void onRole(long memberId, Role role, long term) {
-        story.accept(memberId + " becomes " + role + " in term " + term);
+        transcript.accept(memberId + " becomes " + role + " in term " + term);
         if (role == Role.LEADER) {
             Long other = leaders.putIfAbsent(term, memberId);
             check(other == null || other == memberId, "two leaders in term " + term + ": " + other + ", " + memberId);
@@ -140,7 +140,7 @@ final class Checker implements RaftTrace {
     /** Only a leader's commit extends the committed log; a follower's must stay within it. */
     @Override
     public void onCommit(long memberId, long logIndex, long term) {
-        story.accept(memberId + " commits " + logIndex);
+        transcript.accept(memberId + " commits " + logIndex);
         Raft raft = members.get(memberId).raft();
         if (raft.role() != Role.LEADER) {
             check(logIndex <= committed(), memberId + " takes " + logIndex + " as committed, which no leader has");
@@ -181,12 +181,12 @@ final class Checker implements RaftTrace {
             check(
                     durable.term() > message.term()
                             || (durable.term() == message.term() && durable.vote() == message.to()),
-                    "vote leaves before it is durable: " + message);
+                    "vote sent before it is durable: " + message);
             Long other = votes.putIfAbsent(new Place(member.id(), message.term()), message.to());
             check(other == null || other == message.to(), "votes twice: " + message);
         }
         if (message.type() == MessageType.VOTE) {
-            check(durable.term() >= message.term(), "candidacy leaves before it is durable: " + message);
+            check(durable.term() >= message.term(), "vote request sent before it is durable: " + message);
             Long other = votes.putIfAbsent(new Place(member.id(), message.term()), member.id());
             check(other == null || other == member.id(), "votes twice: " + message);
         }

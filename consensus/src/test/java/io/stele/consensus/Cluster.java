@@ -17,11 +17,11 @@ final class Cluster {
 
     private final Map<Long, TestMember> members = new TreeMap<>();
     private final Checker checker = new Checker(members);
-    private final List<Packet> onTheWay = new ArrayList<>();
+    private final List<Packet> inFlight = new ArrayList<>();
     private final TreeSet<Long> cutOff = new TreeSet<>();
     private final LongFunction<RaftConfig> configs;
     private Predicate<Packet> filter = packet -> true;
-    private Consumer<String> story = line -> {};
+    private Consumer<String> transcript = line -> {};
     private long lastReadId;
 
     Cluster(LongFunction<RaftConfig> configs) {
@@ -74,17 +74,17 @@ final class Cluster {
     }
 
     /** Sets a listener for the transcript of a script. */
-    void tell(Consumer<String> listener) {
-        story = listener;
-        checker.tell(listener);
+    void transcribe(Consumer<String> listener) {
+        transcript = listener;
+        checker.transcribe(listener);
     }
 
     Checker checker() {
         return checker;
     }
 
-    List<Packet> onTheWay() {
-        return onTheWay;
+    List<Packet> inFlight() {
+        return inFlight;
     }
 
     // The network
@@ -98,7 +98,7 @@ final class Cluster {
         filter = packet -> true;
     }
 
-    /** Only messages that pass arrive. */
+    /** Delivers only the messages that pass the filter. */
     void filter(Predicate<Packet> passes) {
         filter = passes;
     }
@@ -114,11 +114,11 @@ final class Cluster {
             return;
         }
         if (packet.snapshot() != null) {
-            story.accept(packet.describe());
+            transcript.accept(packet.describe());
             to.receive(packet.snapshot());
             reportSnapshot(packet, true);
         } else {
-            story.accept(packet.describe());
+            transcript.accept(packet.describe());
             to.raft().step(packet.message());
         }
         checker.checkMember(to);
@@ -126,7 +126,7 @@ final class Cluster {
 
     /** Drops a packet. The sender learns of the loss only if it was a snapshot. */
     void lose(Packet packet) {
-        story.accept("lost: " + packet.describe());
+        transcript.accept("lost: " + packet.describe());
         if (packet.snapshot() != null) {
             reportSnapshot(packet, false);
         }
@@ -144,7 +144,7 @@ final class Cluster {
     boolean work(TestMember member) {
         boolean worked = member.work(packet -> {
             checker.onLeaves(member, packet.message());
-            onTheWay.add(packet);
+            inFlight.add(packet);
         });
         checker.checkMember(member);
         return worked;
@@ -180,14 +180,14 @@ final class Cluster {
                     checker.checkMember(member);
                 }
             }
-            List<Packet> now = new ArrayList<>(onTheWay);
-            onTheWay.clear();
+            List<Packet> now = new ArrayList<>(inFlight);
+            inFlight.clear();
             now.forEach(this::deliver);
             if (!worked && now.isEmpty()) {
                 return;
             }
         }
-        throw new AssertionError("the cluster does not come to rest");
+        throw new AssertionError("the cluster does not become idle");
     }
 
     void ticks(int count) {

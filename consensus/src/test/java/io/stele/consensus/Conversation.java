@@ -49,7 +49,7 @@ final class Conversation {
         return text.toString();
     }
 
-    private void tell(String line) {
+    private void transcribe(String line) {
         text.append("  ").append(line).append('\n');
     }
 
@@ -69,18 +69,18 @@ final class Conversation {
             case "settle" -> cluster.settle();
             case "cut" -> cluster.cutOff(id);
             case "heal" -> cluster.heal();
-            case "status" -> tell(cluster.describe().strip().replace("\n", "\n  "));
+            case "status" -> transcribe(cluster.describe().strip().replace("\n", "\n  "));
             default -> runAt(member, words);
         }
-        tellReads();
+        printReads();
     }
 
     private void runAt(TestMember member, String[] words) {
         switch (words[0]) {
             case "campaign" -> member.raft().campaign();
             case "tick" -> tick(member, Integer.parseInt(words[2]));
-            case "propose" -> tell(ProposeResult.text(member.propose(words[2])));
-            case "read" -> tell("read " + cluster.read(member.id()));
+            case "propose" -> transcribe(ProposeResult.text(member.propose(words[2])));
+            case "read" -> transcribe("read " + cluster.read(member.id()));
             case "work" -> cluster.work(member);
             case "sync" -> sync(member);
             case "begin-sync" -> member.beginSync();
@@ -90,8 +90,8 @@ final class Conversation {
             case "checkpoint" -> member.checkpoint();
             case "release" -> member.release(0);
             case "transfer" -> member.raft().transferLeadership(Long.parseLong(words[2]));
-            case "change" -> tell(ProposeResult.text(member.raft().proposeMembership(change(words))));
-            case "leave" -> tell(ProposeResult.text(member.raft().proposeMembership(MembershipChange.leave())));
+            case "change" -> transcribe(ProposeResult.text(member.raft().proposeMembership(change(words))));
+            case "leave" -> transcribe(ProposeResult.text(member.raft().proposeMembership(MembershipChange.leave())));
             default -> throw new IllegalArgumentException("unknown command " + words[0]);
         }
     }
@@ -114,7 +114,7 @@ final class Conversation {
                         .checkQuorum(checkQuorum)
                         .inflightMessagesMax(inflight)
                         .appendEntriesMax(batch));
-        cluster.tell(this::tell);
+        cluster.transcribe(this::transcribe);
     }
 
     private void tick(TestMember member, int count) {
@@ -133,8 +133,8 @@ final class Conversation {
         Predicate<Packet> wanted =
                 words.length == 1 ? packet -> true : packet -> (packet.from() + "->" + packet.to()).equals(words[1]);
         List<Packet> taken =
-                new ArrayList<>(cluster.onTheWay().stream().filter(wanted).toList());
-        cluster.onTheWay().removeIf(wanted);
+                new ArrayList<>(cluster.inFlight().stream().filter(wanted).toList());
+        cluster.inFlight().removeIf(wanted);
         return taken;
     }
 
@@ -161,13 +161,13 @@ final class Conversation {
         return change;
     }
 
-    private void tellReads() {
+    private void printReads() {
         for (TestMember member : cluster.members().values()) {
             for (TestMember.Read read : member.reads()) {
-                tell(member.id() + " serves read " + read.requestId() + " at " + read.readIndex());
+                transcribe(member.id() + " serves read " + read.requestId() + " at " + read.readIndex());
             }
             for (long dropped : member.droppedReads()) {
-                tell(member.id() + " drops read " + dropped);
+                transcribe(member.id() + " drops read " + dropped);
             }
             member.reads().clear();
             member.droppedReads().clear();

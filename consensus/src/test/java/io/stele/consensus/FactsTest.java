@@ -71,7 +71,7 @@ final class FactsTest {
         for (long id : ids(fact[3])) {
             tally.record(id, false);
         }
-        tally.record(999, true); // no member
+        tally.record(999, true); // not a member
         String outcome = fact[4].strip();
         Membership membership = joint(ids(fact[0]), ids(fact[1]));
         assertEquals(outcome, tally.result(membership).name());
@@ -81,7 +81,7 @@ final class FactsTest {
         }
     }
 
-    /** The configuration with these halves, made as a cluster would make it. */
+    /** The joint configuration with these halves, built through membership changes. */
     private static Membership joint(long[] incoming, long[] outgoing) {
         if (outgoing.length == 0) {
             return Membership.ofVoters(incoming);
@@ -99,12 +99,12 @@ final class FactsTest {
     @TestFactory
     List<DynamicTest> shouldChangeMembershipsAsTheTableSays() throws IOException {
         List<DynamicTest> tests = new ArrayList<>();
-        Story story = null;
+        Scenario transcript = null;
         for (String line : lines("membership.txt")) {
             if (line.startsWith("story: ")) {
-                story = new Story();
+                transcript = new Scenario();
             } else {
-                Story current = story;
+                Scenario current = transcript;
                 tests.add(DynamicTest.dynamicTest(line, () -> current.step(line.split("\\|", -1))));
             }
         }
@@ -112,7 +112,7 @@ final class FactsTest {
     }
 
     /** A configuration and its progress, through several steps. */
-    private static final class Story {
+    private static final class Scenario {
         private final ProgressTable progress = new ProgressTable(1, 1);
         private Membership membership = Membership.EMPTY;
         private long lastIndex;

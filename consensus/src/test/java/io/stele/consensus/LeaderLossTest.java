@@ -58,9 +58,9 @@ final class LeaderLossTest {
 
     @Test
     void shouldNotWaitForALeaderWhoseProcessHasEnded() {
-        expect(gaps(3, QUIET, TimedCluster::tellOfTheDead), 120, 200);
-        expect(gaps(5, QUIET, TimedCluster::tellOfTheDead), 120, 200);
-        expect(gaps(3, LOADED, TimedCluster::tellOfTheDead), 400, 700);
+        expect(gaps(3, QUIET, TimedCluster::reportStoppedPeers), 120, 200);
+        expect(gaps(5, QUIET, TimedCluster::reportStoppedPeers), 120, 200);
+        expect(gaps(3, LOADED, TimedCluster::reportStoppedPeers), 400, 700);
     }
 
     @Test

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.Test;
 /** How the limits relate to each other, and why. */
 final class LimitsTest {
     @Test
-    void shouldHaveRoomForTheLongestEntryInABatch() {
-        // or a proposal that is allowed could never be accepted
+    void shouldFitTheLongestEntryInABatch() {
+        // otherwise a valid proposal could never be accepted
         assertTrue(Limits.UNSTABLE_BYTES_MAX >= Limits.ENTRY_BYTES_MAX);
-        // or a follower could never take the longest append in one go, and would make the leader probe for ever
+        // otherwise a follower could never accept the longest append, and the leader would probe forever
         assertTrue(Limits.UNSTABLE_BYTES_MAX >= Limits.APPEND_BYTES_MAX);
         // the default is four times the longer of the two
         assertTrue(Limits.UNSTABLE_BYTES_MAX / 4 >= Math.max(Limits.ENTRY_BYTES_MAX, Limits.APPEND_BYTES_MAX));
@@ -47,8 +47,8 @@ final class LimitsTest {
     }
 
     @Test
-    void shouldAllowToReplaceEveryMemberAtOnce() {
-        // half of the members leave and as many come, in one joint change
+    void shouldAllowReplacingEveryMemberAtOnce() {
+        // half of the members leave and as many join, in one joint change
         assertTrue(Limits.CHANGE_STEPS_MAX >= Limits.MEMBERS_MAX);
     }
 

@@ -79,7 +79,7 @@ final class RaftPaperTest {
             assertEquals(
                     List.of("1->2 VOTE term=1", "1->3 VOTE term=1"),
                     described().stream().distinct().toList(),
-                    "who does not answer is asked again");
+                    "the request is repeated to members that have not replied");
         }
 
         @Test
@@ -131,7 +131,7 @@ final class RaftPaperTest {
         }
 
         @Test
-        void shouldFallBackWhenAnotherHasWonTheTerm() {
+        void shouldBecomeAFollowerWhenAnotherMemberWinsTheTerm() {
             raft.campaign();
             work();
             step(message(MessageType.APPEND, 3, raft.term()));
@@ -199,7 +199,7 @@ final class RaftPaperTest {
     @Nested
     final class Section53Replication {
         @Test
-        void shouldSendANewEntryWithWhatPrecedesIt() {
+        void shouldSendANewEntryWithThePreviousIndexAndTerm() {
             lead();
             acknowledge(2, 1);
             acknowledge(3, 1);
@@ -245,7 +245,7 @@ final class RaftPaperTest {
         }
 
         @Test
-        void shouldCommitWhatPrecedesAnEntryOfItsTerm() {
+        void shouldCommitEarlierEntriesWithAnEntryOfItsTerm() {
             member = TestMember.withLog(config(1), THREE, RaftTrace.NONE, 2, 1, 1, 2);
             raft = member.raft();
             lead();
@@ -267,7 +267,7 @@ final class RaftPaperTest {
         }
 
         @Test
-        void shouldRefuseAnAppendThatDoesNotFit() {
+        void shouldRejectAnAppendThatDoesNotMatchItsLog() {
             member = TestMember.withLog(config(1), THREE, RaftTrace.NONE, 2, 1, 2);
             raft = member.raft();
             step(message(MessageType.APPEND, 2, 3).log(3, 2)); // missing
@@ -280,7 +280,7 @@ final class RaftPaperTest {
         }
 
         @Test
-        void shouldReplaceWhatConflictsAndKeepWhatDoesNot() {
+        void shouldReplaceOnlyConflictingEntries() {
             member = TestMember.withLog(config(1), THREE, RaftTrace.NONE, 2, 1, 1, 2, 2);
             raft = member.raft();
             Message append = message(MessageType.APPEND, 2, 3).log(1, 1);
@@ -313,7 +313,7 @@ final class RaftPaperTest {
             Message forged = message(MessageType.APPEND, 3, 2).log(0, 0);
             forged.addEntry(2, Entry.COMMAND, null, 0, 0);
             step(forged);
-            assertEquals(1, member.log().term(1), "what is committed agrees with every leader");
+            assertEquals(1, member.log().term(1), "committed entries match every leader's log");
         }
     }
 
@@ -448,7 +448,7 @@ final class RaftPaperTest {
             Cluster cluster = Cluster.ofVoters(3);
             cluster.elect(1);
             cluster.filter(packet -> packet.message().type() != MessageType.HEARTBEAT_REPLY);
-            cluster.ticks(1); // round 1 is on its way and will be answered late
+            cluster.ticks(1); // round 1 is in flight and its reply arrives late
             long read = cluster.read(1);
             cluster.raft(1).step(message(MessageType.HEARTBEAT_REPLY, 2, 1, 1).round(1));
             cluster.settle();
@@ -479,7 +479,7 @@ final class RaftPaperTest {
             List<Packet> late = new ArrayList<>();
             cluster.read(3);
             cluster.work(cluster.member(3));
-            late.addAll(cluster.onTheWay());
+            late.addAll(cluster.inFlight());
             long attempt = late.get(0).message().round();
             cluster.settle();
             cluster.member(3).crash(0);

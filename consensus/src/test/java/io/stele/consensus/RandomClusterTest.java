@@ -74,7 +74,7 @@ final class RandomClusterTest {
         private final Cluster cluster;
         private final RaftConfig knobs;
         private final int voters;
-        private final int trouble; // in a thousand steps
+        private final int faultRate; // per thousand steps
         private final boolean bursts; // of ticks
         private final boolean partitions;
         private final int memberMax; // above voters: members that may join
@@ -85,7 +85,7 @@ final class RandomClusterTest {
             this.random = new Random(seed);
             this.seen = seen;
             this.voters = pick(1, 2, 3, 3, 3, 4, 5, 5);
-            this.trouble = pick(2, 10, 45, 70);
+            this.faultRate = pick(2, 10, 45, 70);
             this.bursts = random.nextInt(3) == 0;
             this.partitions = random.nextBoolean();
             this.memberMax = random.nextBoolean() ? voters : JOINER_MAX;
@@ -166,7 +166,7 @@ final class RandomClusterTest {
                 tick(member);
             } else if (dice < 920) {
                 proposer(member).propose("value " + ++lastValue);
-            } else if (dice < 1000 - trouble) {
+            } else if (dice < 1000 - faultRate) {
                 cluster.read(member.id());
             } else {
                 disturb(member, random.nextInt(45));
@@ -174,13 +174,13 @@ final class RandomClusterTest {
         }
 
         private void deliver(int dice) {
-            List<Packet> onTheWay = cluster.onTheWay();
-            if (onTheWay.isEmpty()) {
+            List<Packet> inFlight = cluster.inFlight();
+            if (inFlight.isEmpty()) {
                 return;
             }
-            int at = dice < 280 ? 0 : random.nextInt(onTheWay.size());
-            Packet packet = dice < 360 ? onTheWay.remove(at) : onTheWay.get(at);
-            if (dice < 20 || (onTheWay.size() > 300 && random.nextBoolean())) {
+            int at = dice < 280 ? 0 : random.nextInt(inFlight.size());
+            Packet packet = dice < 360 ? inFlight.remove(at) : inFlight.get(at);
+            if (dice < 20 || (inFlight.size() > 300 && random.nextBoolean())) {
                 cluster.lose(packet);
             } else {
                 cluster.deliver(packet);
@@ -283,7 +283,7 @@ final class RandomClusterTest {
             }
         }
 
-        /** A follower's clients reach the member that it takes for the leader. */
+        /** A follower's clients are redirected to the member that it considers the leader. */
         private TestMember proposer(TestMember member) {
             long leaderId = member.raft().leaderId();
             return leaderId != 0 && cluster.member(leaderId).isUp() ? cluster.member(leaderId) : member;
@@ -315,10 +315,10 @@ final class RandomClusterTest {
                 cluster.ticks(knobs.electionTicks());
             }
             TestMember leader = cluster.leader();
-            assertTrue(leader != null, "nobody leads: " + cluster.describe());
+            assertTrue(leader != null, "no leader: " + cluster.describe());
             assertTrue(!leader.raft().membership().isJoint(), "stays joint: " + cluster.describe());
             if (!knobs.checkQuorum()) {
-                cutOffRemoved(leader.raft().membership()); // nothing else keeps them from disturbing the rest
+                cutOffRemoved(leader.raft().membership()); // otherwise they would disrupt the remaining members
             }
             long index = leader.propose("calm");
             assertTrue(index > 0, "proposal: " + ProposeResult.text(index) + cluster.describe());

@@ -76,7 +76,7 @@ final class SingleVoterTest {
         work();
         assertEquals(Role.LEADER, raft.role());
         assertEquals(2, raft.term());
-        assertEquals(3, raft.lastIndex(), "a no-op of the new term behind what was there");
+        assertEquals(3, raft.lastIndex(), "a no-op of the new term follows the old entries");
         assertEquals(3, raft.commitIndex());
         assertEquals(3, raft.appliedIndex());
     }

@@ -42,7 +42,7 @@ final class TimedCluster {
     }
 
     /** From now on a follower with a silent leader learns whether its process has exited, as a kernel would report. */
-    void tellOfTheDead() {
+    void reportStoppedPeers() {
         tellsOfTheDead = true;
     }
 
@@ -63,12 +63,12 @@ final class TimedCluster {
         raft.tick();
         if (tellsOfTheDead && raft.leaderSilentTicks() > 2) {
             long leaderId = raft.leaderId();
-            at(upTo(pace.messageUs()), () -> tell(member, leaderId));
+            at(upTo(pace.messageUs()), () -> transcribe(member, leaderId));
         }
         work(member);
     }
 
-    private void tell(TestMember member, long leaderId) {
+    private void transcribe(TestMember member, long leaderId) {
         if (member.isUp() && !cluster.member(leaderId).isUp()) {
             member.raft().onPeerStopped(leaderId);
         }
@@ -80,8 +80,8 @@ final class TimedCluster {
         boolean syncs =
                 member.hardState().term() != before.term() || member.hardState().vote() != before.vote();
         long syncedUs = syncs ? upTo(pace.fsyncUs()) : 0; // delays the messages
-        List<Packet> leaving = new ArrayList<>(cluster.onTheWay());
-        cluster.onTheWay().clear();
+        List<Packet> leaving = new ArrayList<>(cluster.inFlight());
+        cluster.inFlight().clear();
         for (Packet packet : leaving) {
             at(syncedUs + upTo(pace.messageUs()), () -> deliver(packet));
         }
@@ -105,11 +105,11 @@ final class TimedCluster {
     }
 
     /** Runs until there is a leader that could acknowledge a write; returns how many milliseconds that took. */
-    long awaitLeader(long patienceMs) {
+    long awaitLeader(long timeoutMs) {
         long beganUs = nowUs;
         while (leader() == null) {
-            if (nowUs - beganUs > patienceMs * 1000) {
-                throw new AssertionError("nobody leads after " + patienceMs + " ms:" + cluster.describe());
+            if (nowUs - beganUs > timeoutMs * 1000) {
+                throw new AssertionError("no leader after " + timeoutMs + " ms:" + cluster.describe());
             }
             next();
         }

@@ -126,7 +126,7 @@ public final class ChronicleKeyIndex implements KeyIndex {
         try {
             map.put(refer(key, offset, length), record);
         } catch (IllegalStateException | IllegalArgumentException e) {
-            return false; // how Chronicle says that the key's segment has no room; the map is unchanged
+            return false; // Chronicle throws this when the key's segment is full; the map is unchanged
         }
         count++;
         countMax = Math.max(countMax, count);

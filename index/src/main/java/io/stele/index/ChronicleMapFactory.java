@@ -47,7 +47,7 @@ final class ChronicleMapFactory {
                 .allowSegmentTiering(false) // a full segment refuses an entry instead of allocating more memory
                 .putReturnsNull(true)
                 .removeReturnsNull(true)
-                .skipCloseOnExitHook(true) // a node that is told to stop goes on serving for a while
+                .skipCloseOnExitHook(true) // the node keeps serving for a while after SIGTERM
                 .create();
     }
 

@@ -1,6 +1,6 @@
 package io.stele.index;
 
-/** What the index knows of a live key's newest version. Reusable: filled by {@link KeyIndex#get}. */
+/** The index's metadata for a live key's newest version. Reusable: filled by {@link KeyIndex#get}. */
 public sealed class KeyRecord permits ChronicleMarshalling.RecordPlace {
     public long createRevision;
     public long modRevision;

@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The Chronicle index against the heap index, which drops nothing; and its memory budget. */
+/** Compares the Chronicle index with the heap index, which never evicts, and checks its memory budget. */
 class KeyIndexTest {
     private static final int OPERATIONS = 500_000;
     private static final int KEY_SPACE = 60_000;
@@ -178,7 +178,7 @@ class KeyIndexTest {
     }
 
     @Test
-    void shouldNeverPhoneHome() {
+    void shouldDisableChronicleAnalytics() {
         new ChronicleKeyIndex(new IndexContext().buildInBackground(false)).close();
         assertEquals("true", System.getProperty("chronicle.analytics.disable"));
         assertNull(getClass().getResource("/net/openhft/chronicle/analytics/Analytics.class"));
@@ -186,7 +186,7 @@ class KeyIndexTest {
     }
 
     @Test
-    void shouldRefuseAnImpossibleContext() {
+    void shouldRejectInvalidSettings() {
         assertThrows(
                 IllegalArgumentException.class,
                 () -> new IndexContext().firstCapacity(0).conclude());

@@ -68,7 +68,7 @@ final class ClusterInquiry {
                 + (failures.isEmpty() ? "--initial-cluster names no other member" : String.join("; ", failures)));
     }
 
-    /** The member at one of this one's addresses: by the URL's text, else by what it resolves to. */
+    /** The member with one of this member's peer URLs, compared as text and then by resolved address. */
     private long ownId(List<MemberRecord> members) {
         List<String> own =
                 cluster.advertisePeerUrls().stream().map(ListenUrl::toString).toList();

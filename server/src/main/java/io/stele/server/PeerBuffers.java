@@ -41,7 +41,7 @@ import java.util.zip.CRC32;
  */
 final class PeerBuffers implements AutoCloseable {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
-    private static final long ROOM_MIN = 256L * 1024 * 1024;
+    private static final long FREE_BYTES_MIN = 256L * 1024 * 1024;
     private static final int TRIES_MAX = 1_000;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final Pattern LOCK_NAME = Pattern.compile("(stele-.*-[0-9a-f]+)\\.([0-9]+)\\.lock");
@@ -115,7 +115,7 @@ final class PeerBuffers implements AutoCloseable {
     private static boolean hasFreeSpace(Path sharedMemory) {
         try {
             return Files.isWritable(sharedMemory)
-                    && Files.getFileStore(sharedMemory).getUsableSpace() >= ROOM_MIN;
+                    && Files.getFileStore(sharedMemory).getUsableSpace() >= FREE_BYTES_MIN;
         } catch (IOException e) {
             return false;
         }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class PeerNetwork implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
 
-    /** The longest request or value with what goes around it. Peers may have a higher request limit than ours. */
+    /** The longest request or value, with its framing. Peers may have a higher request limit than this member. */
     private static final int FRAME_LENGTH_MAX = ServerConfig.MAX_REQUEST_BYTES_MAX + 2 * 1024 * 1024;
 
     private final ServerConfig config;

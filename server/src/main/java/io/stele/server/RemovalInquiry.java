@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 final class RemovalInquiry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalInquiry.class);
     private static final long LEADERLESS_MAX_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final long LOOK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long POLL_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int TIMEOUT_MS = 2_000;
 
     private final Node node;
@@ -41,7 +41,7 @@ final class RemovalInquiry implements AutoCloseable {
     private void run() {
         long ledNs = System.nanoTime();
         while (!isOver && !isRemoved) {
-            LockSupport.parkNanos(LOOK_INTERVAL_NS);
+            LockSupport.parkNanos(POLL_INTERVAL_NS);
             if (node.status().led()) {
                 ledNs = System.nanoTime();
             } else if (System.nanoTime() - ledNs >= LEADERLESS_MAX_NS) {

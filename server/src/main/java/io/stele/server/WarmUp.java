@@ -23,7 +23,7 @@ public final class WarmUp implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final InheritableThreadLocal<Boolean> IS_SCRATCH = new InheritableThreadLocal<>();
 
-    /** Several times what the scratch members use, so that they never take what the real one needs. */
+    /** Several times the needs of the scratch members, so that they never starve the real one. */
     private static final long FREE_DISK_BYTES_MIN = 1L << 30;
 
     private static final long HEAP_BYTES_MIN = 180L << 20;
@@ -59,7 +59,9 @@ public final class WarmUp implements AutoCloseable {
         }
     }
 
-    /** Whether the calling thread belongs to the scratch cluster, whose log lines would pass for the member's. */
+    /**
+     * Whether the calling thread belongs to the scratch cluster, whose log lines would be mistaken for the member's.
+     */
     public static boolean isScratchThread() {
         return IS_SCRATCH.get() != null;
     }

@@ -20,14 +20,14 @@ final class DataDirectoryTest {
     private Path parent;
 
     @Test
-    void shouldMakeWhatIsNotThere() {
+    void shouldCreateAMissingDirectory() {
         Path directory = parent.resolve("a/b");
         DataDirectory.open(directory).close();
         assertTrue(Files.isDirectory(directory));
     }
 
     @Test
-    void shouldOpenWhatFileSystemsAndInterruptedStartsLeave() throws IOException {
+    void shouldAcceptLeftoversOfFileSystemsAndInterruptedStarts() throws IOException {
         Files.createDirectory(parent.resolve("lost+found"));
         Files.createFile(parent.resolve(".snapshot"));
         Files.createFile(parent.resolve("superblock.new"));
@@ -55,7 +55,7 @@ final class DataDirectoryTest {
     }
 
     @Test
-    void shouldOpenOursWhateverElseWasPutThere() throws IOException {
+    void shouldOpenAnExistingDataDirectoryWithUnrelatedFiles() throws IOException {
         Files.createFile(parent.resolve("superblock"));
         Files.createFile(parent.resolve("note.txt"));
         DataDirectory.open(parent).close();

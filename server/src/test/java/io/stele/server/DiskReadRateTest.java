@@ -20,7 +20,7 @@ final class DiskReadRateTest {
     }
 
     @Test
-    void shouldStayColdWhileReadsGoOn() {
+    void shouldStayColdWhileReadsContinue() {
         for (int step = 0; step < 100; step++) {
             assertTrue(rate.isCold(COLD_BYTES + step * COLD_BYTES / 4, step * STEP_NS), "step " + step);
         }

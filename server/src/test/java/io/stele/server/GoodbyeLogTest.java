@@ -17,7 +17,7 @@ final class GoodbyeLogTest {
     private final GoodbyeLog log = new GoodbyeLog(() -> nowNs, lines::add);
 
     @Test
-    void shouldWriteOneLineForManyOfAKind() {
+    void shouldLogOneLineForManyClosesWithTheSameReason() {
         for (int i = 0; i < 1000; i++) {
             log.onGoodbye(GoodbyeReason.BAD_LENGTH, null, "length " + i);
             log.onGoodbye(GoodbyeReason.BAD_PREFACE, null, "bytes");

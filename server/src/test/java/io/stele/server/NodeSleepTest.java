@@ -16,17 +16,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A sleep that nothing ends would outlast the test. */
+/** Longer than the test, so the test fails unless the sleep is interrupted. */
 @Timeout(60)
 class NodeSleepTest {
     private static final long LONG_NS = TimeUnit.HOURS.toNanos(1);
 
     private final InetSocketAddress anywhere = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
-    /** Whoever serves clients: one put at a time waits for the packets of peers, each time. */
+    /** With one put at a time, every put waits for a peer's packet, whichever thread serves the clients. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void shouldBeEndedByAPacketOfAPeer(int ioThreads) throws IOException {
+    void shouldWakeUpForAPeerPacket(int ioThreads) throws IOException {
         PeerSockets sockets = new PeerSockets();
         try (DatagramChannel early = DatagramChannel.open().bind(anywhere);
                 DatagramChannel late = DatagramChannel.open().bind(anywhere);
@@ -39,14 +39,14 @@ class NodeSleepTest {
             try (NettyClientLink link = sleep.link()) {
                 lateEnd = sockets.watch(late, () -> {});
                 for (DatagramChannel socket : List.of(early, late, early)) {
-                    sleep.idle().idle(); // from here on it wants to be woken
+                    sleep.idle().idle(); // from here on the node requests a wake-up
                     peer.send(ByteBuffer.allocate(1), socket.getLocalAddress());
                     sleep.idle().idle();
                 }
                 earlyEnd.run();
                 assertEquals(0, link.connectionCount());
             }
-            lateEnd.run(); // the network between members is closed last
+            lateEnd.run(); // the peer network is closed last
         }
     }
 

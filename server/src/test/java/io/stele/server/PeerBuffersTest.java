@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where the network's buffers lie, and what becomes of those that killed processes leave. */
+/** The location of the peer network's buffers, and the removal of those that killed processes leave behind. */
 @Timeout(60)
 class PeerBuffersTest {
     private static final long DEAD = 4_711_000_000L;
@@ -44,7 +44,7 @@ class PeerBuffersTest {
     }
 
     @Test
-    void shouldGiveEachDataDirectoryItsOwnPlace() throws IOException {
+    void shouldGiveEachDataDirectoryItsOwnBufferDirectory() throws IOException {
         try (PeerBuffers a = open("a/data", memory);
                 PeerBuffers b = open("b/data", memory)) {
             assertNotEquals(a.directory(), b.directory());
@@ -56,7 +56,7 @@ class PeerBuffersTest {
     }
 
     @Test
-    void shouldClearAwayWhatDeadProcessesHaveLeft() throws IOException {
+    void shouldDeleteTheBuffersOfDeadProcesses() throws IOException {
         Path left = leftBehind("stele-old-1a2b", DEAD);
         try (PeerBuffers buffers = open("new", memory)) {
             assertFalse(Files.exists(left));
@@ -66,7 +66,7 @@ class PeerBuffersTest {
     }
 
     @Test
-    void shouldTakeThePlaceOfItsPredecessor() throws IOException {
+    void shouldReplaceTheBuffersOfThePreviousRun() throws IOException {
         Path place;
         try (PeerBuffers before = open("data", memory)) {
             place = before.directory();
@@ -75,13 +75,13 @@ class PeerBuffersTest {
         leftBehind(place.getFileName().toString(), DEAD + 1);
         try (PeerBuffers buffers = open("data", memory)) {
             assertEquals(place, buffers.directory());
-            assertFalse(Files.exists(place), "cleared away before it is used");
+            assertFalse(Files.exists(place), "deleted before reuse");
             assertEquals(1, names().size());
         }
     }
 
     @Test
-    void shouldLeaveTheLivingAlone() throws IOException, InterruptedException {
+    void shouldKeepTheBuffersOfRunningProcesses() throws IOException, InterruptedException {
         String name = "stele-other-1a2b";
         Process other = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -100,11 +100,11 @@ class PeerBuffersTest {
             other.destroyForcibly().waitFor();
         }
         open("data", memory).close();
-        assertEquals(List.of(), names(), "it was killed");
+        assertEquals(List.of(), names(), "the process was killed");
     }
 
     @Test
-    void shouldLeaveAloneWhatIsItsOwnOrNoProcessIsNamedFor() throws IOException {
+    void shouldKeepItsOwnBuffersAndUnrelatedDirectories() throws IOException {
         leftBehind("stele-mine-1a2b", ProcessHandle.current().pid());
         Files.createDirectory(memory.resolve("stele-nobodys-1a2b"));
         Files.createFile(memory.resolve("stele-what.lock"));
@@ -113,7 +113,7 @@ class PeerBuffersTest {
     }
 
     @Test
-    void shouldStayInTheDataDirectoryWhereThereIsNoSharedMemory() {
+    void shouldUseTheDataDirectoryWithoutSharedMemory() {
         try (PeerBuffers buffers = open("data", memory.resolve("nowhere"))) {
             assertEquals(Path.of("/var/lib/data/network"), buffers.directory());
             assertFalse(buffers.inMemory());

@@ -39,7 +39,7 @@ class ServerTlsTest {
         }
     }
 
-    /** TOB-016. */
+    /** Finding TOB-016 of etcd's security audit. */
     @Test
     void shouldWarnOnceAboutPlaintextBeyondLoopback() {
         assertEquals(List.of(), TlsWarnings.of(config("--listen-client-urls=http://127.0.0.1:1,unix://s")));

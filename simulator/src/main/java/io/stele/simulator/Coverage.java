@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Counts the situations reached and the work done, in one run or many. */
-@SuppressWarnings("EnumOrdinal") // counted at each step, and kept by nobody beyond the process
+@SuppressWarnings("EnumOrdinal") // counted at each step, because the counters end with the process
 public final class Coverage {
     private final long[] counts = new long[Sometimes.values().length];
     private long runCount;

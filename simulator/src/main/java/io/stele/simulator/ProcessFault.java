@@ -6,7 +6,7 @@ enum ProcessFault {
     CLEAN_STOP,
     /** Power is cut between two steps. */
     POWER_CUT,
-    /** The process is killed between two steps; the machine goes on. */
+    /** The process is killed between two steps; the page cache survives. */
     KILL,
     /** Power is cut before, during or after a random disk call. */
     CRASH_AT_CALL,

@@ -20,20 +20,21 @@ public final class Rot {
         }
     }
 
-    /** Corrupts a random file. With {@code mayWearOut}, a sector may also become unreadable. */
-    public static Damage damage(SimDisk disk, SplittableRandom random, boolean mayWearOut) {
-        return damage(disk, disk.names(), random, mayWearOut);
+    /** Corrupts a random file. With {@code mayBecomeUnreadable}, a sector may also become unreadable. */
+    public static Damage damage(SimDisk disk, SplittableRandom random, boolean mayBecomeUnreadable) {
+        return damage(disk, disk.names(), random, mayBecomeUnreadable);
     }
 
     /** Corrupts one of these files. */
-    public static Damage damage(SimDisk disk, List<String> names, SplittableRandom random, boolean mayWearOut) {
+    public static Damage damage(
+            SimDisk disk, List<String> names, SplittableRandom random, boolean mayBecomeUnreadable) {
         String name = names.get(random.nextInt(names.size()));
         byte[] bytes = disk.bytes(name);
         if (bytes.length == 0) {
             return NONE;
         }
         int sectors = (bytes.length + 511) / 512;
-        switch (random.nextInt(mayWearOut ? 12 : 8)) {
+        switch (random.nextInt(mayBecomeUnreadable ? 12 : 8)) {
             case 0 -> {
                 int sector = random.nextInt(sectors) * 512;
                 Arrays.fill(bytes, sector, Math.min(bytes.length, sector + 512), (byte) 0);

@@ -19,8 +19,8 @@ final class RotTrial {
             SimDisk intact = world.disk;
             long applied = world.prefix.lastIndex();
             world.disk = intact.copy();
-            boolean mayWearOut = prng.seed() >= SimOptions.BAD_SECTOR_SEEDS_FROM;
-            String damage = Rot.damage(world.disk, prng.stream(Decision.ROT, 0, i), mayWearOut)
+            boolean mayBecomeUnreadable = prng.seed() >= SimOptions.BAD_SECTOR_SEEDS_FROM;
+            String damage = Rot.damage(world.disk, prng.stream(Decision.ROT, 0, i), mayBecomeUnreadable)
                     .text();
             world.timeline.log("rot: " + damage);
             try {

@@ -151,7 +151,7 @@ public final class Simulation {
         if (!hasCause) {
             throw new Violation("no failure without a cause", e.getMessage(), e);
         }
-        world.timeline.log("the node stops: " + e.getMessage());
+        world.timeline.log("the node stopped: " + e.getMessage());
         world.coverage.note(isFull ? Sometimes.NO_SPACE_STOPPED_NODE : Sometimes.ERROR_STOPPED_NODE);
         crashProcess();
     }

@@ -58,7 +58,7 @@ public final class World {
     private long appendedBeforeEnd;
     private long logLength;
     private long scheduledFaultCall;
-    private DiskFault damage = DiskFault.NONE;
+    private DiskFault scheduledFault = DiskFault.NONE;
     private long callsBefore;
     private boolean rootPublished;
     private long stepCount;
@@ -89,7 +89,7 @@ public final class World {
         return node != null;
     }
 
-    /** Starts the node, with no fault except one that {@link #damage} has scheduled. */
+    /** Starts the node, with no fault except one from {@link #scheduleFault}. */
     public void boot() {
         boot(Injection.Target.ANY, 0, DiskFault.NONE);
     }
@@ -109,10 +109,10 @@ public final class World {
         callsBefore += disk.callCount();
         disk.resetCallCount();
         injection = scheduledFaultCall > callsBefore
-                ? new Injection(this, Injection.Target.ANY, scheduledFaultCall - callsBefore, damage)
+                ? new Injection(this, Injection.Target.ANY, scheduledFaultCall - callsBefore, scheduledFault)
                 : new Injection(this, target, faultyCall, fault);
         disk.plan(injection);
-        timeline.log("life " + bootNumber + " begins");
+        timeline.log("boot " + bootNumber + " begins");
         SimClientLink newLink = new SimClientLink(settings.clientInFlightMax, settings.clientQueueBytes);
         Node opened = Node.open(context(newLink));
         node = opened;
@@ -380,9 +380,9 @@ public final class World {
     }
 
     /** Schedules a fault at one disk call, counted across restarts. */
-    public void damage(long call, DiskFault fault, long seed) {
+    public void scheduleFault(long call, DiskFault fault, long seed) {
         scheduledFaultCall = call;
-        damage = fault;
+        scheduledFault = fault;
         disk.seed(seed);
     }
 

@@ -43,7 +43,7 @@ class FullDiskTest {
         world.disk.quota(world.disk.usedBytes());
         int accepted = fill();
         assertTrue(accepted < 3000, accepted + " puts on a full disk");
-        assertFalse(world.disk.names().contains(Ballast.NAME), "the ballast is overboard");
+        assertFalse(world.disk.names().contains(Ballast.NAME), "the ballast is released");
         assertTrue(world.node().isOutOfSpace());
 
         for (int i = 0; i < keys; i++) {
@@ -56,7 +56,7 @@ class FullDiskTest {
 
         world.disk.quota(Long.MAX_VALUE);
         world.runUntil("there is space", () -> !world.node().isOutOfSpace());
-        assertTrue(world.disk.names().contains(Ballast.NAME), "the ballast is on board again");
+        assertTrue(world.disk.names().contains(Ballast.NAME), "the ballast is reserved again");
         assertEquals(null, put());
         world.verify(List.of(FullStateReads::ask));
         world.kill();
@@ -107,7 +107,7 @@ class FullDiskTest {
         return String.format("key %06d", number).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The error of the answer, or null. */
+    /** The reply's error, or null. */
     private String call(String text, ObjLongConsumer<RequestWriter> request) {
         Session session = world.session(1);
         Call[] made = new Call[1];

@@ -19,7 +19,7 @@ class PrngTest {
     }
 
     @Test
-    void shouldDifferBySeedKindLaneAndNumber() {
+    void shouldDifferBySeedKindStreamAndNumber() {
         long one = Prng.hash(1, Decision.FAULT, 1, 1);
         assertNotEquals(one, Prng.hash(2, Decision.FAULT, 1, 1));
         assertNotEquals(one, Prng.hash(1, Decision.POWER, 1, 1));

@@ -56,7 +56,7 @@ class StorageArchitectureTest {
     }
 
     @Test
-    void shouldNameClassesByWhatTheyAre() {
+    void shouldAvoidVagueClassNames() {
         noClasses().should().haveNameMatching(".*(Impl|Manager|Helper|Utils?)").check(storage);
     }
 }

@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
  * {@link #NOOP} and {@link #MEMBERSHIP} are the core's own types; every other value is opaque to it.
  */
 public final class Entry {
-    /** What a new leader appends first: no payload, nothing to apply. */
+    /** A new leader's first entry: no payload, nothing to apply. */
     public static final byte NOOP = 0;
 
     /** A command of the state machine. */

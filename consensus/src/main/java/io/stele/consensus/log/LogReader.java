@@ -8,7 +8,7 @@ package io.stele.consensus.log;
  * created must be durable.
  */
 public interface LogReader {
-    /** What {@link #term} answers for an entry that is not there. */
+    /** The result of {@link #term} for an entry that is not in the log. */
     long NO_TERM = -1;
 
     /** The first entry that can be read; {@code lastIndex() + 1} when there is none. */

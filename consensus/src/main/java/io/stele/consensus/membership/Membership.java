@@ -170,15 +170,15 @@ public final class Membership {
         for (int i = 0; i < parts.length; i++) {
             int countOffset = offset + MembershipDescriptor.COUNTS_OFFSET + 2 * i;
             int count = buffer.getShort(countOffset, ByteOrder.LITTLE_ENDIAN) & 0xFFFF;
-            check(count <= (offset + length - at) / MembershipDescriptor.ID_LENGTH, "ids are cut off");
+            check(count <= (offset + length - at) / MembershipDescriptor.ID_LENGTH, "IDs are truncated");
             parts[i] = new long[count];
             for (int j = 0; j < count; j++) {
                 parts[i][j] = buffer.getLong(at, ByteOrder.LITTLE_ENDIAN);
-                check(parts[i][j] != 0 && (j == 0 || parts[i][j] > parts[i][j - 1]), "ids are out of order");
+                check(parts[i][j] != 0 && (j == 0 || parts[i][j] > parts[i][j - 1]), "IDs are out of order");
                 at += MembershipDescriptor.ID_LENGTH;
             }
         }
-        check(at == offset + length, "bytes are left over");
+        check(at == offset + length, "trailing bytes");
         byte flags = buffer.getByte(offset + MembershipDescriptor.FLAGS_OFFSET);
         return new Membership(
                 parts[0], parts[1], parts[2], parts[3], (flags & MembershipDescriptor.FLAG_AUTO_LEAVE) != 0);

@@ -12,7 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * interprets (names and addresses). A change without steps leaves a joint configuration.
  */
 public final class MembershipChange {
-    /** What is done to one member. Its code is part of the layout. */
+    /** The change for one member. Its code is part of the layout. */
     public enum Kind {
         /** Adds a voter or promotes a learner. */
         ADD_VOTER(0),
@@ -149,7 +149,7 @@ public final class MembershipChange {
         int steps = buffer.getShort(offset + MembershipDescriptor.STEP_COUNT_OFFSET, ByteOrder.LITTLE_ENDIAN) & 0xFFFF;
         int contextLength = buffer.getInt(offset + MembershipDescriptor.CONTEXT_LENGTH_OFFSET, ByteOrder.LITTLE_ENDIAN);
         int stepsEnd = MembershipDescriptor.STEPS_OFFSET + steps * MembershipDescriptor.STEP_LENGTH;
-        check(stepsEnd <= length && contextLength == length - stepsEnd, "length does not fit");
+        check(stepsEnd <= length && contextLength == length - stepsEnd, "wrong length");
         MembershipChange change = new MembershipChange(transition);
         int at = offset + MembershipDescriptor.STEPS_OFFSET;
         for (int i = 0; i < steps; i++) {

@@ -79,12 +79,12 @@ public final class Progress {
         return sentCommit;
     }
 
-    /** The last heartbeat round that the member has answered. */
+    /** The last heartbeat round that the member has acknowledged. */
     public long ackedRound() {
         return ackedRound;
     }
 
-    /** Whether the member has been heard since this was last cleared. */
+    /** Whether the member has replied since this flag was last cleared. */
     public boolean isActive() {
         return active;
     }

@@ -70,7 +70,7 @@ public final class ProgressTable {
         return Math.min(Quorum.committed(incoming, in), Quorum.committed(outgoing, out));
     }
 
-    /** The last heartbeat round that a quorum has answered. */
+    /** The last heartbeat round that a quorum has acknowledged. */
     public long confirmedRound() {
         int in = 0;
         int out = 0;
@@ -85,7 +85,7 @@ public final class ProgressTable {
         return Math.min(Quorum.committed(incoming, in), Quorum.committed(outgoing, out));
     }
 
-    /** Whether a quorum has been heard lately. */
+    /** Whether a quorum has replied recently. */
     public boolean quorumActive() {
         int in = 0;
         int out = 0;

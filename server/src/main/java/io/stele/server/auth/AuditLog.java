@@ -78,7 +78,7 @@ public final class AuditLog implements AutoCloseable {
         queue.add(fields);
     }
 
-    /** Writes what is queued, unless the file hangs. */
+    /** Writes the queued events, unless the file hangs. */
     @Override
     public void close() {
         queue.add(END);

@@ -42,7 +42,7 @@ public final class DirectoryCheck {
         this.progress = progress;
     }
 
-    /** Returns what is wrong, one line each; nothing if all is well. A newer format throws instead. */
+    /** Returns one line for each problem. A newer format throws instead. */
     public List<String> run() {
         part("versions", () -> DirectoryVersions.check(files, FeatureLevel.CURRENT));
         part("superblock", this::checkSuperblock);

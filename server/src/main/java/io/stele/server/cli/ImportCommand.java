@@ -88,15 +88,17 @@ final class ImportCommand implements Callable<Integer> {
         try {
             DataImport.checkEmpty(directory);
             try (KeySource source = provider().open(endpoint, credentials(), revision, tls())) {
-                say(out, source.description() + ": " + source.keyCount() + " keys at revision " + source.revision());
+                printLine(
+                        out,
+                        source.description() + ": " + source.keyCount() + " keys at revision " + source.revision());
                 if (user != null || certFile != null) {
-                    say(out, AUTH_NOT_COPIED);
+                    printLine(out, AUTH_NOT_COPIED);
                 }
-                say(out, new DataImport(source, cluster(), line -> say(out, line)).run(directory));
+                printLine(out, new DataImport(source, cluster(), line -> printLine(out, line)).run(directory));
             }
             return 0;
         } catch (KeySourceException e) {
-            say(err, "stele: " + e.getMessage());
+            printLine(err, "stele: " + e.getMessage());
             return Main.FAILED;
         }
     }
@@ -135,7 +137,7 @@ final class ImportCommand implements Callable<Integer> {
         return new ClusterConfig(token, own, own, members, false);
     }
 
-    private static void say(PrintWriter writer, String line) {
+    private static void printLine(PrintWriter writer, String line) {
         writer.println(line);
         writer.flush();
     }

@@ -52,24 +52,24 @@ final class LocalCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         boolean isTemporary = directory == null;
         Path home = isTemporary ? Files.createTempDirectory("stele-local") : directory.toAbsolutePath();
-        LocalCluster cluster = new LocalCluster(home, members, secure, this::say);
+        LocalCluster cluster = new LocalCluster(home, members, secure, this::printLine);
         Thread hook = new Thread(() -> stop(cluster, isTemporary && !keep ? home : null), "stele-local-stop");
         Runtime.getRuntime().addShutdownHook(hook);
         if (!cluster.start()) {
-            say("a member failed to start; its log is above");
+            printLine("a member failed to start; its log is above");
             exitCode = Main.FAILED;
             return exitCode; // the hook stops the others
         }
-        say("ready: " + members + " members, data in " + home);
-        say("endpoints: " + cluster.endpoints());
-        say("try: bin/stelectl " + cluster.clientFlags() + " endpoint status -w table");
+        printLine("ready: " + members + " members, data in " + home);
+        printLine("endpoints: " + cluster.endpoints());
+        printLine("try: bin/stelectl " + cluster.clientFlags() + " endpoint status -w table");
         if (cluster.awaitEnd()) {
             exitCode = Main.FAILED; // the members exited by themselves
         }
         return exitCode;
     }
 
-    private synchronized void say(String line) {
+    private synchronized void printLine(String line) {
         PrintWriter out = spec.commandLine().getOut();
         out.println(line);
         out.flush();
@@ -83,7 +83,7 @@ final class LocalCommand implements Callable<Integer> {
                     Files.deleteIfExists(path);
                 }
             } catch (IOException e) {
-                say("cannot delete " + toDelete + ": " + e.getMessage());
+                printLine("cannot delete " + toDelete + ": " + e.getMessage());
             }
         }
         Runtime.getRuntime().halt(exitCode);

@@ -73,7 +73,7 @@ final class LocalMember {
         return process.isAlive();
     }
 
-    /** Asks it to stop (SIGTERM). */
+    /** Sends SIGTERM. */
     void stop() {
         process.toHandle().destroy(); // Process.destroy() would close the pipe and lose the last log lines
     }

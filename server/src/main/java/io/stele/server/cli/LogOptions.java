@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** The flags that say where the log goes, and in which form. */
+/** The flags for the log's destination and format. */
 final class LogOptions {
     @Option(
             names = "--log-format",

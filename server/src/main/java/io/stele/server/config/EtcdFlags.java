@@ -177,7 +177,7 @@ public final class EtcdFlags {
         return null;
     }
 
-    /** Variables that look as if they were etcd's, and set none of its flags. */
+    /** The variables that have etcd's prefix but match none of its flags. */
     public static List<String> unrecognized(Map<String, String> environment, CommandSpec command) {
         return environment.keySet().stream()
                 .filter(name -> name.startsWith(ENVIRONMENT_PREFIX))
@@ -193,9 +193,9 @@ public final class EtcdFlags {
     }
 
     /**
-     * The arguments as Go's flag package reads them: one dash does for two, and whatever follows a flag is its value,
-     * even if it starts with a dash. Experimental flags get their later names. What is no flag of the command stays as
-     * it is.
+     * Normalizes the arguments as Go's flag package reads them: one dash equals two, and the argument after a flag is
+     * its value even if it starts with a dash. Experimental flags get their later names. Unknown arguments are left
+     * unchanged.
      */
     public static String[] today(CommandSpec command, String[] arguments) {
         List<String> result = new ArrayList<>();

@@ -9,7 +9,7 @@ public record InitialMember(String name, List<ListenUrl> peerUrls) {
         peerUrls = List.copyOf(peerUrls);
     }
 
-    /** Parses {@code name=URL,name=URL…}; a name that comes more than once has several addresses. */
+    /** Parses {@code name=URL,name=URL…}; a repeated name has several addresses. */
     public static List<InitialMember> parseList(String flag, String text) {
         List<String> names = new ArrayList<>();
         List<List<ListenUrl>> urls = new ArrayList<>();

@@ -30,7 +30,7 @@ import org.yaml.snakeyaml.reader.UnicodeReader;
 public record UserLimits(Limit fallback, Map<String, Limit> users, Map<String, Limit> addresses) {
     public static final UserLimits NONE = new UserLimits(Limit.NONE, Map.of(), Map.of());
 
-    /** What one client may ask of one member. */
+    /** The limits of one client on one member. */
     public record Limit(long requestsPerSecond, long readBytesPerSecond, long watches) {
         public static final long UNLIMITED = Long.MAX_VALUE;
         public static final Limit NONE = new Limit(UNLIMITED, UNLIMITED, UNLIMITED);

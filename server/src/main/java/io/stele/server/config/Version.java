@@ -1,6 +1,6 @@
 package io.stele.server.config;
 
-/** Versions of what this build is and writes. */
+/** The versions of this build and of the formats that it writes. */
 public final class Version {
     public static final String NUMBER = "0.3.0";
     /** Layout of the data directory. */

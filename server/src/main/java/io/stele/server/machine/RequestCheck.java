@@ -74,7 +74,7 @@ final class RequestCheck {
         }
     }
 
-    /** Returns what is wrong, or null. The request's form has been checked before. */
+    /** Returns the error, or null. The request's framing has already been checked. */
     ApiError check(Validator validator, DirectBuffer request, int offset, int length) {
         buffer = request;
         keyTooLong = false;

@@ -46,7 +46,7 @@ final class SessionTable {
     static final int REPLY_LENGTH_MAX = 2048;
 
     /** Sessions are evicted in batches, so that not every opening has to search the table. */
-    static final int EVICTED_AT_ONCE = 16;
+    static final int EVICTION_BATCH = 16;
 
     private static final int SESSION_OFFSET = PutRequestDecoder.sessionIdEncodingOffset();
     private static final int SEQUENCE_OFFSET = PutRequestDecoder.sequenceEncodingOffset();
@@ -71,8 +71,8 @@ final class SessionTable {
     private final UnsafeBuffer key = KeySpace.scratch(KEY_LENGTH);
     private final UnsafeBuffer tile = KeySpace.scratch(TILE_LENGTH);
     private final UnsafeBuffer reply = KeySpace.scratch(REPLY_LENGTH_MAX);
-    private final long[] victims = new long[EVICTED_AT_ONCE];
-    private final long[] victimsUsed = new long[EVICTED_AT_ONCE];
+    private final long[] victims = new long[EVICTION_BATCH];
+    private final long[] victimsUsed = new long[EVICTION_BATCH];
     /** A cache of the tree's owner entries. */
     private final Long2ObjectHashMap<String> owners = new Long2ObjectHashMap<>();
 
@@ -93,7 +93,7 @@ final class SessionTable {
         return tree.countedEntries();
     }
 
-    /** Whether the request that the sequence is on is a write that asks to be done exactly once. */
+    /** Whether the current request is a write with a session, which must be deduplicated. */
     static boolean concerns(RequestType type, MessageSequence request) {
         return type.effect().isDeduplicated() && sessionId(request) != 0;
     }
@@ -189,7 +189,7 @@ final class SessionTable {
         return SessionDescriptor.outcome(isPut ? PUT : kind, revision);
     }
 
-    /** Answers the repeated write that was looked up. */
+    /** Writes the stored reply of the repeated write that was looked up. */
     void replay(long correlationId, long revision, ReplyEncoder answer) {
         long outcome = SessionDescriptor.outcome(tile, SessionDescriptor.slotAt(slot));
         switch (SessionDescriptor.outcomeKind(outcome)) {
@@ -197,7 +197,7 @@ final class SessionTable {
             case KEPT -> {
                 SessionDescriptor.encodeKey(key, sessionId, SessionDescriptor.FIRST_REPLY + slot);
                 boolean found = tree.get(key, 0, KEY_LENGTH, slice);
-                assert found : "a slot says that its reply is kept";
+                assert found : "a session slot refers to a missing reply";
                 answer.replay(correlationId, slice.buffer(), slice.offset(), slice.length());
             }
             default -> answer.replyLost(correlationId, revision);
@@ -267,7 +267,7 @@ final class SessionTable {
         }
     }
 
-    /** Forgets the sessions that were used longest ago, of those that have no owner or the one with the most. */
+    /** Evicts the least recently used sessions among those without an owner or of the owner with the most. */
     private void evict() {
         String largest = metadata.featureLevel() < TokenTable.FAIR_EVICTION_LEVEL ? null : largestOwner();
         victimCount = 0;
@@ -307,15 +307,17 @@ final class SessionTable {
                         .getKey();
     }
 
-    /** Keeps those that were used longest ago, in that order. {@code largestOwner}: null to take any session. */
+    /**
+     * Collects the least recently used sessions, oldest first. {@code largestOwner}: null to consider every session.
+     */
     private void offerVictim(long id, long used, String largestOwner) {
-        if (id == 0 || (victimCount == EVICTED_AT_ONCE && used >= victimsUsed[victimCount - 1])) {
+        if (id == 0 || (victimCount == EVICTION_BATCH && used >= victimsUsed[victimCount - 1])) {
             return;
         }
         if (largestOwner != null && !owner(id).isEmpty() && !owner(id).equals(largestOwner)) {
             return;
         }
-        int at = victimCount < EVICTED_AT_ONCE ? victimCount++ : victimCount - 1;
+        int at = victimCount < EVICTION_BATCH ? victimCount++ : victimCount - 1;
         while (at > 0 && victimsUsed[at - 1] > used) {
             victims[at] = victims[at - 1];
             victimsUsed[at] = victimsUsed[at - 1];

@@ -22,8 +22,8 @@ import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Whether the state machine's trees, its index and its stamp are consistent. Changes nothing. For tests, the simulator
- * and the offline check of a data directory.
+ * Checks that the state machine's trees, key index and metadata are consistent. Changes nothing. For tests, the
+ * simulator and the offline check of a data directory.
  */
 public final class StateCheck {
     private static final int PROBLEMS_MAX = 100;
@@ -46,7 +46,7 @@ public final class StateCheck {
         space = machine.space();
     }
 
-    /** Returns what is wrong, one line each; nothing if all is well. */
+    /** Returns one line for each problem. */
     public static List<String> run(StateMachine machine) {
         StateCheck check = new StateCheck(machine);
         check.checkKeys();
@@ -71,7 +71,10 @@ public final class StateCheck {
             expect(cursor.counted(), "live key is not counted", key);
             expect(record.modRevision <= machine.revision(), "key is newer than the newest revision", key);
             if (contentExists(record.modRevision, record.modSubRevision, key)) {
-                expect(!content.isTombstone() && isContentOf(key, key.length()), "revision is another key's", key);
+                expect(
+                        !content.isTombstone() && isContentOf(key, key.length()),
+                        "revision belongs to another key",
+                        key);
                 expect(
                         content.createRevision() == record.createRevision
                                 && content.version() == record.version
@@ -143,7 +146,7 @@ public final class StateCheck {
             int previousSub = content.previousSub();
             boolean previousTombstone = content.isPreviousTombstone();
             boolean older = previousMain < main || (previousMain == main && previousSub < sub);
-            expect(older, "version before is not older", key);
+            expect(older, "previous version is not older", key);
             if (previousMain == 0) {
                 break;
             }
@@ -151,11 +154,11 @@ public final class StateCheck {
                     || !space.hasContent(previousMain, previousSub, content)) {
                 long compacted = machine.compactRevision();
                 boolean mayBeGone = main <= compacted || (previousTombstone && previousMain < compacted);
-                expect(mayBeGone, "version before " + main + "." + sub + " is missing", key);
+                expect(mayBeGone, "previous version " + main + "." + sub + " is missing", key);
                 break;
             }
-            expect(isContentOf(key, key.length()), "version before is another key's", key);
-            expect(content.isTombstone() == previousTombstone, "version before is of another kind", key);
+            expect(isContentOf(key, key.length()), "previous version belongs to another key", key);
+            expect(content.isTombstone() == previousTombstone, "previous version is of another kind", key);
             main = previousMain;
             sub = previousSub;
         }
@@ -202,7 +205,10 @@ public final class StateCheck {
             expect(isOld && cursor.counted(), "version is wrongly listed as compacted", key);
             expect(space.revisions.get(key.buffer(), key.offset(), key.length(), null), "listed version is gone", key);
         }
-        expect(bytes == machine.compactedBytes(), "compacted versions take other bytes than counted", null);
+        expect(
+                bytes == machine.compactedBytes(),
+                "the size of the compacted versions differs from their counter",
+                null);
     }
 
     private void checkLeases() {
@@ -258,7 +264,7 @@ public final class StateCheck {
         }
     }
 
-    /** Returns how many of a tile's slots say that their reply is kept. */
+    /** Returns how many of a tile's slots have a stored reply. */
     private long checkTile(int kind, Slice tile) {
         long kept = 0;
         for (int i = 0; i < SessionDescriptor.SLOTS_PER_TILE; i++) {

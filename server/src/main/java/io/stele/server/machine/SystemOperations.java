@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Executes alarm and downgrade requests. */
 final class SystemOperations {
-    private static final int ASK = 0;
+    private static final int GET = 0;
     private static final int RAISE = 1;
     private static final int LIFT = 2;
     private static final int ANNOUNCE = 1;
@@ -39,7 +39,7 @@ final class SystemOperations {
         };
         if (changed != null) {
             answer.add(changed);
-        } else if (alarm.action() == ASK) {
+        } else if (alarm.action() == GET) {
             alarms.alarms().stream()
                     .filter(raised -> kind == 0 || raised.alarm() == kind)
                     .forEach(answer::add);

@@ -45,7 +45,7 @@ final class PeerTraffic implements PeerHandler {
     private static final int FRAMES_PER_CYCLE = 64;
 
     private static final int MALFORMED_PER_WARNING = 1000;
-    private static final long STRANGER_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long UNKNOWN_PEER_LOG_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
 
     private final RaftSender sender;
     private final SnapshotSenders snapshots;
@@ -67,7 +67,7 @@ final class PeerTraffic implements PeerHandler {
     private final MessageReader reader = new MessageReader();
     private final Message refusal = new Message();
     private final PeerHandler raftOnly = new RaftFrames(this);
-    private long nextStrangerNs;
+    private long nextUnknownPeerLogNs;
     private long malformedCount;
     private boolean isDuplicate;
 
@@ -97,7 +97,7 @@ final class PeerTraffic implements PeerHandler {
         diagnostics = owners.diagnostics();
         monitor = diagnostics.peerMonitor();
         leadership = owners.diagnostics().leadership();
-        nextStrangerNs = time.nanoTime();
+        nextUnknownPeerLogNs = time.nanoTime();
     }
 
     /** Polls frames, then continues queued appends and snapshot transfers. */
@@ -234,8 +234,8 @@ final class PeerTraffic implements PeerHandler {
 
     @Override
     public void onUnknownPeer(long memberId) {
-        if (time.nanoTime() - nextStrangerNs >= 0) {
-            nextStrangerNs = time.nanoTime() + STRANGER_INTERVAL_NS;
+        if (time.nanoTime() - nextUnknownPeerLogNs >= 0) {
+            nextUnknownPeerLogNs = time.nanoTime() + UNKNOWN_PEER_LOG_INTERVAL_NS;
             LOG.warn("ignoring messages from unknown or removed member {}", Long.toHexString(memberId));
         }
     }

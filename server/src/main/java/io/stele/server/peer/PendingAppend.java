@@ -2,7 +2,7 @@ package io.stele.server.peer;
 
 import io.stele.consensus.Message;
 
-/** An append that the core has asked for, as long as it is not on the wire: its entries stay in the log. */
+/** An append that the core has requested and that is not sent yet. Its entries stay in the log until then. */
 public final class PendingAppend {
     long term;
     long logIndex;
@@ -12,7 +12,7 @@ public final class PendingAppend {
     int entryCount;
     boolean flag;
 
-    /** Takes over what the core's message says. */
+    /** Copies the fields of the core's message. */
     public PendingAppend set(Message message) {
         term = message.term();
         logIndex = message.logIndex();

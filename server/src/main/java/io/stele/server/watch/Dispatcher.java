@@ -4,7 +4,7 @@ import io.stele.server.machine.kv.HistoryReader;
 import java.util.ArrayList;
 
 /**
- * Delivers events to watchers: reads a batch at a pass's position, matches each event, and sends each connection its
+ * Delivers events to watchers: reads a batch at a group's position, matches each event, and sends each connection its
  * frames. A watcher whose connection is full becomes unsynced at its first undelivered event. It costs nothing until
  * the connection has capacity, and then resumes from there.
  */
@@ -53,8 +53,8 @@ final class Dispatcher implements MatchHandler {
     }
 
     /**
-     * Delivers about {@code bytesMax} of the events from the pass's position up to {@code (untilMain, untilSub)}, which
-     * must be ahead of it. Returns the bytes examined.
+     * Delivers about {@code bytesMax} of the events from the group's position up to {@code (untilMain, untilSub)},
+     * which must be ahead of it. Returns the bytes examined.
      */
     int step(WatcherGroup group, long untilMain, int untilSub, int bytesMax, long cycleNs) {
         assert group.isBefore(untilMain, untilSub);
@@ -77,7 +77,7 @@ final class Dispatcher implements MatchHandler {
             flush(group, count);
         } finally {
             forgetMatches();
-            // Only now: a pass must not gain watchers or move back in the middle of a step.
+            // Only now: a group must not gain watchers or move back in the middle of a step.
             for (int i = 0; i < leftBehind.size(); i++) {
                 catchUp.join(leftBehind.get(i));
             }
@@ -91,7 +91,7 @@ final class Dispatcher implements MatchHandler {
         return isRefused;
     }
 
-    /** Connections that got something since the last call; one that got something in two steps counts twice. */
+    /** Connections that were sent events since the last call; one that was served in two steps counts twice. */
     int takeServedCount() {
         int count = servedCount;
         servedCount = 0;
@@ -151,7 +151,7 @@ final class Dispatcher implements MatchHandler {
         }
     }
 
-    /** Writes what was matched, and moves the pass past it. */
+    /** Writes the matched events, and moves the group past them. */
     private void flush(WatcherGroup group, int endEvent) {
         servedCount += touched.size();
         isRefused = !touched.isEmpty();
@@ -166,7 +166,7 @@ final class Dispatcher implements MatchHandler {
         closeOpen(group);
     }
 
-    /** Returns whether the session still has room. */
+    /** Returns whether the session still has capacity. */
     private boolean write(
             WatcherGroup group, WatchSession session, boolean previous, int endEvent, boolean hasCapacity) {
         MatchList matches = previous ? session.withPrevious : session.plain;

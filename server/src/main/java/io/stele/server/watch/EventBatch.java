@@ -15,7 +15,7 @@ import org.agrona.MutableDirectBuffer;
  * them.
  */
 final class EventBatch {
-    private static final int NOT_ASKED = -1;
+    private static final int NOT_READ = -1;
     private static final int KEPT_LENGTH = 1024 * 1024;
     private static final int PAIR_OVERHEAD =
             MessageHeaderEncoder.ENCODED_LENGTH + KeyValueEncoder.BLOCK_LENGTH + 2 * Integer.BYTES;
@@ -75,7 +75,7 @@ final class EventBatch {
             return false;
         }
         offsets[count] = offset;
-        previousOffsets[count] = NOT_ASKED;
+        previousOffsets[count] = NOT_READ;
         count++;
         bytes += length;
         return true;
@@ -147,9 +147,9 @@ final class EventBatch {
 
     /** Length of the pair from before the change, a KeyValue message in {@link #previousBuffer}; 0: there is none. */
     int previousLength(int event) {
-        if (previousOffsets[event] == NOT_ASKED) {
+        if (previousOffsets[event] == NOT_READ) {
             if (previousEnd > PREVIOUS_BYTES_MAX) { // safe: each value is copied right after its lookup
-                Arrays.fill(previousOffsets, 0, count, NOT_ASKED);
+                Arrays.fill(previousOffsets, 0, count, NOT_READ);
                 previousEnd = 0;
             }
             previousOffsets[event] = previousEnd;

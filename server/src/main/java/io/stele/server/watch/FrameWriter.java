@@ -13,7 +13,7 @@ import org.agrona.MutableDirectBuffer;
  * Encodes a match list as frames. Consecutive events for the same watchers share a frame, across revisions.
  *
  * <pre>
- *   lane:    e1 A  e1 B  e2 A  e2 B  e3 B
+ *   matches: e1 A  e1 B  e2 A  e2 B  e3 B
  *   frames:  WatchEvents{A, B} e1 e2      WatchEvents{B} e3
  * </pre>
  *
@@ -22,7 +22,7 @@ import org.agrona.MutableDirectBuffer;
  * of a revision ends with that revision; otherwise every frame could be a fragment.
  */
 final class FrameWriter {
-    /** Every event of the lane was sent. */
+    /** Every event of the match list was sent. */
     static final int ALL_SENT = -1;
 
     /** Watchers named in one frame; more of them get frames of their own. */
@@ -62,11 +62,11 @@ final class FrameWriter {
     }
 
     /**
-     * Sends what a lane has of a batch up to before {@code endEvent}. Returns the first match that could not be sent,
-     * or {@link #ALL_SENT}.
+     * Sends a match list's events of a batch, up to but excluding {@code endEvent}. Returns the first match that could
+     * not be sent, or {@link #ALL_SENT}.
      */
-    int write(WatcherGroup forPass, WatchSession session, boolean previous, EventBatch of, int endEvent, long nowNs) {
-        group = forPass;
+    int write(WatcherGroup forGroup, WatchSession session, boolean previous, EventBatch of, int endEvent, long nowNs) {
+        group = forGroup;
         matches = previous ? session.withPrevious : session.plain;
         batch = of;
         withPrevious = previous;
@@ -105,7 +105,7 @@ final class FrameWriter {
         return true;
     }
 
-    /** How many events of a revision each watcher is to get; those of one revision follow each other in the lane. */
+    /** Counts each watcher's events of a revision; those of one revision are adjacent in the match list. */
     private void countPending(int from, long main) {
         int to = from;
         while (to < matches.count() && batch.main(matches.event(to)) == main) {

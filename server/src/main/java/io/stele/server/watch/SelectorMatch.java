@@ -8,7 +8,7 @@ import io.stele.server.machine.record.RevisionView;
 import io.stele.transport.codec.EventFlagsEncoder;
 import org.agrona.DirectBuffer;
 
-/** Decides what one event means for selector watches. Its two values are parsed once, when the first watch asks. */
+/** Classifies one event for selector watches. Its two values are parsed once, when the first watch needs them. */
 final class SelectorMatch {
     /** The key matches neither before nor after the change. Other results are event flags. */
     static final int IRRELEVANT = -1;

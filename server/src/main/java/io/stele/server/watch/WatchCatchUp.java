@@ -4,15 +4,15 @@ import java.util.ArrayList;
 import java.util.function.Consumer;
 
 /**
- * Serves the sessions that have unsynced watchers in turn: one step for each pass of each session with capacity, until
+ * Serves the sessions that have unsynced watchers in turn: one step for each group of each session with capacity, until
  * the cycle's budget is spent. A session whose client has stopped reading is skipped.
  */
 final class WatchCatchUp {
-    /** Sessions asked in one round whether they have room; the next round asks the next ones. */
+    /** Sessions polled for capacity in one round; the next round continues with the next ones. */
     private static final int SESSIONS_PER_ROUND = 64;
 
-    /** Watchers that move to another pass in one step, since each move updates an index. */
-    private static final int MERGED_AT_ONCE = 1024;
+    /** Watchers that move to another group in one step, since each move updates an index. */
+    private static final int MERGES_PER_STEP = 1024;
 
     /** The cost of moving one watcher, in bytes of the cycle's budget. */
     private static final int WATCHER_BYTES = 64;
@@ -25,9 +25,9 @@ final class WatchCatchUp {
     private boolean hasServed;
 
     /** Sessions polled since one was last served. */
-    private int askedInVain;
+    private int polledWithoutCapacity;
 
-    /** {@code beforeStep} ends the watches of a pass whose events are gone. */
+    /** {@code beforeStep} ends the watches of a group whose events are gone. */
     WatchCatchUp(WatcherGroup live, WatchOutput output, Consumer<WatcherGroup> beforeStep) {
         this.live = live;
         this.output = output;
@@ -64,7 +64,7 @@ final class WatchCatchUp {
         hasServed = false;
         int bytes = 0;
         int remaining = Math.min(sessions.size(), SESSIONS_PER_ROUND);
-        askedInVain += remaining;
+        polledWithoutCapacity += remaining;
         for (; remaining > 0 && bytes < bytesMax; remaining--) {
             next = next + 1 >= sessions.size() ? 0 : next + 1;
             WatchSession session = sessions.get(next);
@@ -79,12 +79,12 @@ final class WatchCatchUp {
             }
         }
         if (hasServed) {
-            askedInVain = 0;
+            polledWithoutCapacity = 0;
             return bytes;
         }
         // A later session may have capacity, so poll all of them before the node may sleep.
-        boolean mayOthers = askedInVain < sessions.size();
-        askedInVain = mayOthers ? askedInVain : 0;
+        boolean mayOthers = polledWithoutCapacity < sessions.size();
+        polledWithoutCapacity = mayOthers ? polledWithoutCapacity : 0;
         return mayOthers ? 1 : 0;
     }
 
@@ -105,7 +105,7 @@ final class WatchCatchUp {
         }
         hasServed |= !isRefused;
         if (group.isAt(goal.main, goal.sub)) {
-            bytes += WATCHER_BYTES * group.mergeInto(goal, MERGED_AT_ONCE);
+            bytes += WATCHER_BYTES * group.mergeInto(goal, MERGES_PER_STEP);
             if (group.count() == 0) {
                 session.groups.remove(group);
             }

@@ -17,16 +17,16 @@ import org.agrona.collections.Long2ObjectHashMap;
  * All watches of a node.
  *
  * <pre>
- *   apply --> EventLog (ring, newest events)   <-- live pass --> frames for all that are up to date
- *             HistorySlices <-- page store     <-- a connection's own passes --> frames for what it has missed
+ *   apply --> EventLog (ring, newest events)   <-- live group --> frames for synced watchers
+ *             HistorySlices <-- page store     <-- a connection's own groups --> frames for unsynced watchers
  * </pre>
  *
- * <p>It gives etcd's watch guarantees. Ordered, unique, reliable: a pass only moves forward, from each event to the
- * next, and a watcher is in exactly one pass, and moves only to one at or before its first undelivered event. Atomic:
- * see {@link FrameWriter}. Resumable: a watch can start at any uncompacted revision. Bookmarkable: progress is the
- * position of the passes. A watcher whose next event is compacted is cancelled, so it never sees a gap.
+ * <p>It gives etcd's watch guarantees. Ordered, unique, reliable: a watcher group only moves forward, from each event
+ * to the next, and a watcher is in exactly one group, and moves only to one at or before its first undelivered event.
+ * Atomic: see {@link FrameWriter}. Resumable: a watch can start at any uncompacted revision. Bookmarkable: progress is
+ * the position of the groups. A watcher whose next event is compacted is cancelled, so it never sees a gap.
  *
- * <p>Belongs to the node's thread. The caller passes the time in.
+ * <p>Belongs to the node's thread. The caller groups the time in.
  */
 public final class WatchHub {
     private static final String RANGE_EMPTY = "mvcc: watcher range is empty";
@@ -38,7 +38,7 @@ public final class WatchHub {
 
     private static final byte[] FIRST_KEY = new byte[1];
 
-    /** Steps that the live pass takes in one cycle; more events than that wait for the next one. */
+    /** Steps that the live group takes in one cycle; more events than that wait for the next one. */
     private static final int LIVE_STEPS_MAX = 8;
 
     /** Watches whose progress is looked at in one cycle. */
@@ -153,7 +153,7 @@ public final class WatchHub {
         return this;
     }
 
-    /** Answers a request to watch; the end is empty for the one key, one zero byte for no end. */
+    /** Handles a create request. An empty range end means the single key, and one zero byte means no end. */
     public void create(
             long connectionId,
             long correlationId,
@@ -485,7 +485,7 @@ public final class WatchHub {
     }
 
     /**
-     * Advances a pass whose next events are compacted and no longer in the event log, cancelling the watches that
+     * Advances a group whose next events are compacted and no longer in the event log, cancelling the watches that
      * needed them.
      */
     private void leaveCompacted(WatcherGroup group) {

@@ -46,7 +46,7 @@ public final class WatchLimits {
         return this;
     }
 
-    /** What is handed out in one step, and the length that frames do not exceed but for a single event. */
+    /** The events delivered in one step, and the frame length that only a single event may exceed. */
     public WatchLimits batch(int bytes, int events, int bytesOfFrame) {
         batchBytes = bytes;
         batchEvents = events;

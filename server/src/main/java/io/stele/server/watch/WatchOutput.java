@@ -5,13 +5,13 @@ import org.agrona.DirectBuffer;
 /** Sends watch frames to client connections. */
 public interface WatchOutput {
 
-    /** Whether the connection can be sent events: what was sent before has mostly been taken. */
+    /** Whether the connection can be sent events: the client has read most of the earlier ones. */
     boolean hasCapacity(long connectionId);
 
-    /** Sends a frame, or does nothing and returns false: there is no room now. */
+    /** Sends a frame, or does nothing and returns false if the connection is full. */
     boolean send(long connectionId, DirectBuffer buffer, int offset, int length);
 
-    /** Sends a frame after all that were sent before; it is kept if there is no room. */
+    /** Sends a frame after all earlier ones; it is queued if the connection is full. */
     void reply(long connectionId, DirectBuffer buffer, int offset, int length);
 
     /** The term to put into frames. */

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.collections.Long2ObjectHashMap;
 
-/** What one connection watches. */
+/** The watches of one connection. */
 final class WatchSession {
-    /** The maximum number of passes, and so of separate history positions, for one connection. */
+    /** The maximum number of groups, and so of separate history positions, for one connection. */
     static final int PASSES_MAX = 8;
 
-    /** A watcher may join a pass that is at most this many revisions behind it. */
+    /** A watcher may join a group that is at most this many revisions behind it. */
     private static final int WAIT_REVISIONS_MAX = 1024;
 
     final long connectionId;
@@ -24,7 +24,7 @@ final class WatchSession {
     /** Whether the hub's round of sessions that catch up includes it. */
     boolean isCatchingUp;
 
-    /** The furthest revision that any of its watches was asked to start at, ended ones too. */
+    /** The highest start revision of any of its watches, including ended ones. */
     private long startRevisionMax;
 
     private final Long2ObjectHashMap<Watcher> watchers = new Long2ObjectHashMap<>();
@@ -77,14 +77,14 @@ final class WatchSession {
         return nextId++;
     }
 
-    /** Assigns an unsynced watcher to a pass. */
+    /** Assigns an unsynced watcher to a group. */
     void join(Watcher watcher) {
         WatcherGroup nearest = null;
         WatcherGroup furthestBack = null;
         for (int i = 0; i < groups.size(); i++) {
             WatcherGroup group = groups.get(i);
-            boolean comesBy = !Position.isBefore(watcher.startMain, watcher.startSub, group.main, group.sub);
-            if (comesBy && (nearest == null || nearest.isBefore(group.main, group.sub))) {
+            boolean isReachedByGroup = !Position.isBefore(watcher.startMain, watcher.startSub, group.main, group.sub);
+            if (isReachedByGroup && (nearest == null || nearest.isBefore(group.main, group.sub))) {
                 nearest = group;
             }
             if (furthestBack == null || group.isBefore(furthestBack.main, furthestBack.sub)) {
@@ -108,7 +108,7 @@ final class WatchSession {
         return group;
     }
 
-    /** The pass after this one, with the fewest events between; null if there is none. */
+    /** The group after this one, with the fewest events between; null if there is none. */
     WatcherGroup next(WatcherGroup before) {
         WatcherGroup next = null;
         for (int i = 0; i < groups.size(); i++) {

@@ -5,7 +5,7 @@ import io.stele.server.machine.index.Selection;
 
 /** One watch: its range and its position. It has no queue: undelivered events stay in the event log or history. */
 final class Watcher {
-    /** Range end of one that has no end. */
+    /** The range end of a watch without an upper bound. */
     static final byte[] UNBOUNDED = new byte[0];
 
     final WatchSession session;
@@ -16,27 +16,29 @@ final class Watcher {
 
     final WatchOptions options;
 
-    /** Null unless it is a selector watch. Set before it joins a pass. */
+    /** Null unless it is a selector watch. Set before it joins a group. */
     Selection selection;
     /** The watch lasts while this principal may read its range. */
     Principal owner = Principal.ANONYMOUS;
 
     WatchQuota quota;
 
-    /** Every event at or after this position that matches is still to be delivered, unless its pass has gone beyond. */
+    /**
+     * Every event at or after this position that matches is still to be delivered, unless its group has gone beyond.
+     */
     long startMain;
 
     int startSub;
 
-    /** The pass that reads for it; null once it has ended. */
+    /** The group that reads for it; null once it has ended. */
     WatcherGroup group;
 
-    /** Where the pass's index holds it. */
+    /** Where the group's index holds it. */
     WatcherList list;
 
     int slot;
 
-    /** Its place among the pass's members. */
+    /** Its place among the group's members. */
     int memberSlot;
 
     /** A revision that it has received in part, without its end; 0 for none. */

@@ -3,13 +3,13 @@ package io.stele.server.watch;
 import java.util.ArrayList;
 
 /**
- * A group of watchers with a shared cursor into the events. The live pass holds all synced watchers. A connection with
- * unsynced watchers has passes of its own, which read older events at their own speed until they reach the live pass.
+ * A group of watchers with a shared cursor into the events. The live group holds all synced watchers. A connection with
+ * unsynced watchers has groups of its own, which read older events at their own speed until they reach the live group.
  *
- * <p>Each event is looked up in the pass's watcher index, so its cost depends only on the watchers that match.
+ * <p>Each event is looked up in the group's watcher index, so its cost depends only on the watchers that match.
  */
 final class WatcherGroup {
-    /** The session that owns this pass; null for the live one. */
+    /** The session that owns this group; null for the live one. */
     final WatchSession session;
 
     /** The next event to read. */
@@ -17,10 +17,10 @@ final class WatcherGroup {
 
     int sub;
 
-    /** Watchers that have received only part of a revision. May still list some that have left the pass. */
+    /** Watchers that have received only part of a revision. May still list some that have left the group. */
     final ArrayList<Watcher> open = new ArrayList<>();
 
-    /** Whether the pass has advanced beyond the start positions stored in its watchers. */
+    /** Whether the group has advanced beyond the start positions stored in its watchers. */
     private boolean hasMoved;
 
     private int selectorCount;
@@ -88,7 +88,7 @@ final class WatcherGroup {
         hasMoved = true;
     }
 
-    /** Moves at most {@code atMost} watchers to another pass at the same position; returns how many. */
+    /** Moves at most {@code atMost} watchers to another group at the same position; returns how many. */
     int mergeInto(WatcherGroup other, int atMost) {
         assert other.isAt(main, sub);
         int count = Math.min(atMost, members.size());
@@ -101,7 +101,7 @@ final class WatcherGroup {
         return count;
     }
 
-    /** Rewinds the pass for a new watcher. Its members first record their positions, so they get no duplicates. */
+    /** Rewinds the group for a new watcher. Its members first record their positions, so they get no duplicates. */
     void goBackTo(long newMain, int newSub) {
         for (int i = 0; hasMoved && i < members.size(); i++) {
             note(members.get(i));
@@ -110,7 +110,7 @@ final class WatcherGroup {
         hasMoved = false; // every watcher's start position is current
     }
 
-    /** Stores the pass's position in the watcher, unless the watcher starts later. */
+    /** Stores the group's position in the watcher, unless the watcher starts later. */
     private void note(Watcher watcher) {
         if (Position.isBefore(watcher.startMain, watcher.startSub, main, sub)) {
             watcher.startMain = main;

@@ -236,11 +236,11 @@ class AuthClusterTest {
         assertNull(ask(follower, ROOT, with(add, MemberChangeRequestDecoder.operationEncodingOffset(), 2)));
         Member learner = cluster.join("m4", leader.idOf("m4"));
         SimClient early = send(learner, Caller.ANONYMOUS, blank(RequestType.DIAGNOSTICS), watch("", "\0"));
-        assertEquals(ApiError.UNHEALTHY, AuthRequests.error(next(early)), "it has no state yet");
+        assertEquals(ApiError.UNHEALTHY, AuthRequests.error(next(early)), "the new member has no state yet");
         assertNull(AuthRequests.error(next(early)));
         assertEquals(ApiError.USER_NAME_EMPTY.text(), cancelReason(early), "before any event");
         cluster.until(
-                "it has a name",
+                "the new member has published its name",
                 () -> leader.node
                         .machine()
                         .members()

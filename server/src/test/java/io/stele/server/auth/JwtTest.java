@@ -101,7 +101,7 @@ class JwtTest {
     }
 
     @Test
-    void shouldNameWhatIsWrongWithAKey() throws Exception {
+    void shouldNameTheProblemWithAKey() throws Exception {
         Path key = write("PRIVATE", pair("EC", 256).getPrivate());
         assertRefused("does not match", "ES256", write("PUBLIC", pair("EC", 256).getPublic()), key);
         assertRefused("does not fit", "ES384", null, key);

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** What templates and shell scripts produce, and etcd starts with. */
+/** Command lines that templates and shell scripts produce, and that etcd accepts. */
 class EtcdCommandLinesTest {
     @TempDir
     Path directory;
@@ -53,14 +53,14 @@ class EtcdCommandLinesTest {
                 "auth-token",
                 "cipher-suites"
             })
-    void shouldTakeAnEmptyValueAsTheDefault(String flag) {
+    void shouldUseTheDefaultForAnEmptyValue(String flag) {
         assertEquals(parse(), parse("--" + flag + "="));
         assertEquals(parse(), parse("--" + flag, ""));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"-x", "-name", "@file", "snapshot", "a=b"})
-    void shouldTakeWhateverFollowsAFlagAsItsValue(String value) {
+    void shouldTreatAnyArgumentAfterAFlagAsItsValue(String value) {
         assertEquals(value, parse("-initial-cluster-token", value).cluster().token());
     }
 

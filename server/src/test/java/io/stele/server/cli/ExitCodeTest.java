@@ -9,23 +9,23 @@ import io.stele.storage.file.UnsupportedVersionException;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** What a supervisor makes of the end of a node: after 70 a person has to look first. */
+/** Exit codes tell a supervisor whether to restart the node. After 70 an operator has to intervene. */
 class ExitCodeTest {
     @Test
-    void shouldLetAMemberStartAgainThatWentBackInTime() {
-        assertEquals(1, Main.exitCode(new RollbackDetectedException("with its machine")));
+    void shouldAllowARestartAfterARollbackOfTheProcess() {
+        assertEquals(1, Main.exitCode(new RollbackDetectedException("restored VM")));
         assertEquals(70, Main.exitCode(new IllegalStateException("anything else")));
     }
 
     @Test
-    void shouldLetAMemberStartAgainToRepairItsWal() {
+    void shouldAllowARestartThatRepairsTheWal() {
         StorageException damage = new StorageException(StorageException.Kind.CORRUPT, "entry 7");
         assertEquals(1, Main.exitCode(new WalDamageException(damage)));
         assertEquals(70, Main.exitCode(damage));
     }
 
     @Test
-    void shouldTakeAMemberByTheNameOfACommand() {
+    void shouldAcceptAMemberNamedLikeACommand() {
         assertEquals(0, Main.run(new String[] {"--name", "local", "--version"}));
     }
 

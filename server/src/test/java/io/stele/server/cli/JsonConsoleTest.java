@@ -13,15 +13,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Whoever says something in this process says it in JSON, if that is what was asked for. */
+/** With the JSON log format, all output of the process is JSON, including that of libraries. */
 @Timeout(120)
 class JsonConsoleTest {
     private static final String LINE = "\\{\"level\":\"[a-z]+\",\"ts\":\"[^\"]+\",\"caller\":\"[^\"]+\","
             + "\"msg\":\"(?:[^\"\\\\]|\\\\.)*\"(?:,\"error\":\"(?:[^\"\\\\]|\\\\.)*\")?}";
 
-    /** A process of its own: it talks in all the ways in which libraries do. */
-    public static final class Talker {
-        private Talker() {}
+    /** A child process that logs in each of the ways that libraries use. */
+    public static final class LoggingProcess {
+        private LoggingProcess() {}
 
         public static void main(String[] args) throws InterruptedException {
             LogSetup.to(List.of("default", args[0]), true, null);
@@ -48,7 +48,7 @@ class JsonConsoleTest {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
                         System.getProperty("java.class.path"),
-                        Talker.class.getName(),
+                        LoggingProcess.class.getName(),
                         file.toString())
                 .redirectErrorStream(true)
                 .start();

@@ -24,7 +24,7 @@ final class LocalClusterTest {
 
     @Test
     @Tag("slow")
-    void shouldStartMembersAndStopThemAndFindThemAgain() throws IOException {
+    void shouldStartStopAndRestartMembers() throws IOException {
         String endpoints;
         List<String> log = new CopyOnWriteArrayList<>();
         try (LocalCluster cluster = new LocalCluster(directory, 2, true, log::add)) {
@@ -56,7 +56,7 @@ final class LocalClusterTest {
     }
 
     @Test
-    void shouldRefuseANumberOfMembersThatMakesNoSense() {
+    void shouldRejectAnInvalidMemberCount() {
         assertThrows(ConfigException.class, () -> new LocalCluster(directory, 0, true, line -> {}));
         assertThrows(ConfigException.class, () -> new LocalCluster(directory, 8, true, line -> {}));
     }

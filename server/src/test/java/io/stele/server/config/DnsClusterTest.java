@@ -21,7 +21,7 @@ class DnsClusterTest {
     private DatagramSocket socket;
     private DnsCluster dns;
 
-    /** A name server that knows one service and answers what it is asked. */
+    /** A DNS server that has the records of one service. */
     @BeforeEach
     void serve() throws IOException {
         socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
@@ -109,7 +109,7 @@ class DnsClusterTest {
     }
 
     @Test
-    void shouldSayWhatItDidNotFind() {
+    void shouldNameTheMissingRecords() {
         String message = assertThrows(ConfigException.class, () -> dns.find("stele.example", "", "n1", List.of()))
                 .getMessage();
         assertTrue(message.contains("_etcd-server._tcp.stele.example SRV"), message);

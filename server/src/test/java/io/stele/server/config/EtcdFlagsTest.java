@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 
 class EtcdFlagsTest {
     @Test
-    void shouldTakeWhatHasNoMeaningHereAndNameIt() {
+    void shouldAcceptAndReportFlagsThatHaveNoEffect() {
         assertEquals(
                 List.of("--enable-pprof", "--pre-vote", "--logger", "--max-wals"),
                 ignored("--pre-vote", "--enable-pprof=false", "--name", "n1", "--logger=zap", "--max-wals", "0"));
@@ -20,12 +20,12 @@ class EtcdFlagsTest {
     }
 
     @Test
-    void shouldStillRefuseWhatIsNoFlag() {
+    void shouldRejectUnknownFlags() {
         assertThrows(CommandLine.UnmatchedArgumentException.class, () -> ignored("--nonsense", "1"));
     }
 
     @Test
-    void shouldRefuseWhatWouldMakeAClusterOfEachMember() {
+    void shouldRejectFlagsThatWouldSplitTheCluster() {
         assertThrows(ConfigException.class, () -> ignored("--discovery=https://discovery.etcd.io/1"));
         assertThrows(ConfigException.class, () -> ignored("--discovery-endpoints=http://127.0.0.1:2379"));
     }
@@ -44,7 +44,7 @@ class EtcdFlagsTest {
     }
 
     @Test
-    void shouldNameVariablesThatSetNothing() {
+    void shouldReportUnrecognizedVariables() {
         Map<String, String> environment =
                 Map.of("ETCD_NAME", "n1", "ETCD_NAEM", "n1", "ETCDCTL_API", "3", "ETCD_PRE_VOTE", "true");
         assertEquals(

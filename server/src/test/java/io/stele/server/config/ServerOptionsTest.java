@@ -57,7 +57,7 @@ final class ServerOptionsTest {
     }
 
     @Test
-    void shouldTakeTheProgressIntervalAsEtcdDoes() {
+    void shouldParseTheProgressIntervalAsEtcdDoes() {
         assertEquals(600_000, parse(Map.of()).watchProgressNotifyMs());
         assertEquals(
                 5_000, parse(Map.of(), "--watch-progress-notify-interval=5s").watchProgressNotifyMs());
@@ -68,7 +68,7 @@ final class ServerOptionsTest {
     }
 
     @Test
-    void shouldTakeTheFlagsOfEtcdsFaceAsEtcdDoes() {
+    void shouldParseTheFrontEndFlagsAsEtcdDoes() {
         FaceConfig usual = parse(Map.of()).faces();
         assertEquals(FaceConfig.DEFAULT, usual);
         FaceConfig faces = parse(
@@ -90,7 +90,7 @@ final class ServerOptionsTest {
     }
 
     @Test
-    void shouldTakeTheRulesForMembersAsEtcdDoes() {
+    void shouldParseTheMembershipRulesAsEtcdDoes() {
         assertEquals(MemberRules.DEFAULT, parse(Map.of()).cluster().rules());
         assertEquals(
                 new MemberRules(3, false),
@@ -113,7 +113,7 @@ final class ServerOptionsTest {
         assertEquals(256, config.maxTxnOps());
     }
 
-    /** Wrappers append theirs. */
+    /** Wrapper scripts append their own config file. */
     @Test
     void shouldReadTheLastOfSeveralConfigFiles(@TempDir Path directory) throws IOException {
         Path first = Files.writeString(directory.resolve("first.yml"), "name: first\nmax-txn-ops: 256\n");
@@ -132,9 +132,9 @@ final class ServerOptionsTest {
         }
     }
 
-    /** As etcd does: who starts containers cannot always leave a variable out. */
+    /** As in etcd, because container set-ups cannot always omit a variable. */
     @Test
-    void shouldTakeAnEmptyVariableForUnset(@TempDir Path directory) throws IOException {
+    void shouldTreatAnEmptyVariableAsUnset(@TempDir Path directory) throws IOException {
         assertEquals(
                 128,
                 parse(Map.of("STELE_MAX_TXN_OPS", "", "STELE_CONFIG_FILE", "")).maxTxnOps());
@@ -149,9 +149,9 @@ final class ServerOptionsTest {
                         .maxTxnOps());
     }
 
-    /** Images often say in a variable what they hold. */
+    /** Container images often set a variable to the version that they contain. */
     @Test
-    void shouldNotAnswerAVariableWithTheVersionOrHelp() {
+    void shouldNotPrintTheVersionOrHelpBecauseOfAVariable() {
         Map<String, String> environment =
                 Map.of("STELE_VERSION", "0.1.0", "ETCD_VERSION", "v3.6.0", "STELE_HELP", "true");
         Asking asking = new Asking();
@@ -162,13 +162,13 @@ final class ServerOptionsTest {
     }
 
     @Test
-    void shouldTakeAKeyOfAConfigFileWithNothingBehindItForUnset(@TempDir Path directory) throws IOException {
+    void shouldTreatAnEmptyConfigFileKeyAsUnset(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("stele.yml"), "name:\ninitial-cluster:\n");
         assertEquals("default", parse(Map.of(), "--config-file=" + file).name());
     }
 
     @Test
-    void shouldTakeTheFileThatEtcdComesWith(@TempDir Path directory) throws IOException {
+    void shouldAcceptEtcdsSampleConfigFile(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("etcd.conf.yml"), """
                 name: 'infra1'
                 data-dir:
@@ -203,7 +203,7 @@ final class ServerOptionsTest {
     }
 
     @Test
-    void shouldTakeEtcdsVariablesWhereThereIsNoFile(@TempDir Path directory) throws IOException {
+    void shouldReadEtcdsVariablesWithoutAConfigFile(@TempDir Path directory) throws IOException {
         Map<String, String> environment = Map.of(
                 "ETCD_NAME", "etcds",
                 "ETCD_DATA_DIR", "/etcds",
@@ -307,7 +307,7 @@ final class ServerOptionsTest {
                 "--listen-client-urls=unix:// | must name a socket path",
                 "--feature-level-max=0 | must be at least 1",
             })
-    void shouldSayInOneLineWhatIsWrong(String flag, String expected) {
+    void shouldReportAnInvalidFlagInOneLine(String flag, String expected) {
         assertMessage(expected, flag);
     }
 
@@ -332,7 +332,7 @@ final class ServerOptionsTest {
     }
 
     @Test
-    void shouldTakeAutoCompactionAsEtcdWritesIt() {
+    void shouldParseAutoCompactionAsEtcdDoes() {
         assertEquals(AutoCompaction.OFF, parse(Map.of()).autoCompaction());
         assertEquals(TimeUnit.HOURS.toNanos(5), retention("periodic", "5"));
         assertEquals(TimeUnit.MINUTES.toNanos(90), retention("periodic", "1.5h"));

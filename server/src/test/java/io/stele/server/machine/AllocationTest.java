@@ -29,7 +29,7 @@ import org.agrona.MutableDirectBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Puts, gets and deletions leave no garbage on the thread that applies them. */
+/** Puts, gets and deletions allocate nothing on the thread that applies them. */
 @Tag("slow")
 class AllocationTest {
     private static final int KEYS = 2000;
@@ -40,7 +40,7 @@ class AllocationTest {
     }
 
     @Test
-    void shouldAllocateNothingPerWriteExactlyOnce() {
+    void shouldAllocateNothingPerDeduplicatedWrite() {
         check(true);
     }
 
@@ -53,7 +53,7 @@ class AllocationTest {
             Script script = new Script(machine, once);
             script.run(8);
             ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-            // What an operation leaves behind, it leaves behind in every round; a scratch that grows shows in one.
+            // Garbage per operation shows in every round; a scratch buffer that grows shows in only one.
             long allocated = Long.MAX_VALUE;
             int operations = 0;
             for (int round = 0; round < 5; round++) {
@@ -65,7 +65,7 @@ class AllocationTest {
         }
     }
 
-    /** The same encoded requests again and again. */
+    /** Repeats the same encoded requests. */
     private static final class Script {
         private final StateMachine machine;
         private final ReplyEncoder reply = new ReplyEncoder();

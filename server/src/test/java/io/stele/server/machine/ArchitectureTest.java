@@ -12,7 +12,7 @@ import io.stele.storage.file.UnsupportedVersionException;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** The state machine is pure: all that it does follows from the entries. */
+/** The state machine is deterministic: its behaviour depends only on the log entries. */
 class ArchitectureTest {
     private static final Set<String> IMPURE = Set.of(
             "java.lang.System.nanoTime",
@@ -31,7 +31,7 @@ class ArchitectureTest {
             .importPackages("io.stele.server.machine");
 
     @Test
-    void shouldKnowNoClockThreadDiskNetworkOrLogger() {
+    void shouldUseNoClockThreadDiskNetworkOrLogger() {
         noClasses()
                 .should()
                 .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("io.stele.storage.file..")
@@ -72,7 +72,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void shouldCallNothingWhoseAnswerDiffersFromRunToRun() {
+    void shouldCallNoNondeterministicMethod() {
         noClasses()
                 .should()
                 .callMethodWhere(DescribedPredicate.describe("impure", ArchitectureTest::isImpure))

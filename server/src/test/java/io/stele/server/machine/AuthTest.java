@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Users and roles as replicated state: bounded, in the digest, kept with everything else. */
+/** Users and roles are replicated state: bounded, part of the digest, and persisted with the keys. */
 class AuthTest {
     private static final String DONE = "done";
 
@@ -38,7 +38,7 @@ class AuthTest {
     }
 
     @Test
-    void shouldBeTheSameOnAMemberThatAnswersAndOnOneThatDoesNot() {
+    void shouldReachTheSameStateWithAndWithoutAWaitingClient() {
         try (MachineFixture follower = new MachineFixture()) {
             for (MachineFixture member : new MachineFixture[] {fixture, follower}) {
                 changeAtRandom(member, new Random(11), 2000, member == fixture);
@@ -89,7 +89,7 @@ class AuthTest {
     }
 
     @Test
-    void shouldRefuseNamesThatNoTreeTakesBeforeTheyAreProposed() {
+    void shouldRejectOverlongNamesBeforeTheProposal() {
         encode(AuthChange.USER_ADD, "u".repeat(70_000), "", "", "");
         assertEquals(ApiError.REQUEST_TOO_LARGE, fixture.machine().validate(buffer, 0, length));
         encode(AuthChange.USER_ADD, "u", "", "", "");
@@ -99,25 +99,25 @@ class AuthTest {
         encode(AuthChange.USER_DELETE, "u", "", "", "");
         assertEquals(0, fixture.machine().removalCount(buffer, 0, length));
         encode(AuthChange.ROLE_DELETE, "r", "", "", "");
-        assertEquals(-1, fixture.machine().removalCount(buffer, 0, length), "all who have it are written anew");
+        assertEquals(-1, fixture.machine().removalCount(buffer, 0, length), "every user with the role is rewritten");
     }
 
     @Test
-    void shouldLetThePulseBeatWhileARoleIsTakenFromMany() {
+    void shouldYieldWhileARoleIsRemovedFromManyUsers() {
         apply(AuthChange.ROLE_ADD, "r", "", "");
         int users = 300;
         for (int i = 0; i < users; i++) {
             apply(AuthChange.USER_ADD, "u" + i, "", "");
             apply(AuthChange.USER_GRANT, "u" + i, "r", "");
         }
-        int[] beats = {0};
-        fixture.machine().yieldHook(() -> beats[0]++);
+        int[] yields = {0};
+        fixture.machine().yieldHook(() -> yields[0]++);
         assertEquals(DONE, apply(AuthChange.ROLE_DELETE, "r", "", ""));
-        assertEquals(users, beats[0]);
+        assertEquals(users, yields[0]);
     }
 
     @Test
-    void shouldNotFindNamesThatNoTreeTakes() {
+    void shouldNotFindOverlongNames() {
         String name = "n".repeat(33_000);
         assertEquals(ApiError.USER_NOT_FOUND.text(), ask(AuthQuestion.USER, name));
         assertEquals(ApiError.ROLE_NOT_FOUND.text(), ask(AuthQuestion.ROLE, name));

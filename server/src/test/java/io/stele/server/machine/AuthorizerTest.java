@@ -149,7 +149,7 @@ class AuthorizerTest {
     }
 
     @Test
-    void shouldJudgeAnEntryByTheStateAtApply() {
+    void shouldAuthorizeAnEntryByTheStateAtApply() {
         Principal admitted = user("u");
         DirectBuffer put = AuthRequests.of(Request.put("w", "1"));
         fixture.admin(change(AuthChange.ROLE_ADD, "unrelated", ""));

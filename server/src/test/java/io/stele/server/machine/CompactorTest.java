@@ -11,11 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a compaction leaves for those who begin to watch at its revision. */
+/** The history that a compaction keeps for watches that start at the compact revision. */
 class CompactorTest {
-    /** etcd's rules let siblings do that: the later one's deletions are not held against the earlier one's puts. */
+    /**
+     * etcd allows this in sibling transactions: the later one's deletions are not checked against the earlier one's
+     * puts.
+     */
     @Test
-    void shouldKeepAllOfItsRevisionUntilTheNext() {
+    void shouldKeepEveryChangeOfTheCompactRevisionUntilTheNextCompaction() {
         try (MachineFixture fixture = new MachineFixture()) {
             fixture.ask(Request.put("k", "1"));
             fixture.ask(twiceInOneRevision());

@@ -24,7 +24,7 @@ import java.util.Random;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** The same seeded requests to the state machine and to the model: every reply is the same, and so is the state. */
+/** Sends the same seeded requests to the state machine and to the model, and compares every reply and the state. */
 class DifferentialTest {
     private static final int OPERATIONS_MAX = 6;
 
@@ -129,7 +129,7 @@ class DifferentialTest {
         fixture.settle();
         fixture.check();
         assertEquals(all, fixture.ask(Request.range("\0", "\0")), "seed " + seed);
-        // Once all history is compacted nothing but the live keys is left, and deletions at that very revision.
+        // Once all history is compacted, only the live keys and the deletions at the compact revision remain.
         if (model.revision() > model.compactRevision()) {
             Request compact = new Request.Compact(model.revision());
             assertEquals(model.apply(compact), fixture.ask(compact));

@@ -93,7 +93,7 @@ class FeatureLevelTest {
     }
 
     @Test
-    void shouldStopAtWhatItDoesNotKnowAndChangeNothing() {
+    void shouldStopAtAnUnknownEntryAndChangeNothing() {
         UnsafeBuffer txn = new UnsafeBuffer(AuthRequests.of(
                 new Request.Txn(List.of(), List.of(Request.put("a", "1"), new Request.None()), List.of())));
         int lastPart = txn.capacity() - MessageHeaderDecoder.ENCODED_LENGTH - NoOperationDecoder.BLOCK_LENGTH;
@@ -121,7 +121,7 @@ class FeatureLevelTest {
 
     /** Otherwise a client could stop the cluster with one request. */
     @Test
-    void shouldApplyWhateverPassesValidation() {
+    void shouldApplyEveryRequestThatPassesValidation() {
         Router router = new Router();
         Random random = new Random(5);
         int applied = 0;
@@ -184,7 +184,7 @@ class FeatureLevelTest {
     }
 
     @Test
-    void shouldNotTakeANewerStateForADamagedOne() {
+    void shouldNotMistakeANewerStateForADamagedOne() {
         ReceivedState received = new ReceivedState(fixture.store());
         received.onEntry(TreeIds.SESSIONS, new UnsafeBuffer(new byte[2]), 0, 1, 1, 1);
         new MachineMetadata(fixture.store().userMetadata()).featureLevel(FeatureLevel.CURRENT + 1);

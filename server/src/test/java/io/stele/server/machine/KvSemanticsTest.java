@@ -71,7 +71,7 @@ class KvSemanticsTest {
     }
 
     @Test
-    void kv04ShouldLimitAndSayWhetherThereIsMore() {
+    void kv04ShouldLimitAndReportWhetherThereIsMore() {
         put("a", "b", "c");
         assertEquals(List.of("a", "b"), keys(Request.limited("a", "z", 2)));
         assertTrue(range(Request.limited("a", "z", 2)).more());
@@ -81,7 +81,7 @@ class KvSemanticsTest {
     }
 
     @Test
-    void kv05ShouldCountTheWholeRangeWhateverIsLeftOut() {
+    void kv05ShouldCountTheWholeRangeDespiteLimitAndFilters() {
         put("a", "b", "c", "d", "b");
         assertEquals(4, range(Request.limited("a", "z", 1)).count());
         assertEquals(4, range(filtered(6, 0, 0, 0)).count());
@@ -161,7 +161,7 @@ class KvSemanticsTest {
     }
 
     @Test
-    void kv10ShouldSendSerializableReadsTheLocalWay() {
+    void kv10ShouldRouteSerializableReadsLocally() {
         assertEquals(Route.READ_INDEX, fixture.path(Request.get("a")));
         assertEquals(
                 Route.LOCAL,
@@ -203,7 +203,7 @@ class KvSemanticsTest {
     }
 
     @Test
-    void kv17ShouldKeepTheValueWhenToldTo() {
+    void kv17ShouldKeepTheValueWithIgnoreValue() {
         assertRefused(ApiError.VALUE_PROVIDED, fixture.ask(new Request.Put("a", "v", 0, false, true, false)));
         Request keep = new Request.Put("a", "", 0, false, true, false);
         assertRefused(ApiError.KEY_NOT_FOUND, fixture.ask(keep));
@@ -214,7 +214,7 @@ class KvSemanticsTest {
     }
 
     @Test
-    void kv18ShouldKeepTheLeaseWhenToldTo() {
+    void kv18ShouldKeepTheLeaseWithIgnoreLease() {
         assertRefused(ApiError.LEASE_PROVIDED, fixture.ask(new Request.Put("a", "v", 7, false, false, true)));
         Request keep = new Request.Put("a", "w", 0, false, false, true);
         assertRefused(ApiError.KEY_NOT_FOUND, fixture.ask(keep));
@@ -314,7 +314,7 @@ class KvSemanticsTest {
     }
 
     @Test
-    void shouldRefuseARequestThatIsTooLargeAfterAllElse() {
+    void shouldCheckTheRequestSizeLast() {
         String large = "v".repeat(1536 * 1024);
         assertRefused(ApiError.REQUEST_TOO_LARGE, fixture.ask(Request.put("a", large)));
         assertRefused(ApiError.KEY_NOT_PROVIDED, fixture.ask(Request.put("", large)));

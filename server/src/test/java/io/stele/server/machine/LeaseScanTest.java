@@ -53,7 +53,7 @@ class LeaseScanTest {
         return fixture.machine().read(request, 0, encoder.limit(), sliceBytes, fixture.encoder);
     }
 
-    /** Takes what the slice has brought; whether it says that more follow, true if it is empty. */
+    /** Collects the slice's leases. Returns whether more follow; true for an empty slice. */
     private boolean take() {
         if (fixture.encoder.length() == 0) {
             return true;
@@ -75,7 +75,7 @@ class LeaseScanTest {
     }
 
     @Test
-    void shouldListWhatEndsFirstFirstAndTheOthersByTheirIds() {
+    void shouldListLeasesByExpiryAndThenById() {
         grant(3, 300);
         grant(-4, 150);
         grant(2, 300);
@@ -86,7 +86,7 @@ class LeaseScanTest {
     }
 
     @Test
-    void shouldLookAtManySortAndSendThemInSlices() {
+    void shouldScanSortAndSendManyLeasesInSlices() {
         List<Long> wanted = new ArrayList<>();
         for (int i = 1; i <= 40; i++) {
             grant(i, 1000 - 10 * i);
@@ -96,11 +96,11 @@ class LeaseScanTest {
         try (SlicedRead scan = begin(100)) {
             assertNotNull(scan);
             take();
-            grant(1000, 5); // behind those that were looked at, or before: the list stays whole
+            grant(1000, 5); // before or after the scan's position: the list stays complete
             for (boolean more = true; more; slices++) {
                 fixture.encoder.reset();
                 more = scan.next(fixture.encoder, 100);
-                assertEquals(more, take(), "the last slice says that it is the last");
+                assertEquals(more, take(), "the last slice is marked as the last");
             }
             assertTrue(scan.isDone());
         }
@@ -110,9 +110,9 @@ class LeaseScanTest {
         assertEquals(wanted, listed);
     }
 
-    /** The keeper of a leader's leases is gone as soon as another member leads. */
+    /** The lease keeper, which knows the deadlines, is dropped as soon as another member leads. */
     @Test
-    void shouldGoOnWhenTheOneWhoKnowsTheTimeIsGone() {
+    void shouldContinueAfterTheLeaseKeeperIsGone() {
         for (int i = 1; i <= 3 * STEPS; i++) {
             grant(i, 100);
         }
@@ -137,7 +137,7 @@ class LeaseScanTest {
     }
 
     @Test
-    void shouldRefuseToSortMoreThanThereIsRoomForAndGiveTheRoomBack() {
+    void shouldRefuseToSortBeyondTheBudgetAndReleaseIt() {
         for (int i = 1; i <= 30; i++) {
             grant(i, 100);
         }

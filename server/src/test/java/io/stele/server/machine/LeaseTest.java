@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Leases as the state machine knows them: granted, held on to, revoked; time is not its business. */
+/** Granting, attaching and revoking leases in the state machine, which has no clock. */
 class LeaseTest {
     private final MachineFixture fixture = new MachineFixture();
 
@@ -27,11 +27,11 @@ class LeaseTest {
     }
 
     @Test
-    void shouldGrantWithAnIdOfItsOwnChoiceThatIsPositiveAndFree() {
+    void shouldChooseAPositiveUnusedLeaseId() {
         Reply.LeaseGrant first = (Reply.LeaseGrant) fixture.ask(new Request.LeaseGrant(0, 60));
         Reply.LeaseGrant second = (Reply.LeaseGrant) fixture.ask(new Request.LeaseGrant(0, 60));
         assertTrue(first.id() > 0 && second.id() > 0 && first.id() != second.id());
-        assertEquals(1, first.revision(), "a lease is no revision");
+        assertEquals(1, first.revision(), "a grant takes no revision");
         assertEquals(2, fixture.machine().leaseCount());
     }
 
@@ -44,9 +44,9 @@ class LeaseTest {
         assertEquals(new Reply.Refusal(11, ApiError.LEASE_TTL_TOO_LARGE.text(), 1), fixture.apply(tooLong));
     }
 
-    /** Else nobody could lead any more one day, for whoever does keeps them all in memory. */
+    /** A leader keeps all leases in memory, so without a limit no member might be able to lead. */
     @Test
-    void shouldGrantNoMoreThanALeaderCanKeep() {
+    void shouldLimitTheNumberOfLeases() {
         try (MachineFixture small = new MachineFixture(new MachineLimits().leasesMax(2), HeapKeyIndex::new)) {
             small.ask(new Request.LeaseGrant(5, 60));
             small.ask(new Request.LeaseGrant(6, 60));
@@ -102,7 +102,7 @@ class LeaseTest {
     }
 
     @Test
-    void shouldEndALeaseOnlyInTheTermOfWhoSaidThatItsTimeIsUp() {
+    void shouldExpireALeaseOnlyInTheTermOfTheProposingLeader() {
         fixture.ask(new Request.LeaseGrant(5, 60));
         fixture.ask(Request.put("a", "1", 5));
         fixture.applyUnheard(new Request.LeaseExpire(MachineFixture.TERM - 1, 5, 1));
@@ -113,7 +113,7 @@ class LeaseTest {
     }
 
     @Test
-    void shouldNotEndALeaseThatIsAnotherOneOrWasRenewedSince() {
+    void shouldNotExpireALeaseThatWasGrantedAgainOrRenewed() {
         fixture.ask(new Request.LeaseGrant(5, 60));
         fixture.ask(new Request.LeaseRevoke(5));
         fixture.ask(new Request.LeaseGrant(5, 60));
@@ -127,7 +127,7 @@ class LeaseTest {
     }
 
     @Test
-    void shouldRememberWhatALeaseHasLeft() {
+    void shouldCheckpointTheRemainingTtl() {
         LeaseRecord seen = new LeaseRecord();
         fixture.ask(new Request.LeaseGrant(5, 600));
         fixture.applyUnheard(new Request.LeaseCheckpoint(MachineFixture.TERM, 5, 1, 200));

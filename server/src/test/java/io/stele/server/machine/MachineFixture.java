@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
-/** A state machine on a simulated disk, asked in plain data, as a node would ask it. */
+/** A state machine on a simulated disk, driven with {@link Request} objects in the way that a node drives it. */
 public final class MachineFixture implements AutoCloseable {
     static final long TERM = 3;
 
@@ -67,7 +67,7 @@ public final class MachineFixture implements AutoCloseable {
         return store;
     }
 
-    /** Validates, then proposes and applies or reads, as the request wants it. */
+    /** Validates the request, then applies or reads it, depending on its route. */
     public Reply ask(Request request) {
         int length = requests.encode(request, ++correlationId);
         assertEquals(GoodbyeReason.CLOSING, RequestFrame.check(requests.buffer(), 0, length));
@@ -83,7 +83,7 @@ public final class MachineFixture implements AutoCloseable {
         return finish(scan, Integer.MAX_VALUE);
     }
 
-    /** Applies without looking at it first, as a follower does. */
+    /** Applies the request without validation, as a follower does. */
     public Reply apply(Request request) {
         return apply(requests.encode(request, ++correlationId));
     }
@@ -152,7 +152,7 @@ public final class MachineFixture implements AutoCloseable {
         return machine.read(requests.buffer(), 0, requests.encode(request, ++correlationId), sliceBytes, encoder);
     }
 
-    /** Reads the rest of a range and puts the slices together. */
+    /** Reads the rest of a range and joins the slices. */
     public Reply finish(SlicedRead scan, int sliceBytes) {
         List<Reply.Pair> pairs = new ArrayList<>();
         Reply reply = null;
@@ -179,7 +179,7 @@ public final class MachineFixture implements AutoCloseable {
                 : reply;
     }
 
-    /** What is in {@link #encoder}. */
+    /** The reply in {@link #encoder}. */
     public Reply decodeReply() {
         return replies.decode(encoder.buffer(), 0, encoder.length());
     }
@@ -189,7 +189,7 @@ public final class MachineFixture implements AutoCloseable {
         return range.pairs().isEmpty() ? null : range.pairs().get(0);
     }
 
-    /** Does all background work there is. */
+    /** Runs the background work to its end. */
     public void settle() {
         int done;
         do {

@@ -22,7 +22,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A write of a session that comes again is answered again, not done again. */
+/** A repeated write of a session gets the stored reply and is not applied again. */
 class SessionTableTest {
     private static final int SLOTS = SessionDescriptor.SLOT_COUNT;
 
@@ -35,7 +35,7 @@ class SessionTableTest {
     }
 
     @Test
-    void shouldDoARepeatedPutOnce() {
+    void shouldApplyARepeatedPutOnce() {
         long session = open();
         Request put = new Request.Once(session, 1, Request.put("a", "1"));
         Reply first = fixture.ask(put);
@@ -48,7 +48,7 @@ class SessionTableTest {
     }
 
     @Test
-    void shouldGiveEachKindOfReplyAgain() {
+    void shouldReplayEachKindOfReply() {
         long session = open();
         fixture.ask(Request.put("a", "0"));
         fixture.ask(new Request.LeaseGrant(77, 60));
@@ -74,12 +74,15 @@ class SessionTableTest {
         for (int i = 0; i < writes.size(); i++) {
             assertEquals(replies.get(i), fixture.ask(new Request.Once(session, i + 1, writes.get(i))));
         }
-        assertInstanceOf(Reply.Refusal.class, replies.get(7), "a refusal stays one, though it would not be now");
+        assertInstanceOf(
+                Reply.Refusal.class,
+                replies.get(7),
+                "the stored error is replayed, although the request would now succeed");
         assertEquals(revision, fixture.machine().revision());
     }
 
     @Test
-    void shouldRememberTheSameWhateverElseIsReadOnAMember() {
+    void shouldStoreTheSameReplyRegardlessOfOtherReads() {
         MachineLimits limits = new MachineLimits().sortedRowsMax(10);
         try (MachineFixture idle = new MachineFixture(limits, HeapKeyIndex::new);
                 MachineFixture busy = new MachineFixture(limits, HeapKeyIndex::new)) {
@@ -103,7 +106,7 @@ class SessionTableTest {
     }
 
     @Test
-    void shouldTakeWritesOfDifferentSlotsInAnyOrder() {
+    void shouldAcceptWritesOfDifferentSlotsInAnyOrder() {
         long session = open();
         for (int sequence = SLOTS; sequence >= 1; sequence--) {
             fixture.ask(new Request.Once(session, sequence, Request.put("k" + sequence, "v")));
@@ -129,7 +132,7 @@ class SessionTableTest {
     }
 
     @Test
-    void shouldRefuseAWriteOfASessionThatIsNotKnown() {
+    void shouldRefuseAWriteOfAnUnknownSession() {
         Reply.Refusal unknown = new Reply.Refusal(10, ApiError.SESSION_NOT_FOUND.text(), 1);
         assertEquals(unknown, fixture.ask(new Request.Once(4711, 1, Request.put("a", "1"))));
         assertEquals(unknown, fixture.ask(new Request.CloseSession(4711)));
@@ -137,7 +140,7 @@ class SessionTableTest {
     }
 
     @Test
-    void shouldSayThatAReplyTooLongToBeKeptIsLost() {
+    void shouldReportAReplyThatWasTooLongToStoreAsLost() {
         long session = open();
         fixture.ask(Request.put("a", "x".repeat(SessionTable.REPLY_LENGTH_MAX)));
         Request put = new Request.Once(session, 1, new Request.Put("a", "1", 0, true, false, false));
@@ -148,7 +151,7 @@ class SessionTableTest {
     }
 
     @Test
-    void shouldRememberWhatNobodyHereHasWaitedFor() {
+    void shouldStoreRepliesWithoutAWaitingClient() {
         long session = open();
         Request delete = new Request.Once(session, 1, new Request.DeleteRange("a", "", true));
         fixture.ask(Request.put("a", "1"));
@@ -159,7 +162,7 @@ class SessionTableTest {
     }
 
     @Test
-    void shouldRememberAcrossARestart() {
+    void shouldKeepRepliesAcrossARestart() {
         long session = open();
         Request put = new Request.Once(session, 1, Request.put("a", "1"));
         Reply first = fixture.ask(put);
@@ -187,7 +190,7 @@ class SessionTableTest {
     }
 
     @Test
-    void shouldForgetTheSessionsUsedLongestAgo() {
+    void shouldEvictTheLeastRecentlyUsedSessions() {
         MachineLimits limits = new MachineLimits().sessionsMax(40);
         try (MachineFixture small = new MachineFixture(limits, HeapKeyIndex::new)) {
             List<Long> ids = new ArrayList<>();
@@ -197,19 +200,19 @@ class SessionTableTest {
             small.ask(new Request.Once(ids.get(0), 1, Request.put("a", "1")));
             small.ask(new Request.Once(ids.get(3), 100, Request.put("a", "1")));
             small.ask(new Request.OpenSession(6));
-            assertEquals(40 - SessionTable.EVICTED_AT_ONCE + 1, small.machine().sessionCount());
+            assertEquals(40 - SessionTable.EVICTION_BATCH + 1, small.machine().sessionCount());
             for (int i = 0; i < 40; i++) {
-                boolean isOld = i != 0 && i != 3 && i < SessionTable.EVICTED_AT_ONCE + 2;
+                boolean isOld = i != 0 && i != 3 && i < SessionTable.EVICTION_BATCH + 2;
                 assertEquals(!isOld, small.machine().sessions().exists(ids.get(i)), "session " + i);
             }
-            assertEquals(ids.size(), ids.stream().distinct().count(), "the same number, and yet other sessions");
+            assertEquals(ids.size(), ids.stream().distinct().count(), "the same count, but different sessions");
             small.check();
         }
     }
 
-    /** One machine is heard, the other is not; writes come once, twice, late; both are restarted now and then. */
+    /** Only one machine has a waiting client. Writes arrive once, twice or late, and both machines restart at times. */
     @Test
-    void shouldAgreeWhateverIsRepeated() {
+    void shouldKeepMembersEqualUnderAnyRepetition() {
         try (MachineFixture heard = new MachineFixture(new MachineLimits().sessionsMax(30), HeapKeyIndex::new);
                 MachineFixture unheard = new MachineFixture(new MachineLimits().sessionsMax(30), HeapKeyIndex::new)) {
             Random random = new Random(3);

@@ -16,7 +16,7 @@ import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Each planted disagreement is found. */
+/** The state check finds each planted inconsistency. */
 class StateCheckTest {
     @Test
     void shouldFindAnEntryMissingFromAnyTree() {
@@ -54,7 +54,7 @@ class StateCheckTest {
     }
 
     @Test
-    void shouldFindADigestThatIsAnotherState() {
+    void shouldFindADigestOfAnotherState() {
         try (MachineFixture fixture = loaded()) {
             MachineMetadata metadata = new MachineMetadata(fixture.store().userMetadata());
             metadata.digest(metadata.digestLow() + 1, metadata.digestHigh());

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class StateMachineTest {
     @Test
-    void shouldPutGetDeleteAndComeBackFromACheckpoint() {
+    void shouldPutGetDeleteAndRecoverFromACheckpoint() {
         try (MachineFixture fixture = new MachineFixture()) {
             assertEquals(1, fixture.machine().revision());
             assertEquals(new Reply.Put(2, null), fixture.ask(Request.put("a", "1")));

@@ -39,15 +39,15 @@ class TxnSemanticsTest {
     }
 
     @Test
-    void shouldLetThePulseBeatWhileItLooksAtManyKeys() {
+    void shouldYieldWhileScanningManyKeys() {
         int keys = 3000;
         for (int i = 0; i < keys; i++) {
             fixture.ask(Request.put("k" + i, "v" + i * 7919 % keys));
         }
-        int[] beats = {0};
-        fixture.machine().yieldHook(() -> beats[0]++);
+        int[] yields = {0};
+        fixture.machine().yieldHook(() -> yields[0]++);
         fixture.ask(txn(List.of(new Request.Compare("k", "l", VERSION, EQUAL, 1, "")), List.of(Request.put("a", ""))));
-        assertTrue(beats[0] >= keys / 512, beats[0] + " beats for a comparison");
+        assertTrue(yields[0] >= keys / 512, yields[0] + " yields for a comparison");
         long newest = fixture.machine().revision();
         List<Request.Range> ranges = List.of(
                 Request.range("k", "l"),
@@ -57,26 +57,26 @@ class TxnSemanticsTest {
                 Request.sorted("k", "l", 0, 1, 4));
         for (Request.Range range : ranges) {
             Reply alone = fixture.ask(range);
-            beats[0] = 0;
+            yields[0] = 0;
             Reply.Txn read = (Reply.Txn) fixture.ask(txn(List.of(), List.of(range)));
-            assertEquals(0, beats[0], "what is not applied must not let others in");
+            assertEquals(0, yields[0], "a read must not yield");
             Reply.Txn written = (Reply.Txn) fixture.ask(txn(List.of(), List.of(range, Request.put("a", ""))));
-            assertTrue(beats[0] >= keys / 512, beats[0] + " beats for " + range);
+            assertTrue(yields[0] >= keys / 512, yields[0] + " yields for " + range);
             assertEquals(List.of(alone), read.replies());
             assertEquals(pairs(alone), pairs(written.replies().get(0)));
         }
     }
 
     @Test
-    void shouldLetThePulseBeatBetweenOperations() {
+    void shouldYieldBetweenOperations() {
         List<Request.Operation> puts = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             puts.add(Request.put("k" + i, "v"));
         }
-        int[] beats = {0};
-        fixture.machine().yieldHook(() -> beats[0]++);
+        int[] yields = {0};
+        fixture.machine().yieldHook(() -> yields[0]++);
         fixture.ask(txn(List.of(), puts));
-        assertTrue(beats[0] >= 100, beats[0] + " beats");
+        assertTrue(yields[0] >= 100, yields[0] + " beats");
     }
 
     private static List<Reply.Pair> pairs(Reply range) {
@@ -249,7 +249,7 @@ class TxnSemanticsTest {
         assertRefused(ApiError.FUTURE_REVISION, ask(put, Request.rangeAt("a", "", 2)));
         assertRefused(ApiError.LEASE_NOT_FOUND, ask(put, Request.put("b", "1", 9)));
         assertRefused(ApiError.KEY_NOT_FOUND, ask(put, new Request.Put("b", "", 0, false, true, false)));
-        // Here the key is looked for before the lease; alone it is the other way round.
+        // In a transaction the key is checked before the lease; in a single put the order is reversed.
         assertRefused(ApiError.KEY_NOT_FOUND, ask(new Request.Put("b", "", 9, false, true, false)));
         assertEquals(1, fixture.machine().revision());
         fixture.ask(put);
@@ -258,7 +258,7 @@ class TxnSemanticsTest {
         fixture.ask(new Request.Compact(3));
         assertRefused(ApiError.COMPACTED, ask(put, Request.rangeAt("a", "", 2)));
         assertRefused(ApiError.COMPACTED, ask(put, Request.rangeAt("a", "", -1)));
-        // What is not on the path does not matter.
+        // Operations in branches that are not taken do not matter.
         assertTrue(
                 fixture.ask(new Request.Txn(List.of(), List.of(put), List.of(Request.put("b", "1", 9))))
                         instanceof Reply.Txn);
@@ -326,7 +326,7 @@ class TxnSemanticsTest {
                             txn(List.of(), List.of()),
                             Request.range("a", "c"))));
             assertEquals(8, ((Reply.Refusal) reply).code());
-            assertEquals("1", small.get("b").value(), "what was done stays done");
+            assertEquals("1", small.get("b").value(), "the changes stay applied");
             small.check();
         }
     }

@@ -126,7 +126,7 @@ class EtcdSnapshotTest {
     }
 
     @Test
-    void shouldNameWhatIsWrongWithAFile() throws IOException {
+    void shouldNameTheProblemWithAFile() throws IOException {
         patch("app/a", "app/x");
         assertRefused("SHA-256 does not match");
         Files.write(file, Arrays.copyOf(original, original.length - 32));

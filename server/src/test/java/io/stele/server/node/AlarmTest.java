@@ -22,7 +22,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Alarms: raised by quotas, full disks and operators; the same refusals on all members until they are lifted. */
+/** Quotas and operators raise alarms, and all members refuse the same requests until an alarm is disarmed. */
 final class AlarmTest {
     private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";
     private static final String CORRUPT = "etcdserver: corrupt cluster";
@@ -34,7 +34,7 @@ final class AlarmTest {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
 
     @Test
-    void shouldRefuseOnAllMembersWhatGoesBeyondTheQuotaUntilSpaceIsFreedAndTheAlarmLifted() {
+    void shouldRefuseWritesOnAllMembersUntilSpaceIsFreedAndTheAlarmIsDisarmed() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR, QUOTA)) {
             SimCluster.Member leader = cluster.leader();
             String answer = fill(leader);
@@ -48,18 +48,18 @@ final class AlarmTest {
             assertEquals("ok", ask(cluster.follower(), deleteAll()));
             assertEquals("ok", ask(leader, compact(leader.node.machine().revision())));
             cluster.until("freed", () -> leader.node.store().spaceUsed() < QUOTA / 2);
-            assertEquals(NO_SPACE, leader.putNow("more", ""), "only an operator lifts it");
+            assertEquals(NO_SPACE, leader.putNow("more", ""), "only an operator disarms the alarm");
             for (AlarmTable.Alarm alarm : leader.node.machine().alarms().alarms()) {
                 assertEquals("ok", ask(cluster.follower(), alarm(LIFT, alarm.alarm(), alarm.memberId())));
             }
             assertEquals("ok", leader.putNow("more", ""));
-            cluster.until("lifted everywhere", () -> cluster.members.stream().noneMatch(m -> isRaised(m, 1)));
+            cluster.until("disarmed everywhere", () -> cluster.members.stream().noneMatch(m -> isRaised(m, 1)));
             assertEquals("", errors(leader));
         }
     }
 
     @Test
-    void shouldRefuseWhatExceedsOnlyTheFollowersQuota() {
+    void shouldRefuseAWriteThatExceedsOnlyTheFollowersQuota() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member follower = cluster.follower();
@@ -120,14 +120,14 @@ final class AlarmTest {
             assertEquals(CORRUPT, ask(member, compact(2)));
             assertEquals("1", member.getNow("a", false));
             cluster.rounds(3000);
-            assertTrue(isRaised(member, AlarmTable.CORRUPT), "nobody but an operator lifts it");
+            assertTrue(isRaised(member, AlarmTable.CORRUPT), "only an operator disarms the alarm");
             assertEquals("ok", ask(member, alarm(LIFT, AlarmTable.CORRUPT, member.id())));
             assertEquals("ok", member.putNow("a", "2"));
         }
     }
 
     @Test
-    void shouldSayOfItselfThatTheDiskIsNearlyFullAndRaiseNoAlarmForAllMembers() {
+    void shouldReportANearlyFullDiskInItsStatusWithoutRaisingAnAlarm() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.reserveBytes = 1024 * 1024;
             SimCluster.Member member = cluster.follower();
@@ -140,7 +140,7 @@ final class AlarmTest {
             cluster.rounds(1000);
             assertEquals("ok", cluster.leader().putNow("a", "1"));
             member.disk.quota(Long.MAX_VALUE);
-            cluster.until("has room", () -> !member.node.isOutOfSpace());
+            cluster.until("space is available", () -> !member.node.isOutOfSpace());
             assertEquals("", errors(member));
         }
     }

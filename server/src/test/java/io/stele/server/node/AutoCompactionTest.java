@@ -33,7 +33,7 @@ class AutoCompactionTest {
     }
 
     @Test
-    void shouldKeepSoManyRevisionsEveryFiveMinutes() {
+    void shouldCompactToTheRetainedRevisionCountEveryFiveMinutes() {
         restart(new AutoCompaction(AutoCompaction.Mode.REVISION, 100));
         long begin = node.node.machine().revision();
         putEverySecond(290);

@@ -33,7 +33,7 @@ final class CheckpointPaceTest {
     }
 
     @Test
-    void shouldDelayWritesRatherThanLetTheLogRunAway() {
+    void shouldDelayWritesToBoundTheLog() {
         for (int batchCount : new int[] {70, 100, 130}) {
             try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
                 SimCluster.Member member = cluster.leader();

@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes, from client's frame to client's frame. */
+/** End-to-end behaviour of three nodes, from request frame to reply frame. */
 final class ClusterTest {
     @Test
     void shouldElectOneLeaderAndReplicate() {
@@ -36,9 +36,9 @@ final class ClusterTest {
         }
     }
 
-    /** It has been elected, and its first entry stays on the way: it can confirm no read. */
+    /** The leader is elected, but its first entry is never delivered, so it cannot confirm a read. */
     @Test
-    void shouldNotLetAReadWaitWithoutEndForALeaderThatCannotCommit() {
+    void shouldTimeOutAReadOnALeaderThatCannotCommit() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member first = cluster.leader();
             assertEquals("ok", first.putNow("a", "1"));
@@ -60,7 +60,7 @@ final class ClusterTest {
     }
 
     @Test
-    void shouldTakeWritesAtAnyMember() {
+    void shouldAcceptWritesAtAnyMember() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member follower = cluster.follower();
             assertEquals("ok", follower.putNow("a", "1"));
@@ -71,7 +71,7 @@ final class ClusterTest {
     }
 
     @Test
-    void shouldGoOnWithoutTheLeaderAndTakeItBack() {
+    void shouldFailOverAndLetTheOldLeaderRejoin() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member first = cluster.leader();
             assertEquals("ok", first.putNow("a", "1"));
@@ -116,7 +116,7 @@ final class ClusterTest {
 
     @Test
     @Tag("slow")
-    void shouldLiveThroughBadWeather() {
+    void shouldSurviveNetworkFaults() {
         Random random = new Random(5);
         SimPeerFaults storm = new SimPeerFaults() {
             @Override
@@ -194,7 +194,8 @@ final class ClusterTest {
                 writeBeyondTheLog(cluster);
                 late.start();
                 cluster.until(
-                        "it begins", () -> late.disk.names().stream().anyMatch(name -> name.startsWith("incoming")));
+                        "the snapshot begins",
+                        () -> late.disk.names().stream().anyMatch(name -> name.startsWith("incoming")));
                 cluster.rounds(cycles);
                 late.kill();
                 late.disk.crash(cycles);
@@ -210,7 +211,7 @@ final class ClusterTest {
     }
 
     @Test
-    void shouldDropWhatAPeerHasCutOff() {
+    void shouldDropTruncatedPeerFrames() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member follower = cluster.follower();
             cluster.garbler = ClusterTest::cutOff;
@@ -220,7 +221,7 @@ final class ClusterTest {
         }
     }
 
-    /** Leaves nothing of a forwarded request but the length of its frame, which is 0. */
+    /** Truncates a forwarded request to its frame length field, which is 0. */
     private static void cutOff(UnsafeBuffer frame) {
         if (frame.getShort(MessageHeaderDecoder.templateIdEncodingOffset(), LITTLE_ENDIAN)
                 == ForwardedRequestDecoder.TEMPLATE_ID) {
@@ -230,7 +231,7 @@ final class ClusterTest {
         }
     }
 
-    /** So much that a member which has missed it cannot be helped from the log. */
+    /** Writes so much that a member that missed it needs a snapshot. */
     private static void writeBeyondTheLog(SimCluster cluster) {
         SimCluster.Member leader = cluster.leader();
         long before = leader.node.log().lastIndex();

@@ -21,7 +21,10 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Bytes that rot on one member's disk: it starts, keeps its promises, and gets from the others what it has lost. */
+/**
+ * One member's disk is corrupted. The member starts, respects its vote floor, and recovers the lost data from its
+ * peers.
+ */
 @Tag("slow")
 final class DamageTest {
     private static final int ENTRIES = 40;
@@ -29,12 +32,12 @@ final class DamageTest {
     private static final int ROOTS_LENGTH = 4 * 4096;
 
     @Test
-    void shouldGetBackTheEntriesOfADamagedLog() {
+    void shouldRecoverTheEntriesOfADamagedWal() {
         healsFrom(member -> flip(member, firstLog(member), indexOf(member, "value-20")));
     }
 
     @Test
-    void shouldGetBackTheEntriesBehindADamagedHeader() {
+    void shouldRecoverTheEntriesAfterADamagedHeader() {
         healsFrom(member -> {
             int at = indexOf(member, "value-20");
             for (int offset = at - 120; offset < at; offset += 8) {
@@ -44,17 +47,17 @@ final class DamageTest {
     }
 
     @Test
-    void shouldGetBackALogWhoseFirstBytesAreDamaged() {
+    void shouldRecoverAWalWhoseFirstBytesAreDamaged() {
         healsFrom(member -> flip(member, firstLog(member), 8));
     }
 
     @Test
-    void shouldGetBackALostLog() {
+    void shouldRecoverALostWal() {
         healsFrom(member -> logs(member).forEach(member.disk::lose));
     }
 
     @Test
-    void shouldGetBackALogLostWithoutATrace() {
+    void shouldRecoverAWalLostTogetherWithItsHeaderCopies() {
         healsFrom(member -> {
             logs(member).forEach(member.disk::lose);
             member.disk.lose("wal.headers");
@@ -62,7 +65,7 @@ final class DamageTest {
     }
 
     @Test
-    void shouldNotNeedTheSecondHeaders() {
+    void shouldStartWithoutTheHeaderCopies() {
         healsFrom(member -> {
             for (int offset = 0; offset < member.disk.bytes("wal.headers").length; offset += 64) {
                 flip(member, "wal.headers", offset);
@@ -71,7 +74,7 @@ final class DamageTest {
     }
 
     @Test
-    void shouldGetAnotherStateWhenPagesAreDamaged() {
+    void shouldInstallASnapshotWhenPagesAreDamaged() {
         healsFrom(member -> {
             for (int at = ROOTS_LENGTH; at < member.disk.bytes("pages").length; at += BLOCK) {
                 flip(member, "pages", at + 100);
@@ -80,18 +83,18 @@ final class DamageTest {
     }
 
     @Test
-    void shouldGetAnotherStateWhenAllRootsAreDamaged() {
+    void shouldInstallASnapshotWhenAllRootsAreDamaged() {
         healsFrom(DamageTest::flipRoots);
     }
 
     @Test
-    void shouldGetAnotherStateWhenThePagesAreCutShort() {
+    void shouldInstallASnapshotWhenThePageFileIsTruncated() {
         healsFrom(member -> member.disk.replace("pages", new byte[0]));
     }
 
-    /** Somebody makes room for another state. */
+    /** An operator deletes the page file to free space for the snapshot. */
     @Test
-    void shouldGetAnotherStateWhenDamagedPagesWereDeleted() {
+    void shouldInstallASnapshotWhenDamagedPagesWereDeleted() {
         healsFrom(member -> {
             loseState(member);
             member.disk.lose("pages");
@@ -99,7 +102,7 @@ final class DamageTest {
     }
 
     @Test
-    void shouldGetBackWhatTheDiskCannotRead() {
+    void shouldRecoverFromUnreadableSectors() {
         healsFrom(member -> {
             member.disk.wearOut(firstLog(member), indexOf(member, "value-20"));
             member.disk.wearOut("pages", ROOTS_LENGTH);
@@ -117,7 +120,7 @@ final class DamageTest {
     }
 
     @Test
-    void shouldStartWithADamagedLogWhileItsStateIsNotBelieved() {
+    void shouldStartWithADamagedWalWhileFenced() {
         healsFrom(member -> {
             loseState(member);
             flip(member, firstLog(member), indexOf(member, "value-20"));
@@ -131,9 +134,9 @@ final class DamageTest {
         }
     }
 
-    /** What a deposed leader had appended comes to light again where the record is damaged that cut it off. */
+    /** A deposed leader's entries reappear if the record that truncated them is damaged. */
     @Test
-    void shouldNotTakeEntriesOfADeposedLeaderForThoseThatItsStateHolds() {
+    void shouldNotMistakeADeposedLeadersEntriesForAppliedOnes() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             SimCluster.Member deposed = cluster.leader();
@@ -157,7 +160,7 @@ final class DamageTest {
                     "caught up",
                     () -> deposed.node.machine().appliedIndex()
                             == cluster.leader().node.machine().appliedIndex());
-            cluster.rounds(6000); // what it has applied is checkpointed
+            cluster.rounds(6000); // the applied entries are checkpointed
             deposed.kill();
             flip(deposed, firstLog(deposed), indexOf(deposed, "lost-38"));
             deposed.start();
@@ -170,7 +173,7 @@ final class DamageTest {
     }
 
     @Test
-    void shouldHealCopiesOfTheSuperblock() {
+    void shouldRepairCopiesOfTheSuperblock() {
         healsFrom(member -> {
             for (int copy = 0; copy < Superblock.copyCount() - 1; copy++) {
                 flip(member, Superblock.NAME, copy * BLOCK + 44);
@@ -193,7 +196,7 @@ final class DamageTest {
     }
 
     @Test
-    void shouldElectNobodyWithLessThanADamagedMemberHadAcknowledged() {
+    void shouldElectNoMemberWhoseLogIsBelowTheVoteFloor() {
         try (SimCluster cluster = filled()) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member damaged = cluster.follower();
@@ -213,7 +216,7 @@ final class DamageTest {
             damaged.kill();
             damaged.start();
             cluster.rounds(3000);
-            assertFalse(behind.isLeader(), "nor after another start");
+            assertFalse(behind.isLeader(), "also after another restart");
             leader.start();
             assertEquals("late-value-9", cluster.leader().getNow("late9", false));
             assertHealed(cluster, damaged);
@@ -223,9 +226,9 @@ final class DamageTest {
         }
     }
 
-    /** The second headers are older than the log: what they know last of a segment need not be its last entry. */
+    /** The header copies lag behind the WAL, so the last one of a segment may not be its last entry. */
     @Test
-    void shouldOweWhatTheSecondHeadersDoNotKnowOfADamagedSegment() {
+    void shouldSetTheVoteFloorBeyondTheHeaderCopiesOfADamagedSegment() {
         try (SimCluster cluster = filled()) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member damaged = cluster.follower();
@@ -251,9 +254,9 @@ final class DamageTest {
         }
     }
 
-    /** Only it has the longest log, and while it may not lead nobody can. */
+    /** The fenced member alone has the longest log, so no leader can be elected unless it leads for a while. */
     @Test
-    void shouldBeLedByAMemberWithoutAStateUntilAnotherHasItsLog() {
+    void shouldLetAFencedMemberLeadUntilAnotherHasItsLog() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             cluster.follower().kill();
@@ -271,14 +274,14 @@ final class DamageTest {
                 superblock.saveStateLost(true);
             }
             ahead.start();
-            cluster.until("the other leads", behind::isLeader);
+            cluster.until("the other member leads", behind::isLeader);
             assertEquals("2", behind.getNow("a", false));
-            cluster.until("it has a state again", () -> !ahead.node.isFenced());
+            cluster.until("the member has installed a snapshot", () -> !ahead.node.isFenced());
         }
     }
 
     @Test
-    void shouldStopRatherThanSendAnEntryThatHasRottenWhileItRan() {
+    void shouldStopRatherThanSendAnEntryCorruptedAtRunTime() {
         try (SimCluster cluster = filled()) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member behind = cluster.follower();
@@ -299,7 +302,7 @@ final class DamageTest {
         }
     }
 
-    /** It looks at the keys before it is known how it is to be carried out. */
+    /** Routing a transaction already reads its keys. */
     @Test
     void shouldAnswerATransactionThatMeetsADamagedPage() {
         try (SimCluster cluster = filled()) {
@@ -314,25 +317,25 @@ final class DamageTest {
         }
     }
 
-    /** What it says about its loss goes along with heartbeats, and so does the leader's answer. */
+    /** The member's report of its loss, and the leader's confirmation, travel with heartbeats. */
     @Test
-    void shouldHelpToElectAgainThoughNobodyHasWrittenSinceItsLoss() {
+    void shouldClearTheVoteFloorWithoutNewWrites() {
         try (SimCluster cluster = filled()) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member victim = cluster.follower();
-            victim.node.store().checkpoint(); // the pages hold all that the log does
+            victim.node.store().checkpoint(); // the checkpoint covers the whole log
             victim.kill();
             logs(victim).forEach(victim.disk::lose);
             victim.disk.lose("wal.headers");
             victim.start();
-            cluster.until("it owes nothing", () -> !victim.node.raft().hasVoteFloor());
+            cluster.until("the vote floor is cleared", () -> !victim.node.raft().hasVoteFloor());
             leader.kill();
             assertNotSame(leader, cluster.leader());
         }
     }
 
     @Test
-    void shouldStopWhenThereIsNobodyElse() {
+    void shouldStopASoleVoterWithADamagedDisk() {
         for (String file : List.of("pages", "log")) {
             try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
                 SimCluster.Member alone = cluster.leader();
@@ -360,7 +363,7 @@ final class DamageTest {
         }
         cluster.rounds(300);
         for (SimCluster.Member member : cluster.members) {
-            member.node.store().checkpoint(); // so that there is something that can rot
+            member.node.store().checkpoint(); // so that there is data to corrupt
         }
         for (int i = 0; i < ENTRIES; i++) {
             assertEquals("ok", leader.putNow("l" + i, "other-" + i));
@@ -401,7 +404,7 @@ final class DamageTest {
                         && !healed.node.raft().hasVoteFloor()
                         && healed.node.machine().appliedIndex()
                                 == leader.node.machine().appliedIndex());
-        healed.getNow("k1", true); // meets damage that no request has met yet
+        healed.getNow("k1", true); // finds damage that no request has hit yet
         cluster.until("sound", () -> !healed.node.isFenced());
         assertEquals(leader.node.machine().digestLow(), healed.node.machine().digestLow());
         assertEquals(List.of(), StateCheck.run(healed.node.machine()));
@@ -424,7 +427,7 @@ final class DamageTest {
         member.disk.flipBit(file, at, 3);
     }
 
-    /** Damages all pages in which this is to be read. */
+    /** Corrupts every page that contains this text. */
     private static void flipEach(SimCluster.Member member, String text) {
         String pages = new String(member.disk.bytes("pages"), StandardCharsets.ISO_8859_1);
         for (int at = pages.indexOf(text, ROOTS_LENGTH); at >= 0; at = pages.indexOf(text, (at / BLOCK + 1) * BLOCK)) {

@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import org.junit.jupiter.api.Test;
 
-/** What hosts say of processes that have ended, and what members make of it. Heartbeats come each 10 ms here. */
+/**
+ * A host reports "port unreachable" for a process that has ended, which speeds up the election. The heartbeat interval
+ * here is 10 ms.
+ */
 final class DeadLeaderTest {
     private static final long ELECTION_TIMEOUT_MS = 50;
 
     @Test
-    void shouldNotWaitForALeaderWhoseHostSaysThatItIsGone() {
+    void shouldElectEarlyWhenTheLeadersPortIsUnreachable() {
         SimPeerFaults networkFaults = new SimPeerFaults() {
             @Override
             public boolean reportsPortUnreachable(long from, long to, boolean isThere) {
@@ -26,7 +29,7 @@ final class DeadLeaderTest {
                 long killedNs = cluster.nowNs;
                 SimCluster.Member successor = cluster.leader();
                 long gapMs = (cluster.nowNs - killedNs) / 1_000_000;
-                assertTrue(gapMs < ELECTION_TIMEOUT_MS, "nobody led for " + gapMs + " ms");
+                assertTrue(gapMs < ELECTION_TIMEOUT_MS, "no leader for " + gapMs + " ms");
                 leader.start();
                 cluster.until("back", () -> leader.node.status().ready());
                 assertEquals("v", successor.getNow("k" + kill, false));
@@ -35,7 +38,7 @@ final class DeadLeaderTest {
     }
 
     @Test
-    void shouldGoOnFollowingALeaderThatIsHeardWhateverIsSaidOfIt() {
+    void shouldIgnoreFalseUnreachableReportsWhileHeartbeatsArrive() {
         SimPeerFaults networkFaults = new SimPeerFaults() {
             @Override
             public boolean reportsPortUnreachable(long from, long to, boolean isThere) {

@@ -12,10 +12,10 @@ import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** A write that is sent again is done once, whoever leads by then and whatever became of the members. */
+/** A retried write is applied once, across leader changes, crashes and snapshots. */
 final class ExactlyOnceTest {
     @Test
-    void shouldAnswerAgainAfterTheLeaderWasKilled() {
+    void shouldReplayTheReplyAfterTheLeaderWasKilled() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member first = cluster.leader();
             Request put = new Request.Once(open(first), 1, Request.put("a", "1"));
@@ -31,7 +31,7 @@ final class ExactlyOnceTest {
     }
 
     @Test
-    void shouldAnswerAgainAfterAllWereKilled() {
+    void shouldReplayTheReplyAfterAllMembersWereKilled() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             Request delete = new Request.Once(open(cluster.leader()), 7, new Request.DeleteRange("a", "", true));
             cluster.leader().ask(Request.put("a", "1"));
@@ -43,7 +43,7 @@ final class ExactlyOnceTest {
     }
 
     @Test
-    void shouldAnswerAgainFromASnapshot() {
+    void shouldReplayTheReplyFromASnapshot() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member late = cluster.follower();
             SimCluster.Member leader = cluster.leader();
@@ -66,9 +66,9 @@ final class ExactlyOnceTest {
         }
     }
 
-    /** The client asks one member after the other until it gets an answer, as clients do. */
+    /** The client retries at one member after another until it gets a reply. */
     @Test
-    void shouldDoEachWriteOnceThroughKillsAndBadWeather() {
+    void shouldApplyEachWriteOnceDespiteKillsAndNetworkFaults() {
         Random random = new Random(23);
         SimPeerFaults storm = new SimPeerFaults() {
             @Override
@@ -94,7 +94,7 @@ final class ExactlyOnceTest {
                 Request put = new Request.Once(session, i, Request.put("counter", "value " + i));
                 Reply reply = cluster.members.get(random.nextInt(3)).ask(put);
                 for (int attempt = 0; isUnavailable(reply); attempt++) {
-                    assertTrue(attempt < 100, () -> "never done");
+                    assertTrue(attempt < 100, () -> "never applied");
                     uncertain++;
                     reply = cluster.members.get(random.nextInt(3)).ask(put);
                 }
@@ -103,7 +103,7 @@ final class ExactlyOnceTest {
                     assertTrue(again.equals(reply) || isUnavailable(again), again::toString);
                 }
             }
-            assertTrue(uncertain > 0, "nothing has gone wrong");
+            assertTrue(uncertain > 0, "no fault occurred");
             Reply.Range counter = (Reply.Range) cluster.leader().ask(Request.get("counter"));
             assertEquals(100, counter.pairs().get(0).version());
         }

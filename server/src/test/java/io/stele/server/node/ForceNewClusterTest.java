@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Two of three members are lost for good: the third goes on. */
+/** Two of three members are permanently lost, and the third restarts with {@code --force-new-cluster}. */
 final class ForceNewClusterTest {
     private static SimCluster.Member survivorOf(SimCluster cluster) {
         SimCluster.Member survivor = cluster.leader();
@@ -38,7 +38,7 @@ final class ForceNewClusterTest {
     }
 
     @Test
-    void shouldGoOnAloneWithAllThatItHas() {
+    void shouldContinueAloneWithAllItsData() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             assertEquals("ok", cluster.leader().putNow("a", "1"));
             SimCluster.Member survivor = survivorOf(cluster);
@@ -46,14 +46,14 @@ final class ForceNewClusterTest {
                     .map(MemberRecord::memberId)
                     .filter(id -> id != survivor.id())
                     .toList();
-            survivor.put(7, "b", "nobody knows whether this was committed");
+            survivor.put(7, "b", "whether this entry was committed is unknown");
             cluster.rounds(20);
             survivor.kill();
             cluster.forcesNew = true;
             survivor.start();
             assertAlone(cluster, survivor);
             assertEquals("1", survivor.getNow("a", false));
-            assertEquals("nobody knows whether this was committed", survivor.getNow("b", false));
+            assertEquals("whether this entry was committed is unknown", survivor.getNow("b", false));
             lost.forEach(id -> assertTrue(survivor.node.machine().members().wasRemoved(id)));
             assertEquals("ok", survivor.putNow("a", "2"));
 
@@ -75,7 +75,7 @@ final class ForceNewClusterTest {
     }
 
     @Test
-    void shouldGoOnAloneThoughMembersWereBeingChanged() {
+    void shouldContinueAloneDuringAMembershipChange() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.leader();
             cluster.members.forEach(SimCluster.Member::kill);
@@ -92,10 +92,10 @@ final class ForceNewClusterTest {
     }
 
     @Test
-    void shouldKeepTheLogOfOneThatIsAloneAlreadyAsLongAsItIsNeeded() {
+    void shouldKeepTheWalOfASoleMemberWhileItIsNeeded() {
         try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member alone = cluster.leader();
-            alone.stop(); // who the members are is in its pages from then on
+            alone.stop(); // from then on the membership is in the page file
             alone.start();
             cluster.leader();
             String value = "v".repeat(1000);
@@ -107,7 +107,7 @@ final class ForceNewClusterTest {
             cluster.walRetainedBytes = 0;
             alone.start();
             for (int i = 0; i < 10; i++) {
-                alone.node.spaceAgent().doWork(); // what the log has given up is gone now
+                alone.node.spaceAgent().doWork(); // the released WAL entries are gone now
             }
             alone.kill();
             alone.start();
@@ -116,7 +116,7 @@ final class ForceNewClusterTest {
     }
 
     @Test
-    void shouldGoOnWithoutWhatItHasLostItself() {
+    void shouldContinueWithoutTheEntriesOfItsDamagedWal() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             for (int i = 0; i < 40; i++) {
                 assertEquals("ok", cluster.leader().putNow("k" + i, "value-" + i));
@@ -139,7 +139,7 @@ final class ForceNewClusterTest {
     }
 
     @Test
-    void shouldNotBeginWithAStateThatIsLost() {
+    void shouldRefuseAFencedState() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             assertEquals("ok", cluster.leader().putNow("a", "1"));
             SimCluster.Member survivor = survivorOf(cluster);

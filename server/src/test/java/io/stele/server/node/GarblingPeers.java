@@ -9,12 +9,12 @@ import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A link that gives frames to somebody who may change or shorten them: checksums are made after that. */
+/** A peer link that lets a test change or truncate frames before their checksums are computed. */
 final class GarblingPeers extends ForwardingPeerLink {
     private final Map<Long, PeerAddress> addresses;
     private final Consumer<UnsafeBuffer> garbler;
 
-    /** {@code addresses}: told where others live, which the link itself does not care for. */
+    /** {@code addresses} receives the peers' URLs, which the simulated link ignores. */
     GarblingPeers(PeerLink link, Map<Long, PeerAddress> addresses, Consumer<UnsafeBuffer> garbler) {
         super(link);
         this.addresses = addresses;

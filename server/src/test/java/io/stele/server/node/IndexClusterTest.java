@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Label indexes in whole nodes. */
+/** Label indexes in a cluster of complete nodes. */
 class IndexClusterTest {
     private static final int KEY_COUNT = 300;
     /** So many labels that the keys need several slices. */
@@ -118,7 +118,7 @@ class IndexClusterTest {
             assertEquals("ok", ask(cluster.leader(), IndexRequests.create("pods", "p/")));
             fill(member);
             member.disk.quota(member.disk.usedBytes() + 2560 * 1024);
-            cluster.until("full, for the index adds to the reserve", member.node::isOutOfSpace);
+            cluster.until("the disk is full, because the index raises the reserve", member.node::isOutOfSpace);
             assertEquals(ApiError.NO_SPACE.text(), member.putNow("p/more", value(0)));
             assertEquals("ok", ask(member, AuthRequests.of(Request.delete("p/7"))));
             assertEquals("none", ask(member, IndexRequests.select("p/", "p0", "id=7")));

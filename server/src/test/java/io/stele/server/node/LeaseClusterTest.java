@@ -33,7 +33,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Leases in time: on a leader, across leaders, across pauses. A round is a millisecond. */
+/** Lease expiry on one leader, across leader changes and across pauses. A round is a millisecond. */
 class LeaseClusterTest {
     private static final long ODD_TTL = 123_456_789;
 
@@ -48,7 +48,7 @@ class LeaseClusterTest {
     }
 
     @Test
-    void shouldEndALeaseWithItsKeysWhenItsTimeIsUpAndNotBefore() {
+    void shouldExpireALeaseWithItsKeysOnTimeAndNotBefore() {
         start(1);
         SimCluster.Member node = cluster.leader();
         grant(node, 7, 2);
@@ -83,7 +83,7 @@ class LeaseClusterTest {
     }
 
     @Test
-    void shouldAnswerWhatWasNeverGrantedAsEtcdDoes() {
+    void shouldReplyLikeEtcdForAnUnknownLease() {
         start(1);
         SimCluster.Member node = cluster.leader();
         assertEquals(0, keepAlive(node, 99));
@@ -97,7 +97,7 @@ class LeaseClusterTest {
     }
 
     @Test
-    void shouldListLeasesInTheOrderInWhichTheyEnd() {
+    void shouldListLeasesInExpiryOrder() {
         start(1);
         SimCluster.Member node = cluster.leader();
         grant(node, 3, 10);
@@ -140,7 +140,7 @@ class LeaseClusterTest {
     }
 
     @Test
-    void shouldNotEndALeaseThatItsHolderRenewedWhereTheLeaderCouldNotSee() {
+    void shouldNotExpireALeaseWhoseRenewalWaitsDuringALeaderPause() {
         start(1);
         SimCluster.Member node = cluster.leader();
         grant(node, 7, 2);
@@ -155,9 +155,9 @@ class LeaseClusterTest {
         assertEquals(-1, timeToLive(node, 7));
     }
 
-    /** A lone member commits and applies what it takes up in the same cycle. */
+    /** A sole member commits and applies a request in the cycle in which it polls it. */
     @Test
-    void shouldNotCountTheTimeBeforeItsGrantToALease() {
+    void shouldNotChargeALeaseForTheTimeBeforeItsGrant() {
         start(1);
         SimCluster.Member node = cluster.leader();
         node.stop();
@@ -175,7 +175,7 @@ class LeaseClusterTest {
     }
 
     @Test
-    void shouldRenewNothingOnALeaderThatWasReplacedWhileItSlept() {
+    void shouldRenewNothingOnALeaderThatWasReplacedDuringAPause() {
         start(3);
         SimCluster.Member old = cluster.leader();
         SimCluster.Member other = cluster.follower();
@@ -183,7 +183,7 @@ class LeaseClusterTest {
         sendKeepAlive(old, 7);
         asleep(old, 400);
         assertTrue(other.isLeader() || cluster.members.stream().anyMatch(member -> member != old && member.isLeader()));
-        assertEquals(2, receiveKeepAlive(old), "passed on to who leads now");
+        assertEquals(2, receiveKeepAlive(old), "forwarded to the new leader");
         cluster.rounds(1900);
         assertTrue(timeToLive(other, 7) >= 0);
     }
@@ -195,9 +195,9 @@ class LeaseClusterTest {
         }
     }
 
-    /** Each takes longer than there is between two heartbeats; their clients are heard in between. */
+    /** Each entry takes longer than a heartbeat interval; clients are polled between entries. */
     @Test
-    void shouldEndLeasesWhileOneLongEntryFollowsTheOther() {
+    void shouldExpireLeasesBetweenConsecutiveLongEntries() {
         start(1);
         SimCluster.Member node = cluster.leader();
         grant(node, 7, 2);
@@ -240,13 +240,13 @@ class LeaseClusterTest {
     }
 
     @Test
-    void shouldTellALaterLeaderHowOldALongLeaseIs() {
+    void shouldCheckpointTheRemainingTtlOfALongLeaseForTheNextLeader() {
         start(3);
         SimCluster.Member first = cluster.leader();
         grant(first, 7, 600);
         grant(first, 8, 600);
         skip(301);
-        cluster.rounds(1200); // written down with others within a second
+        cluster.rounds(1200); // checkpointed in a batch within a second
         assertTrue(remaining(first, 7) <= 300, "left: " + remaining(first, 7));
         assertEquals(600, keepAlive(first, 8));
         assertEquals(600, remaining(first, 8), "the renewal is in the log before it is answered");
@@ -257,7 +257,7 @@ class LeaseClusterTest {
         assertEquals(600, timeToLive(second, 8));
     }
 
-    /** So many seconds go by, in steps that are no pauses. */
+    /** Advances that many seconds, in steps too short to count as pauses. */
     private void skip(int seconds) {
         for (int i = 0; i < seconds * 50; i++) {
             cluster.nowNs += 19_000_000;
@@ -271,28 +271,28 @@ class LeaseClusterTest {
     }
 
     @Test
-    void shouldEndManyLeasesThatEndTogetherAndGoOnServing() {
+    void shouldKeepServingWhileManyLeasesExpireTogether() {
         start(1);
         SimCluster.Member node = cluster.leader();
         for (int i = 1; i <= 2000; i++) {
             grant(node, i, 4);
         }
         long grantedAt = cluster.nowNs;
-        cluster.until("all have ended", () -> node.node.machine().leaseCount() == 0);
+        cluster.until("all leases have expired", () -> node.node.machine().leaseCount() == 0);
         assertTrue(
                 cluster.nowNs - grantedAt < 4_500_000_000L, "took " + (cluster.nowNs - grantedAt) / 1_000_000 + " ms");
         assertEquals("ok", node.putNow("k", "v"));
     }
 
     @Test
-    void shouldLetAKeepAliveWaitForTheEndThatIsOnItsWay() {
+    void shouldHoldAKeepAliveUntilAProposedExpiryIsDecided() {
         start(1);
         SimCluster.Member node = cluster.leader();
         grant(node, 7, 4);
-        cluster.rounds(3500); // all that a start brings with it is over
+        cluster.rounds(3500); // lets the start-up writes finish
         long proposed = node.node.raft().lastIndex() + 1;
         while (node.node.raft().lastIndex() < proposed) {
-            step(node); // but force nothing: the end is proposed and not decided
+            step(node); // without an fsync: the expiry is proposed and not committed
         }
         sendKeepAlive(node, 7);
         for (int i = 0; i < 1000; i++) {
@@ -303,9 +303,9 @@ class LeaseClusterTest {
         assertEquals(0, receiveKeepAlive(node));
     }
 
-    /** A leader whose disk hangs stays leader, and decides nothing. */
+    /** A leader whose disk hangs stays the leader and commits nothing. */
     @Test
-    void shouldNotLetAKeepAliveWaitWithoutEnd() {
+    void shouldTimeOutAKeepAliveThatWaitsForAnExpiry() {
         start(1);
         SimCluster.Member node = cluster.leader();
         grant(node, 7, 4);
@@ -323,9 +323,9 @@ class LeaseClusterTest {
         assertEquals("etcdserver: request timed out", error(new UnsafeBuffer(answer)));
     }
 
-    /** A follower has no need to read them: they are found damaged when it has begun to lead. */
+    /** A follower never reads the leases, so it finds the damage only once it leads. */
     @Test
-    void shouldGetAnotherStateWhenItsLeasesCannotBeRead() {
+    void shouldInstallASnapshotWhenTheLeasesAreUnreadable() {
         start(3);
         cluster.expectsFences = true;
         SimCluster.Member leader = cluster.leader();
@@ -341,7 +341,7 @@ class LeaseClusterTest {
         victim.start();
         cluster.until("caught up", () -> victim.node.status().ready());
         for (int i = 0; !victim.node.isFenced(); i++) {
-            assertTrue(i < 20, "it never led");
+            assertTrue(i < 20, "the member never became the leader");
             cluster.leader().moveLeader(victim.id());
             cluster.rounds(10);
         }

@@ -17,15 +17,15 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
-/** An entry that takes many election timeouts to apply, and nobody is taken for dead because of it. */
+/** An entry that takes many election timeouts to apply does not trigger an election. */
 final class LongEntryTest {
     private static final int KEYS = 3000;
 
-    /** 3 s for the keys; a follower waits 100 ms at most before it stands for election. */
+    /** 3 s for all keys; a follower campaigns after at most 100 ms. */
     private static final long REMOVAL_NS = 1_000_000;
 
     @Test
-    void shouldGoOnLeadingWhileItDeletesManyKeys() {
+    void shouldKeepLeadershipWhileDeletingManyKeys() {
         try (SimCluster cluster = filled()) {
             SimCluster.Member leader = cluster.leader();
             long term = leader.node.raft().term();
@@ -39,7 +39,7 @@ final class LongEntryTest {
     }
 
     @Test
-    void shouldGoOnLeadingWhileTheOnlyOtherMemberThereIsDeletesManyKeys() {
+    void shouldKeepLeadershipWhileTheOnlyReachableFollowerDeletesManyKeys() {
         try (SimCluster cluster = filled()) {
             SimCluster.Member leader = cluster.leader();
             long term = leader.node.raft().term();
@@ -54,9 +54,9 @@ final class LongEntryTest {
         }
     }
 
-    /** It asks in the midst of the deletion, when there is no state that could be sent. */
+    /** The member needs a snapshot in the middle of the deletion, when the leader has no consistent state to send. */
     @Test
-    void shouldSendAWholeStateToAMemberThatComesWhileItDeletesManyKeys() {
+    void shouldSendAConsistentSnapshotToAMemberThatJoinsDuringADeletion() {
         try (SimCluster cluster = filled()) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.change(MemberRequests.ADD, 0, "http://m4:2380"));
@@ -67,7 +67,8 @@ final class LongEntryTest {
             leader.removalNs = REMOVAL_NS;
             assertEquals("ok", deleteAll(leader));
             leader.removalNs = 0;
-            cluster.until("it has the state", () -> joined.node.status().ready());
+            cluster.until(
+                    "the snapshot is installed", () -> joined.node.status().ready());
             assertEquals("none", joined.getNow("k1", false));
             assertEquals(0, refused[0]);
         }
@@ -107,7 +108,7 @@ final class LongEntryTest {
         return member.sendNow(buffer, request.limit());
     }
 
-    /** No member would answer anybody for minutes. */
+    /** Otherwise no member would serve any request for minutes. */
     @Test
     void shouldRefuseComparisonsThatLookAtAllKeysThousandsOfTimes() {
         try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {

@@ -14,7 +14,7 @@ import java.util.List;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Members come and go. */
+/** Adding, promoting, updating and removing members. */
 final class MembershipTest {
     private static final String NOT_STARTED = "etcdserver: re-configuration failed due to not enough started members";
 
@@ -26,7 +26,7 @@ final class MembershipTest {
     }
 
     @Test
-    void shouldElectALeaderWithAMemberThatCountsOnOthersWhoHaveGone() {
+    void shouldElectALeaderWithAMemberWhoseConfigurationListsRemovedMembers() {
         try (SimCluster cluster = new SimCluster(4, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             List<SimCluster.Member> others =
@@ -64,25 +64,29 @@ final class MembershipTest {
                     leader.change(MemberRequests.PROMOTE, id, ""));
 
             SimCluster.Member fourth = cluster.join("m4", id);
-            cluster.until("it has got the state", () -> fourth.node.machine().keyCount() == 1);
+            cluster.until(
+                    "the learner has installed a snapshot",
+                    () -> fourth.node.machine().keyCount() == 1);
             assertTrue(fourth.node.raft().membership().isLearner(id));
             assertServesAsALearnerOnly(fourth);
             untilKnown(cluster);
             assertEquals("ok", leader.change(MemberRequests.PROMOTE, id, ""));
-            cluster.until("it votes", () -> fourth.node.raft().membership().isVoter(id));
+            cluster.until(
+                    "the learner is a voter",
+                    () -> fourth.node.raft().membership().isVoter(id));
             assertEquals("ok", fourth.putNow("a", "2"));
             assertEquals("2", cluster.follower().getNow("a", false));
 
             fourth.kill();
             fourth.start();
-            cluster.until("it is back", () -> fourth.node.status().ready());
+            cluster.until("the member has restarted", () -> fourth.node.status().ready());
             assertEquals("2", fourth.getNow("a", false));
             assertTrue(fourth.node.raft().membership().isVoter(id));
         }
     }
 
     @Test
-    void shouldTakeMoreLearnersAndAskLessWhereTheOperatorSaysSo() {
+    void shouldHonourTheFlagsForMoreLearnersAndNoStrictCheck() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             untilKnown(cluster);
             SimCluster.Member down = cluster.follower();
@@ -104,16 +108,18 @@ final class MembershipTest {
         }
     }
 
-    /** It would be needed for a quorum from then on. */
+    /** After its promotion the quorum would depend on the absent learner. */
     @Test
-    void shouldNotPromoteALearnerThatIsGone() {
+    void shouldNotPromoteAnUnreachableLearner() {
         try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("a", "1"));
             assertEquals("ok", leader.change(MemberRequests.ADD_LEARNER, 0, "http://m2:2380"));
             SimCluster.Member learner = cluster.join("m2", leader.idOf("m2"));
             untilKnown(cluster);
-            cluster.until("it has got the state", () -> learner.node.machine().keyCount() == 1);
+            cluster.until(
+                    "the learner has installed a snapshot",
+                    () -> learner.node.machine().keyCount() == 1);
             long id = learner.id();
             learner.kill();
             assertEquals(
@@ -121,14 +127,15 @@ final class MembershipTest {
                     leader.change(MemberRequests.PROMOTE, id, ""));
             assertEquals("ok", leader.putNow("a", "2"));
             learner.start();
-            cluster.until("it is back", () -> learner.node.status().ready());
+            cluster.until(
+                    "the member has restarted", () -> learner.node.status().ready());
             assertEquals("ok", leader.change(MemberRequests.PROMOTE, id, ""));
         }
     }
 
-    /** Who is left must not ask for the vote of one that is said to be gone. */
+    /** The remaining member must not need the vote of a member whose removal was acknowledged. */
     @Test
-    void shouldLeadAloneAfterTheLeaderWasRemovedAndIsGone() {
+    void shouldLeadAloneAfterTheLeaderWasRemovedAndStopped() {
         try (SimCluster cluster = new SimCluster(2, SimPeerFaults.FAIR)) {
             untilKnown(cluster);
             SimCluster.Member leader = cluster.leader();
@@ -145,7 +152,7 @@ final class MembershipTest {
     }
 
     @Test
-    void shouldAnswerWhoAsksTheOtherMemberToRemoveTheLeader() {
+    void shouldReplyWhenTheFollowerIsAskedToRemoveTheLeader() {
         try (SimCluster cluster = new SimCluster(2, SimPeerFaults.FAIR)) {
             untilKnown(cluster);
             SimCluster.Member leader = cluster.leader();
@@ -165,7 +172,7 @@ final class MembershipTest {
             assertEquals("ok", cluster.leader().putNow("a", "1"));
             SimCluster.Member lost = cluster.follower();
             lost.node.superblock().saveStateLost(true);
-            lost.disk.quota(lost.disk.usedBytes()); // no room for another one
+            lost.disk.quota(lost.disk.usedBytes()); // no space for a snapshot
             lost.kill();
             lost.start();
             SimCluster.Member leader = cluster.leader();
@@ -194,22 +201,24 @@ final class MembershipTest {
         assertEquals(refusal, learner.sendNow(buffer, create.limit()));
     }
 
-    /** It never campaigns, so that nothing but the silence tells it. */
+    /** A learner never campaigns, so only the missing heartbeats reveal the loss. */
     @Test
-    void shouldLetALearnerNoticeThatNobodyLeadsIt() {
+    void shouldLetALearnerDetectTheLossOfTheLeader() {
         try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.change(MemberRequests.ADD_LEARNER, 0, "http://m2:2380"));
             SimCluster.Member learner = cluster.join("m2", leader.idOf("m2"));
-            cluster.until("it is led", () -> learner.node.status().led());
+            cluster.until(
+                    "the learner has a leader", () -> learner.node.status().led());
             leader.kill();
-            cluster.until("it notices", () -> !learner.node.status().led());
+            cluster.until(
+                    "the learner detects the loss", () -> !learner.node.status().led());
             assertFalse(learner.node.status().ready());
         }
     }
 
     @Test
-    void shouldRemoveAMemberAndNotListenToItAnyMore() {
+    void shouldRemoveAMemberAndIgnoreItsMessages() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member removed = cluster.follower();
@@ -218,24 +227,26 @@ final class MembershipTest {
             assertTrue(leader.node.machine().members().wasRemoved(removed.id()));
             long term = leader.node.raft().term();
             cluster.rounds(500);
-            assertEquals(term, leader.node.raft().term(), "the removed one disturbs nobody");
+            assertEquals(term, leader.node.raft().term(), "the removed member causes no election");
             assertEquals("ok", leader.putNow("a", "1"));
-            cluster.until("it knows itself", () -> removed.node.status().removed());
+            cluster.until(
+                    "the member knows of its removal",
+                    () -> removed.node.status().removed());
             assertFalse(leader.node.status().removed());
             assertEquals("etcdserver: member not found", leader.change(MemberRequests.REMOVE, removed.id(), ""));
         }
     }
 
-    /** After a start nobody else could tell it that the removal was committed. */
+    /** After a restart, no other member could tell it that the removal was committed. */
     @Test
-    void shouldLeadAloneAfterAStartSoonAfterTheOnlyOtherWasRemoved() {
+    void shouldLeadAloneAfterARestartSoonAfterTheOtherMemberWasRemoved() {
         try (SimCluster cluster = new SimCluster(2, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member removed = cluster.follower();
             assertEquals("ok", leader.putNow("a", "1"));
             cluster.rounds(50);
             assertEquals("ok", leader.change(MemberRequests.REMOVE, removed.id(), ""));
-            removed.kill(); // at once: whoever hears "ok" may do so
+            removed.kill(); // at once, as an operator may after the acknowledgement
             leader.kill();
             leader.start();
             assertEquals("1", cluster.leader().getNow("a", false));
@@ -243,7 +254,7 @@ final class MembershipTest {
     }
 
     @Test
-    void shouldTakeLongerEntriesThanItsOwnClientsMaySend() {
+    void shouldAcceptEntriesAboveItsOwnRequestLimit() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.maxRequestBytes = 512 * 1024;
             SimCluster.Member generous = cluster.leader();
@@ -252,7 +263,7 @@ final class MembershipTest {
             cluster.until("ready", () -> generous.node.status().ready());
             if (!generous.isLeader()) {
                 cluster.leader().moveLeader(generous.id());
-                cluster.until("it leads", generous::isLeader);
+                cluster.until("the member leads", generous::isLeader);
             }
             String value = "v".repeat(300 * 1024);
             assertEquals("ok", generous.putNow("long", value));
@@ -261,7 +272,7 @@ final class MembershipTest {
     }
 
     @Test
-    void shouldRefuseWhatWouldCostTheQuorum() {
+    void shouldRefuseChangesThatWouldLoseTheQuorum() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             String taken = "http://" + cluster.follower().name + ":2380";
@@ -283,7 +294,7 @@ final class MembershipTest {
     }
 
     @Test
-    void shouldAskForStartedMembers() {
+    void shouldRequireEnoughStartedMembers() {
         try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals(NOT_STARTED, leader.change(MemberRequests.REMOVE, leader.id(), ""));
@@ -309,7 +320,7 @@ final class MembershipTest {
     }
 
     @Test
-    void shouldKeepLogForOthersOnlyWhileThereAreAny() {
+    void shouldRetainWalOnlyWhileThereArePeers() {
         try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member first = cluster.leader();
             writeMoreLogThanIsKept(cluster, first);
@@ -318,7 +329,9 @@ final class MembershipTest {
             assertEquals("ok", first.change(MemberRequests.ADD_LEARNER, 0, "http://m2:2380"));
             long id = first.idOf("m2");
             SimCluster.Member second = cluster.join("m2", id);
-            cluster.until("it has got the state", () -> second.node.machine().keyCount() == 1);
+            cluster.until(
+                    "the learner has installed a snapshot",
+                    () -> second.node.machine().keyCount() == 1);
 
             second.kill();
             writeMoreLogThanIsKept(cluster, first);
@@ -326,13 +339,13 @@ final class MembershipTest {
             assertTrue(keptBytes >= 1024 * 1024, () -> "with a learner, " + keptBytes + " bytes of log");
             second.start();
             cluster.until(
-                    "it has caught up",
+                    "the learner has caught up",
                     () -> second.node.machine().revision()
                             == first.node.machine().revision());
         }
     }
 
-    /** Beyond what is kept, and until a checkpoint that comes by its time has covered it. */
+    /** Writes more than the WAL retains, and waits for a periodic checkpoint to cover it. */
     private static void writeMoreLogThanIsKept(SimCluster cluster, SimCluster.Member member) {
         String value = "x".repeat(32 * 1024);
         for (int i = 0; i < 48; i++) {
@@ -349,27 +362,27 @@ final class MembershipTest {
             assertEquals("etcdserver: not leader", next.moveLeader(next.id()));
             assertEquals("etcdserver: bad leader transferee", leader.moveLeader(77));
             assertEquals("ok", leader.moveLeader(next.id()));
-            cluster.until("it leads", next::isLeader);
+            cluster.until("the member leads", next::isLeader);
         }
     }
 
     @Test
-    void shouldHandOverBeforeItStops() {
+    void shouldTransferLeadershipBeforeStopping() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("a", "1"));
             long before = cluster.nowNs;
             leader.node.transferLeadership();
-            leader.put(1, "a", "2"); // while it hands over
-            cluster.until("another leads", () -> cluster.leader() != leader);
+            leader.put(1, "a", "2"); // during the transfer
+            cluster.until("another member leads", () -> cluster.leader() != leader);
             assertTrue(cluster.nowNs - before < 40_000_000, "sooner than by an election");
             cluster.until("answered", () -> "ok".equals(leader.receive()));
         }
     }
 
-    /** Each change is judged by the members as they are after the one before. */
+    /** Each change is checked against the membership that results from the previous one. */
     @Test
-    void shouldTakeOneChangeAtATime() {
+    void shouldApplyOneChangeAtATime() {
         try (SimCluster cluster = new SimCluster(2, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("a", "1"));
@@ -387,14 +400,14 @@ final class MembershipTest {
     }
 
     @Test
-    void shouldHandOverBeforeItIsRemovedWhileClientsWrite() {
+    void shouldTransferLeadershipBeforeItsRemovalWhileClientsWrite() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("a", "1"));
             cluster.rounds(100);
             long before = cluster.nowNs;
             leader.sendChange(1, MemberRequests.REMOVE, leader.id(), "");
-            cluster.until("another leads", () -> {
+            cluster.until("another member leads", () -> {
                 leader.put(2, "a", "2");
                 return cluster.members.stream().anyMatch(member -> member != leader && member.isLeader());
             });

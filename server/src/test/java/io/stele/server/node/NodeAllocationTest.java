@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The node's whole duty cycle leaves no garbage: from a request's bytes through log, core and state to its reply. */
+/** The node's duty cycle allocates nothing, from a request's bytes through Raft, the WAL and the state to its reply. */
 @Tag("slow")
 class NodeAllocationTest {
     private static final int KEYS = 2_000;
@@ -41,7 +41,7 @@ class NodeAllocationTest {
     private static final long CYCLE_NS = 100_000;
     private static final int LOG_SEGMENT_BYTES = 4 * 1024 * 1024;
 
-    /** Not one for each duty cycle: there are 40 or more in a round. */
+    /** Less than one allocation per duty cycle: a round has 40 or more cycles. */
     private static final long BYTES_PER_ROUND_MAX = 500;
 
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -79,8 +79,7 @@ class NodeAllocationTest {
             for (int round = 0; round < 12; round++) {
                 run(node);
             }
-            // What a request or a cycle leaves behind, it leaves behind in every round; a checkpoint, and what grows,
-            // shows in some.
+            // Garbage per request or cycle shows in every round; checkpoints and growing buffers show in only some.
             long allocated = Long.MAX_VALUE;
             for (int round = 0; round < 8; round++) {
                 allocated = Math.min(allocated, run(node));
@@ -95,7 +94,7 @@ class NodeAllocationTest {
         }
     }
 
-    /** Answers so many requests; the bytes that the node's own steps allocated. */
+    /** Serves that many requests, and returns the bytes that the node's own steps allocated. */
     private long run(Node node) {
         long allocated = 0;
         long until = client.replyCount + REQUESTS_PER_ROUND;
@@ -148,7 +147,7 @@ class NodeAllocationTest {
                 .walRetainedBytes(0));
     }
 
-    /** One connection that asks the same again and again, without leaving garbage itself. */
+    /** One connection that repeats the same request without allocating. */
     private static final class EndlessClient implements ClientLink {
         private static final long CONNECTION = 1;
 

@@ -16,10 +16,10 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
-/** A member that is started from an old copy of its data directory, or an empty one, forgot votes and entries. */
+/** A member that starts from an old copy of its data directory, or an empty one, has lost votes and entries. */
 final class OldImageTest {
     @Test
-    void shouldElectNobodyWithLessThanARestoredMemberHadAcknowledged() {
+    void shouldElectNoMemberThatLacksEntriesARestoredMemberHadAcknowledged() {
         electNoShorterLog((cluster, restored) -> {
             restored.kill();
             Map<String, byte[]> image = copy(restored);
@@ -30,9 +30,9 @@ final class OldImageTest {
         });
     }
 
-    /** As machines are backed up. */
+    /** Like a VM backup. */
     @Test
-    void shouldKnowAnImageOfTheRunningMember() {
+    void shouldDetectAnImageTakenWhileTheMemberRan() {
         electNoShorterLog((cluster, restored) -> {
             cluster.rounds(200);
             Map<String, byte[]> image = copy(restored);
@@ -66,7 +66,7 @@ final class OldImageTest {
             restored.kill();
             restored.start();
             cluster.rounds(3000);
-            assertFalse(behind.isLeader(), "nor after another start");
+            assertFalse(behind.isLeader(), "also after another restart");
             leader.start();
             assertEquals("9", cluster.leader().getNow("b9", false));
             cluster.until("whole", () -> !restored.node.raft().hasVoteFloor());
@@ -77,7 +77,7 @@ final class OldImageTest {
     }
 
     @Test
-    void shouldBringARestoredMemberUpToDateWhileTheOthersGoOn() {
+    void shouldCatchUpARestoredMemberWhileTheOthersServe() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member restored = cluster.follower();
@@ -103,9 +103,9 @@ final class OldImageTest {
         }
     }
 
-    /** With its old flags it founds another one: it must not speak for the one that it is not in any more. */
+    /** With its original flags the first member bootstraps a new cluster, which must stay separate from the old one. */
     @Test
-    void shouldNotTakeTheFoundersEmptyDirectoryForTheCluster() {
+    void shouldNotMistakeTheFirstMembersEmptyDirectoryForTheCluster() {
         try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member initialMember = cluster.leader();
             long clusterId = initialMember.node.identity().clusterId();
@@ -116,9 +116,9 @@ final class OldImageTest {
         }
     }
 
-    /** A machine that is reverted with its memory: the same process goes on as if nothing had been. */
+    /** A VM is reverted together with its memory, so the same process continues from an older state. */
     @Test
-    void shouldEndWhereTheProcessItselfWentBack() {
+    void shouldStopAfterARollbackOfTheRunningProcess() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             Superblock leaders = cluster.leader().node.superblock();
             SimCluster.Member reverted = cluster.follower();
@@ -130,9 +130,9 @@ final class OldImageTest {
         }
     }
 
-    /** It does not know that it has had more, nor does anybody else but the leader, who counts on it. */
+    /** Only the leader knows that the member had more entries, and it still counts them. */
     @Test
-    void shouldGetAgainWhatItHasLostUnawares() {
+    void shouldResendEntriesThatAMemberLostWithoutNoticing() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member restored = cluster.follower();
@@ -147,14 +147,14 @@ final class OldImageTest {
             restore(restored, image);
             restored.start();
             cluster.until(
-                    "it has got them again",
+                    "the member has the entries again",
                     () -> restored.node.machine().appliedIndex()
                             == leader.node.machine().appliedIndex());
             assertEquals("9", restored.getNow("b9", true));
         }
     }
 
-    /** One member is behind, one comes with an empty disk, and the leader is away: the two must not go on. */
+    /** One member lags, one has an empty disk and the leader is down: the first two must not form a quorum. */
     private static void electsNoShorterLog(
             SimCluster cluster, SimCluster.Member leader, SimCluster.Member emptied, SimCluster.Member behind) {
         behind.kill();
@@ -180,9 +180,9 @@ final class OldImageTest {
         cluster.until("whole", () -> !emptied.node.raft().hasVoteFloor());
     }
 
-    /** As often as the other one knows that it was started before: its lives must not be taken for those. */
+    /** The emptied member restarts as often as the old one did, and its incarnations must still be told apart. */
     @Test
-    void shouldKnowAMemberAgainThatComesWithAnEmptyDiskAndWasStartedOften() {
+    void shouldDetectAnEmptiedDiskDespiteManyRestarts() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             assertEquals("ok", leader.putNow("a", "1"));
@@ -199,9 +199,9 @@ final class OldImageTest {
         }
     }
 
-    /** Before it has a state again, such a member knows nobody but those it is told of. */
+    /** Until it has installed a snapshot, such a member knows only its seed members. */
     @Test
-    void shouldKnowAMemberAgainThatHadJoinedAndComesWithAnEmptyDisk() {
+    void shouldDetectTheEmptiedDiskOfAMemberThatJoinedLater() {
         try (SimCluster cluster = new SimCluster(2, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member behind = cluster.follower();
@@ -209,14 +209,14 @@ final class OldImageTest {
             assertEquals("ok", leader.change(MemberRequests.ADD, 0, "http://m3:2380"));
             SimCluster.Member emptied = cluster.join("m3", leader.idOf("m3"));
             cluster.until("ready", () -> emptied.node.status().ready());
-            cluster.rounds(6000); // all have checkpointed who the members are
+            cluster.rounds(6000); // all members have checkpointed the membership
             electsNoShorterLog(cluster, leader, emptied, behind);
         }
     }
 
-    /** Found by a simulated cluster, 3000596: a vote in term 0 was remembered, and no start succeeded any more. */
+    /** A vote saved in term 0 once made every later start fail. */
     @Test
-    void shouldStartAgainAfterItsDiskWasLostBeforeAnybodyWasElected() {
+    void shouldRestartAfterLosingItsDiskBeforeTheFirstElection() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member emptied = cluster.members.get(0);
             cluster.members.get(2).kill();
@@ -234,7 +234,7 @@ final class OldImageTest {
             restore(emptied, Map.of());
             cluster.members.get(1).start();
             emptied.start();
-            cluster.until("found out", () -> emptied.node.raft().hasVoteFloor());
+            cluster.until("rollback detected", () -> emptied.node.raft().hasVoteFloor());
             emptied.kill();
             emptied.start();
             cluster.members.get(2).start();
@@ -244,7 +244,7 @@ final class OldImageTest {
     }
 
     @Test
-    void shouldTakeRestartsForWhatTheyAre() {
+    void shouldNotMistakeARestartForARollback() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             for (int i = 0; i < 12; i++) {
                 assertEquals("ok", cluster.leader().putNow("a", "" + i));

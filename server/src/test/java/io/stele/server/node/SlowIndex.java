@@ -4,7 +4,7 @@ import io.stele.index.KeyIndex;
 import io.stele.index.KeyRecord;
 import org.agrona.DirectBuffer;
 
-/** An index in which it can take long to find a key, or to remove it. */
+/** A key index whose lookups and removals take simulated time. */
 final class SlowIndex implements KeyIndex {
     private final KeyIndex index;
     private final Runnable onLookup;

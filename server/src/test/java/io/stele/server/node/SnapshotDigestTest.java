@@ -15,7 +15,7 @@ import java.util.function.ToIntFunction;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What a leader sends is not the state that the stamp is of: the member does not take it, and gets another one. */
+/** A snapshot's content does not match its digest. The member rejects it and gets another one. */
 class SnapshotDigestTest {
     private static final int BODY = MessageHeaderDecoder.ENCODED_LENGTH;
     private static final int DATA = BODY + SnapshotChunkDecoder.BLOCK_LENGTH + Integer.BYTES;
@@ -26,18 +26,18 @@ class SnapshotDigestTest {
     private int garbledCount;
 
     @Test
-    void shouldNotTakeAnotherKeyThanTheDigestIsOf() {
+    void shouldRejectASnapshotWithAChangedKey() {
         shouldAskAgain(chunk -> chunk.getByte(DATA) == KEYS && !isLast(chunk) ? find(chunk, "key9/7") : NOWHERE);
     }
 
-    /** The digest has the hashes of values alone, in another tree than the values. */
+    /** The digest covers only the hashes of the values, which are stored in another tree. */
     @Test
-    void shouldNotTakeAnotherValueThanTheDigestIsOf() {
+    void shouldRejectASnapshotWithAChangedValue() {
         shouldAskAgain(chunk -> find(chunk, "value 21x"));
     }
 
     @Test
-    void shouldNotTakeAStampOfAnotherState() {
+    void shouldRejectASnapshotWithTheMetadataOfAnotherState() {
         shouldAskAgain(chunk -> isLast(chunk) ? DATA + METADATA_DIGEST : NOWHERE);
     }
 

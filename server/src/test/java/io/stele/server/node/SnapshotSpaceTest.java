@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A member needs a snapshot that its disk has no room for: it stays behind, and nothing else happens to it. Nor does
- * anything to the sender, whatever is written meanwhile.
+ * A member needs a snapshot that does not fit on its disk. It stays behind but keeps running, and the sender is not
+ * affected, whatever is written meanwhile.
  */
 @Tag("slow")
 class SnapshotSpaceTest {
@@ -25,7 +25,7 @@ class SnapshotSpaceTest {
 
     private int filesBegun;
 
-    /** One member is behind a slow line, with a short queue before it. */
+    /** One member is behind a slow link with a short queue. */
     private static final class SlowLine implements SimPeerFaults {
         private static final long QUEUE_NS_MAX = 20_000_000;
 
@@ -56,23 +56,23 @@ class SnapshotSpaceTest {
     }
 
     @Test
-    void shouldWaitForRoomWhenASnapshotDoesNotFit() {
+    void shouldWaitForSpaceWhenASnapshotDoesNotFit() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
             late.disk.quota(late.disk.usedBytes() + 4 * MEBIBYTE);
             late.start();
             countFiles(late);
-            cluster.until("it has tried", () -> filesBegun > 0 && !receives(late));
-            cluster.rounds(20_000); // its own files find their length
+            cluster.until("a snapshot was attempted", () -> filesBegun > 0 && !receives(late));
+            cluster.rounds(20_000); // lets the member's own files reach their final length
             int tries = filesBegun;
             cluster.rounds(60_000);
-            assertEquals(tries, filesBegun, "there is no more space than there was");
-            assertTrue(!receives(late), "what had come takes no space");
+            assertEquals(tries, filesBegun, "no retry without more free space");
+            assertTrue(!receives(late), "the partial snapshot is deleted");
             assertEquals("1", late.getNow("old", true));
             assertEquals("ok", cluster.leader().putNow("new", "1"));
 
             late.disk.quota(late.disk.usedBytes() + 5 * MEBIBYTE);
-            cluster.until("it tries again where there is more", () -> filesBegun == tries + 1 && !receives(late));
+            cluster.until("retried with more free space", () -> filesBegun == tries + 1 && !receives(late));
             late.disk.quota(Long.MAX_VALUE);
             cluster.until("caught up", () -> isCaughtUp(cluster, late));
             assertEquals("1", late.getNow("new", false));
@@ -93,22 +93,22 @@ class SnapshotSpaceTest {
     }
 
     @Test
-    void shouldLeaveTheReserveToTheLog() {
+    void shouldLeaveTheReserveToTheWal() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.reserveBytes = 4 * MEBIBYTE;
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
             late.disk.quota(late.disk.usedBytes() + 7 * MEBIBYTE);
             late.start();
             countFiles(late);
-            cluster.until("it has tried", () -> filesBegun == 1 && !receives(late));
+            cluster.until("a snapshot was attempted", () -> filesBegun == 1 && !receives(late));
             late.disk.quota(Long.MAX_VALUE);
             cluster.until("caught up", () -> isCaughtUp(cluster, late));
         }
     }
 
-    /** It makes no checkpoints, and so no room in its log. */
+    /** A fenced member writes no checkpoints, so it releases no WAL. */
     @Test
-    void shouldTakeNoMoreEntriesThanFitWhileItHasNoState() {
+    void shouldAcceptNoMoreEntriesThanFitWhileFenced() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             cluster.reserveBytes = MEBIBYTE;
@@ -129,15 +129,15 @@ class SnapshotSpaceTest {
         }
     }
 
-    /** Some file systems find out that they are full only when they force. */
+    /** Some file systems report a full disk only at fsync. */
     @Test
-    void shouldThrowAwayWhatCannotBeForcedForWantOfSpace() {
+    void shouldDiscardASnapshotWhoseFsyncRunsOutOfSpace() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
             late.disk.quota(100 * MEBIBYTE);
             late.start();
             failSyncs(late, DiskFault.NO_SPACE);
-            cluster.until("it has tried", () -> filesBegun == 1 && !receives(late));
+            cluster.until("a snapshot was attempted", () -> filesBegun == 1 && !receives(late));
             late.disk.quota(1_000 * MEBIBYTE);
             countFiles(late);
             cluster.until("caught up", () -> isCaughtUp(cluster, late));
@@ -145,7 +145,7 @@ class SnapshotSpaceTest {
     }
 
     @Test
-    void shouldStopWhenForcingASnapshotFails() {
+    void shouldStopWhenTheFsyncOfASnapshotFails() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
             late.start();
@@ -155,9 +155,9 @@ class SnapshotSpaceTest {
         }
     }
 
-    /** More is written meanwhile than the log keeps for everybody. */
+    /** More is written during the transfer than the WAL normally retains. */
     @Test
-    void shouldNeedNoOtherSnapshotForWhatIsWrittenMeanwhile() {
+    void shouldNeedNoSecondSnapshotForWritesDuringTheTransfer() {
         SlowLine line = new SlowLine();
         try (SimCluster cluster = new SimCluster(3, line)) {
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
@@ -174,9 +174,9 @@ class SnapshotSpaceTest {
         }
     }
 
-    /** The disk that is full is the sender's. */
+    /** Here the sender's disk is full. */
     @Test
-    void shouldGiveUpASnapshotThatKeepsItsOwnDiskFull() {
+    void shouldAbortASnapshotThatKeepsTheSendersDiskFull() {
         SlowLine line = new SlowLine();
         try (SimCluster cluster = new SimCluster(3, line)) {
             SimCluster.Member late = withoutWhatTheLogKeeps(cluster);
@@ -184,7 +184,7 @@ class SnapshotSpaceTest {
             line.begin(cluster, leader.idOf(late.name), 100);
             leader.disk.quota(leader.disk.usedBytes() + 6 * MEBIBYTE);
             late.start();
-            cluster.until("it comes", () -> receives(late));
+            cluster.until("the transfer begins", () -> receives(late));
             for (int i = 0; !leader.node.isOutOfSpace(); i++) {
                 write(cluster, leader, i);
             }
@@ -199,7 +199,7 @@ class SnapshotSpaceTest {
         }
     }
 
-    /** As long as nothing waits for what it holds: a member with a larger disk may be the way out. */
+    /** Allowed while the pinned pages are not needed, because a member with a larger disk may be the remedy. */
     @Test
     void shouldSendASnapshotFromAFullDisk() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
@@ -213,7 +213,7 @@ class SnapshotSpaceTest {
         }
     }
 
-    /** Starts those anew that are there; returns who leads then. */
+    /** Restarts the running members, and returns the new leader. */
     private static SimCluster.Member withReserve(SimCluster cluster, long bytes) {
         cluster.reserveBytes = bytes;
         for (SimCluster.Member member : cluster.members) {
@@ -226,18 +226,18 @@ class SnapshotSpaceTest {
         return cluster.leader();
     }
 
-    /** Two keys in a round. */
+    /** Writes two keys per round. */
     private static void write(SimCluster cluster, SimCluster.Member leader, long round) {
         String value = "x".repeat(1_000);
         leader.put(2 * round, "key" + round % BATCHES + "/1", value);
         leader.put(2 * round + 1, "key" + round % BATCHES + "/2", value);
         cluster.round();
         while (leader.receive() != null) {
-            // answered
+            // drains the replies
         }
     }
 
-    /** A follower that has gone, and no ballast on its disk. */
+    /** A stopped follower without ballast on its disk. */
     private static SimCluster.Member withoutWhatTheLogKeeps(SimCluster cluster) {
         cluster.ballastBytes = MEBIBYTE;
         SimCluster.Member late = cluster.follower();

@@ -13,20 +13,20 @@ import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import org.junit.jupiter.api.Test;
 
-/** A write of which nobody can say whether it was carried out is never said to have been refused. */
+/** A write with an unknown outcome is never reported as refused. */
 final class UnknownOutcomeTest {
-    /** A network that one member sends into and hears nothing from. */
-    private static final class Deafness implements SimPeerFaults {
-        private long deafId;
+    /** A network in which one member can send but not receive. */
+    private static final class OneWayPartition implements SimPeerFaults {
+        private long isolatedId;
 
         @Override
         public long delayNs(long from, long to, StreamKind streamKind, int length) {
-            return to == deafId ? -1 : 0;
+            return to == isolatedId ? -1 : 0;
         }
     }
 
     @Test
-    void shouldTellARefusalFromALoss() {
+    void shouldDistinguishARefusalFromAnUnknownOutcome() {
         ReplyEncoder reply = new ReplyEncoder();
         reply.error(ApiError.TIMEOUT_LEADER_LOST, 1, 1);
         assertFalse(isRefusal(reply));
@@ -42,7 +42,7 @@ final class UnknownOutcomeTest {
     }
 
     @Test
-    void shouldAnswerInTimeThoughTheOnlyDiskHangs() {
+    void shouldReplyInTimeWhileTheOnlyDiskHangs() {
         try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member member = cluster.leader();
             assertEquals("ok", member.putNow("a", "1"));
@@ -59,25 +59,25 @@ final class UnknownOutcomeTest {
     }
 
     @Test
-    void shouldNotSayRefusedOfAWriteThatASnapshotMayContain() {
-        Deafness network = new Deafness();
+    void shouldNotReportAWriteThatASnapshotMayContainAsRefused() {
+        OneWayPartition network = new OneWayPartition();
         try (SimCluster cluster = new SimCluster(3, network)) {
-            SimCluster.Member deaf = cluster.leader();
-            assertEquals("ok", deaf.putNow("a", "1"));
-            network.deafId = deaf.id();
-            deaf.put(1, "a", "2"); // reaches the others, who go on without its sender
-            cluster.until("it does not lead", () -> !deaf.isLeader());
+            SimCluster.Member partition = cluster.leader();
+            assertEquals("ok", partition.putNow("a", "1"));
+            network.isolatedId = partition.id();
+            partition.put(1, "a", "2"); // reaches the other members, which continue without its sender
+            cluster.until("the member is not the leader", () -> !partition.isLeader());
             SimCluster.Member next = cluster.leader();
             assertEquals("2", next.getNow("a", false));
             long before = next.node.log().lastIndex();
             for (int i = 0; next.node.log().firstIndex() <= before; i++) {
                 next.putNow("k" + i % 20, "x".repeat(20_000));
             }
-            assertEquals(null, deaf.receive());
-            network.deafId = 0;
-            cluster.until("installed", () -> deaf.node.machine().installedIndex() > 0);
+            assertEquals(null, partition.receive());
+            network.isolatedId = 0;
+            cluster.until("installed", () -> partition.node.machine().installedIndex() > 0);
             String[] answer = new String[1];
-            cluster.until("answered", () -> (answer[0] = deaf.receive()) != null);
+            cluster.until("answered", () -> (answer[0] = partition.receive()) != null);
             assertEquals(ApiError.TIMEOUT_LEADER_LOST.text(), answer[0]);
         }
     }

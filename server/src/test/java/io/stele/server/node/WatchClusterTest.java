@@ -15,7 +15,7 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Watches of members of a cluster, while these come and go. */
+/** Watches in a cluster whose members stop and restart. */
 final class WatchClusterTest {
     /** Cuts a member off from the others. */
     private static final class Cut implements SimPeerFaults {
@@ -99,7 +99,7 @@ final class WatchClusterTest {
     }
 
     @Test
-    void shouldGoOnAtAnotherMemberWhenTheLeaderIsKilled() {
+    void shouldResumeAtAnotherMemberWhenTheLeaderIsKilled() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member first = cluster.leader();
             Watching watching = new Watching();
@@ -121,7 +121,7 @@ final class WatchClusterTest {
     }
 
     @Test
-    void shouldMissNothingThatComesAsASnapshot() {
+    void shouldMissNoEventAcrossASnapshotInstall() {
         Cut cut = new Cut();
         try (SimCluster cluster = new SimCluster(3, cut)) {
             cluster.leader();
@@ -139,7 +139,7 @@ final class WatchClusterTest {
             }
             cut.memberId = 0;
             cluster.until("caught up", () -> watching.hasUpTo(11 + puts));
-            assertTrue(watched.node.machine().installedIndex() > 0, "it came as a snapshot");
+            assertTrue(watched.node.machine().installedIndex() > 0, "a snapshot was installed");
             watching.check(11 + puts);
         }
     }

@@ -22,29 +22,29 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 
-/** What a connection was sent about its watches, put together as a client does, and checked while it is. */
+/** Reassembles and checks the watch frames of one connection, as a client does. */
 public final class Received {
     /** A change; a deletion has a pair of which only key and mod revision are set. */
     public record Event(Pair pair, boolean isDeletion, Pair previous, boolean hasEntered, boolean hasLeft) {
-        /** Of a watch without a selector. */
+        /** For a watch without a selector. */
         public Event(Pair pair, boolean isDeletion, Pair previous) {
             this(pair, isDeletion, previous, false, false);
         }
     }
 
-    /** One watch's part. */
+    /** Everything that one watch has received. */
     public static final class Watch {
-        /** Revision that its creation was answered with. */
+        /** The revision in the reply to the create request. */
         public long createdRevision;
 
-        /** Whole revisions, in the order in which they came. */
+        /** Complete revisions, in arrival order. */
         public final Map<Long, List<Event>> revisions = new TreeMap<>();
 
         public boolean isCanceled;
         public long compactRevision;
         public String reason;
 
-        /** Nothing at or before it may follow. */
+        /** No event at or before this revision may follow. */
         public long bookmark;
 
         private final List<Event> open = new ArrayList<>();
@@ -76,12 +76,12 @@ public final class Received {
     public int frameCount;
     public int eventCount;
 
-    /** The last answer about progress: revision, and whether all were up to date. */
+    /** The last progress reply: its revision, and whether all watches were synced. */
     public long progressRevision;
 
     public boolean isProgressSynced;
 
-    /** Takes any frame about watches. */
+    /** Accepts any watch frame. */
     public void onFrame(DirectBuffer buffer, int offset, int length) {
         MessageSequence frame = new MessageSequence().wrap(buffer, offset, length);
         frame.next();
@@ -135,7 +135,7 @@ public final class Received {
 
     private void onEvents(MessageSequence frame) {
         DirectBuffer buffer = frame.buffer();
-        assertTrue(ReplySplitter.isPartial(buffer, frame.messageOffset()), "pushed frames are no replies");
+        assertTrue(ReplySplitter.isPartial(buffer, frame.messageOffset()), "a pushed frame is not a reply");
         WatchEventsDecoder head =
                 new WatchEventsDecoder().wrap(buffer, frame.bodyOffset(), frame.blockLength(), frame.version());
         int idCount = head.watchIdsLength() / Long.BYTES;
@@ -157,7 +157,7 @@ public final class Received {
         if (head.fragment() == 0) {
             targets.forEach(Watch::complete);
         }
-        assertFalse(frame.next(), "a frame holds what it says");
+        assertFalse(frame.next(), "the frame's length matches its content");
     }
 
     private static Event event(MessageSequence frame) {

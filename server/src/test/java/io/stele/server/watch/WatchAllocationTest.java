@@ -24,11 +24,11 @@ import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Events leave no garbage on the node's thread, neither written, nor matched, nor sent. */
+/** Recording, matching and sending events allocates nothing on the node's thread. */
 class WatchAllocationTest {
     private static final int PUTS = 2000;
 
-    /** Takes everything. */
+    /** An output that accepts every frame. */
     private static final class Output implements WatchOutput {
         private long frameCount;
 
@@ -76,7 +76,7 @@ class WatchAllocationTest {
                 puts.run();
                 allocated = Math.min(allocated, threads.getCurrentThreadAllocatedBytes() - before);
             }
-            assertTrue(output.frameCount > frames + PUTS, "events have left");
+            assertTrue(output.frameCount > frames + PUTS, "events were sent");
             assertEquals(0, hub.sessionsBehind());
             assertTrue(allocated < PUTS, "allocated " + allocated + " B for " + PUTS + " puts");
         }
@@ -95,7 +95,7 @@ class WatchAllocationTest {
                 0);
     }
 
-    /** The same encoded puts again and again, handed out a few at a time. */
+    /** Repeats the same encoded puts, and delivers their events a few at a time. */
     private static final class Puts {
         private final StateMachine machine;
         private final WatchHub hub;

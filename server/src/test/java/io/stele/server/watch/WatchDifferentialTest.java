@@ -21,17 +21,16 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random requests, random watches, connections that have room or not, compactions and exchanges of the state: each
- * watch must get exactly the changes that the states before and after each revision differ in, or the news that they
- * are compacted, and never a gap.
+ * Runs random requests, watches, back pressure, compactions and snapshot installs. Each watch must get exactly the
+ * differences between consecutive revisions, or be cancelled as compacted. It must never see a gap.
  */
 class WatchDifferentialTest {
     private static final int STEPS = 1500;
 
-    /** More of them by {@code -Dstele.watch.seeds=1000}. */
+    /** {@code -Dstele.watch.seeds=1000} runs more. */
     private static final int SEEDS = Integer.getInteger("stele.watch.seeds", 12);
 
-    private record Wish(
+    private record WatchRequest(
             long connectionId,
             long watchId,
             String key,
@@ -51,7 +50,7 @@ class WatchDifferentialTest {
     }
 
     @Test
-    void shouldDeliverWhatChangedExactlyOnceInOrder() {
+    void shouldDeliverEachChangeExactlyOnceInOrder() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             run(seed);
         }
@@ -90,13 +89,13 @@ class WatchDifferentialTest {
         private final WatchFixture fixture;
         private final RequestGenerator generator;
         private final List<Request> past = new ArrayList<>();
-        private final List<Wish> wishes = new ArrayList<>();
+        private final List<WatchRequest> requests = new ArrayList<>();
         private final List<Received.Watch> got = new ArrayList<>();
         private final List<Received> receivedOf = new ArrayList<>();
-        /** What each revision changed, by key. */
+        /** The changes of each revision, by key. */
         private final TreeMap<Long, List<Event>> truth = new TreeMap<>();
 
-        /** Revisions that changed a key more than once: the states do not tell how. */
+        /** Revisions that changed a key more than once, which a comparison of states cannot show. */
         private final Set<Long> repeating = new TreeSet<>();
 
         private Map<String, Pair> state = new TreeMap<>();
@@ -118,11 +117,11 @@ class WatchDifferentialTest {
                 connection.takesFrame = () -> true;
             });
             fixture.catchUp();
-            for (int i = 0; i < wishes.size(); i++) {
+            for (int i = 0; i < requests.size(); i++) {
                 WatchFixture.Connection connection =
-                        fixture.connections.get(wishes.get(i).connectionId());
+                        fixture.connections.get(requests.get(i).connectionId());
                 boolean isConnected = connection != null && connection.received == receivedOf.get(i);
-                check(wishes.get(i), got.get(i), isConnected);
+                check(requests.get(i), got.get(i), isConnected);
             }
             for (long connectionId : List.copyOf(fixture.connections.keySet())) {
                 fixture.progress(connectionId);
@@ -213,7 +212,7 @@ class WatchDifferentialTest {
             state = next;
         }
 
-        /** Some more requests that only the other state hears of, one by one. */
+        /** Applies further requests, one by one, only to the state that will be installed. */
         private void exchange() {
             List<Request> missed = new ArrayList<>();
             for (int i = random.nextInt(40); i > 0; i--) {
@@ -237,7 +236,7 @@ class WatchDifferentialTest {
             }
             long now = fixture.machine.revision();
             long start = random.nextInt(3) == 0 ? 0 : Math.max(1, now - 60 + random.nextInt(70));
-            Wish wish = new Wish(
+            WatchRequest spec = new WatchRequest(
                     connected(),
                     nextWatchId++,
                     key,
@@ -247,37 +246,37 @@ class WatchDifferentialTest {
                     random.nextInt(6) == 0,
                     random.nextInt(6) == 0);
             List<String> options = new ArrayList<>();
-            if (wish.previous()) {
+            if (spec.previous()) {
                 options.add("previous");
             }
-            if (wish.noPut()) {
+            if (spec.noPut()) {
                 options.add("noPut");
             }
-            if (wish.noDelete()) {
+            if (spec.noDelete()) {
                 options.add("noDelete");
             }
             fixture.create(
-                    wish.connectionId(), wish.watchId(), wish.key(), wish.end(), start, options.toArray(new String[0]));
-            wishes.add(wish);
-            got.add(fixture.watch(wish.connectionId(), wish.watchId()));
-            receivedOf.add(fixture.received(wish.connectionId()));
-            if (wish.start() < fixture.machine.compactRevision()) {
+                    spec.connectionId(), spec.watchId(), spec.key(), spec.end(), start, options.toArray(new String[0]));
+            requests.add(spec);
+            got.add(fixture.watch(spec.connectionId(), spec.watchId()));
+            receivedOf.add(fixture.received(spec.connectionId()));
+            if (spec.start() < fixture.machine.compactRevision()) {
                 assertEquals(fixture.machine.compactRevision(), got.get(got.size() - 1).compactRevision);
             }
         }
 
         private void cancelAny() {
-            if (!wishes.isEmpty()) {
-                Wish wish = wishes.get(random.nextInt(wishes.size()));
-                Received received = fixture.connection(wish.connectionId()).received;
-                Received.Watch watch = received.watches.get(wish.watchId());
+            if (!requests.isEmpty()) {
+                WatchRequest spec = requests.get(random.nextInt(requests.size()));
+                Received received = fixture.connection(spec.connectionId()).received;
+                Received.Watch watch = received.watches.get(spec.watchId());
                 if (watch != null && !watch.isCanceled) {
-                    fixture.cancel(wish.connectionId(), wish.watchId());
+                    fixture.cancel(spec.connectionId(), spec.watchId());
                 }
             }
         }
 
-        private void check(Wish wish, Received.Watch watch, boolean isConnected) {
+        private void check(WatchRequest spec, Received.Watch watch, boolean isConnected) {
             long until = isConnected && !watch.isCanceled ? revision : watch.bookmark;
             if (watch.revisions.isEmpty() && watch.isCanceled) {
                 return;
@@ -289,9 +288,9 @@ class WatchDifferentialTest {
                         .orElse(0);
             }
             Map<Long, List<Event>> wanted = new TreeMap<>();
-            for (long at = wish.start(); at <= until; at++) {
+            for (long at = spec.start(); at <= until; at++) {
                 List<Event> events = truth.getOrDefault(at, List.of()).stream()
-                        .filter(wish::wants)
+                        .filter(spec::wants)
                         .toList();
                 if (!events.isEmpty()) {
                     wanted.put(at, events);
@@ -300,7 +299,7 @@ class WatchDifferentialTest {
             Set<Long> revisions = new TreeSet<>(watch.revisions.keySet());
             revisions.removeIf(at -> repeating.contains(at) && !wanted.containsKey(at));
             wanted.keySet().removeIf(at -> repeating.contains(at) && !revisions.contains(at));
-            assertEquals(wanted.keySet(), revisions, wish.toString());
+            assertEquals(wanted.keySet(), revisions, spec.toString());
             wanted.forEach((at, events) -> {
                 if (repeating.contains(at)) {
                     return;
@@ -314,14 +313,14 @@ class WatchDifferentialTest {
                 for (int i = 0; i < expected.size(); i++) {
                     assertEquals(expected.get(i).pair(), delivered.get(i).pair());
                     assertEquals(expected.get(i).isDeletion(), delivered.get(i).isDeletion());
-                    checkPrevious(wish, expected.get(i), delivered.get(i));
+                    checkPrevious(spec, expected.get(i), delivered.get(i));
                 }
             });
         }
 
-        private void checkPrevious(Wish wish, Event expected, Event delivered) {
+        private void checkPrevious(WatchRequest spec, Event expected, Event delivered) {
             boolean mayBeCompacted = expected.pair().mod() <= fixture.machine.compactRevision();
-            if (!wish.previous()) {
+            if (!spec.previous()) {
                 assertNull(delivered.previous());
             } else if (delivered.previous() != null || !mayBeCompacted) {
                 assertEquals(expected.previous(), delivered.previous());

@@ -24,13 +24,13 @@ import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A state machine and its watches, with connections that take what they want. */
+/** A state machine and its watch hub, with connections whose back pressure the test controls. */
 final class WatchFixture implements WatchOutput, AutoCloseable {
-    /** One connection: what it got, and whether it can get more. */
+    /** One connection: the frames that it received, and whether it accepts more. */
     static final class Connection {
         final Received received = new Received();
         boolean hasCapacity = true;
-        /** Asked for each frame of events: false refuses it. */
+        /** Called for each frame of events: false refuses the frame. */
         BooleanSupplier takesFrame = () -> true;
     }
 
@@ -74,7 +74,7 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
         return received(connectionId).watches.get(watchId);
     }
 
-    /** Applies a request, unless it makes no sense; what it means for watchers waits for {@link #deliver}. */
+    /** Applies a request unless it is invalid. Its events wait for {@link #deliver}. */
     Reply apply(Request request) {
         int length = requests.encode(request, ++correlationId);
         if (machine.validate(requests.buffer(), 0, length) != null) {
@@ -143,25 +143,25 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
         return hub.deliver(nowNs);
     }
 
-    /** Until nobody can be served. */
+    /** Delivers events until no watcher can make progress. */
     void catchUp() {
         int rounds = 0;
         while (deliver() + hub.catchUp(4096, nowNs) > 0 || hub.restingNs(nowNs) > 0) {
             nowNs += hub.restingNs(nowNs);
             if (++rounds > 1_000_000) {
-                throw new AssertionError("no end of catching up");
+                throw new AssertionError("catch-up does not end");
             }
         }
     }
 
-    /** Removes what compactions gave up. */
+    /** Sweeps the compacted versions. */
     void sweep() {
         while (machine.doBackgroundWork(1000) > 0) {
             // all of it
         }
     }
 
-    /** Changes the state, or makes it, as it is done offline. */
+    /** Changes or creates the state as an offline tool does. */
     void changeOffline(Consumer<PageStore> change) {
         change.accept(store);
         index.close();
@@ -169,12 +169,12 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
         machine = new StateMachine(store, index, new MachineLimits());
     }
 
-    /** As if the node had been started again. */
+    /** Simulates a restart of the node. */
     void restartHub() {
         hub = new WatchHub(machine, new WatchLimits(), this, 5);
     }
 
-    /** As if a snapshot had come: the state grows in a store of its own and takes the place of the present one. */
+    /** Simulates a snapshot install: the new state is built in its own store and replaces the current one. */
     void replaceState(Consumer<WatchFixture> growth, Iterable<Request> past) {
         PageStore oldStore = store;
         KeyIndex oldIndex = index;

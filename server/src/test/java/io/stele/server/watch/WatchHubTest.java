@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What etcd's watches do, by name. */
+/** One test for each behaviour of etcd's watches. */
 class WatchHubTest {
     private WatchFixture fixture = new WatchFixture();
 
@@ -42,7 +42,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldTellOfTheNextChangeFromNowOn() {
+    void shouldDeliverTheNextChange() {
         fixture.put("a", "1");
         fixture.create(1, 7, "a", "", 0);
         assertEquals(2, fixture.watch(1, 7).createdRevision);
@@ -55,7 +55,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldReplayThePast() {
+    void shouldReplayHistory() {
         puts(30);
         fixture.create(1, 7, "k3", "", 5);
         fixture.catchUp();
@@ -64,9 +64,9 @@ class WatchHubTest {
         assertEquals(Set.of(5L, 15L, 25L, 32L), revisions(1, 7));
     }
 
-    /** The link refuses what the connection itself would have room for: others have taken up all there is. */
+    /** The link refuses a frame although this connection has capacity, because others have used up the shared limit. */
     @Test
-    void shouldTakeNothingForWorkThatIsRefused() {
+    void shouldReportNoWorkForARefusedFrame() {
         fixture.create(1, 7, "k", "", 0);
         fixture.create(1, 8, "k", "", 0, "previous");
         fixture.connection(1).takesFrame = () -> false;
@@ -91,7 +91,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldForgetTheFutureOfAWatchThatHasEnded() {
+    void shouldForgetTheStartRevisionOfAnEndedWatch() {
         fixture.create(1, 7, "k", "", 0);
         fixture.create(1, 8, "k", "", 1000);
         fixture.progress(1);
@@ -102,7 +102,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldGatherWhatComesRightAfterEventsWereHandedOut() {
+    void shouldBatchEventsThatFollowADeliveryClosely() {
         limits(new WatchLimits().restNs(100, 250));
         fixture.create(1, 7, "a", "z", 0);
         fixture.create(2, 7, "a", "z", 0);
@@ -123,11 +123,11 @@ class WatchHubTest {
         fixture.nowNs += 200;
         fixture.deliver();
         fixture.put("k", "sixth");
-        assertEquals(250, fixture.hub.restingNs(fixture.nowNs), "so long at most");
+        assertEquals(250, fixture.hub.restingNs(fixture.nowNs), "the delay is bounded");
     }
 
     @Test
-    void shouldNotSayHowFarAWatchOfTheFutureIs() {
+    void shouldSendNoProgressToAWatchOfAFutureRevision() {
         fixture.create(1, 7, "k", "", 9, "progress");
         fixture.progress(1);
         assertFalse(fixture.received(1).isProgressSynced);
@@ -148,7 +148,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldRefuseWhatMakesNoSense() {
+    void shouldRejectInvalidWatches() {
         fixture.create(1, 7, "b", "b", 0);
         assertEquals("mvcc: watcher range is empty", fixture.watch(1, -1).reason);
         fixture.create(2, 7, "b", "a", 0);
@@ -163,14 +163,14 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldCountIdsFromZeroPassingByThoseChosen() {
+    void shouldAssignIdsFromZeroAndSkipThoseChosenByTheClient() {
         fixture.create(1, 1, "a", "", 0);
         fixture.create(1, 0, "a", "", 0);
         fixture.create(1, 0, "a", "", 0);
         assertEquals(Set.of(0L, 1L, 2L), fixture.received(1).watches.keySet());
         fixture.cancel(1, 2);
         fixture.create(1, 0, "a", "", 0);
-        assertTrue(fixture.received(1).watches.containsKey(3L), "an id is not given out twice");
+        assertTrue(fixture.received(1).watches.containsKey(3L), "an ID is not reused");
     }
 
     @Test
@@ -186,7 +186,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldSayCreatedAndThenCompacted() {
+    void shouldReplyCreatedAndThenCompacted() {
         puts(20);
         fixture.apply(new Request.Compact(10));
         fixture.sweep();
@@ -200,7 +200,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldTellOfATombstoneAtTheCompactedRevision() {
+    void shouldDeliverATombstoneAtTheCompactRevision() {
         fixture.put("a", "1");
         fixture.apply(Request.delete("a"));
         fixture.put("b", "1");
@@ -225,7 +225,7 @@ class WatchHubTest {
         shouldWatchFromTheNewestRevision();
     }
 
-    /** Nothing was changed there: an import brings no tombstone, a restore chooses the revision. */
+    /** No change has that revision: an import brings no tombstone, and a restore chooses the revision. */
     private void shouldWatchFromTheNewestRevision() {
         fixture.restartHub();
         long newest = fixture.machine.revision();
@@ -244,7 +244,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldGoOnInAStateWhoseCompactedRevisionHasNoChange() {
+    void shouldContinueInAStateWithoutAChangeAtItsCompactRevision() {
         fixture.create(1, 7, "a", "", 0);
         fixture.create(1, 8, "a", "", 7);
         fixture.create(1, 9, "a", "", 9);
@@ -265,7 +265,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldLeaveOutWhatIsNotWanted() {
+    void shouldApplyEventFilters() {
         fixture.create(1, 7, "a", "", 0, "noPut");
         fixture.create(1, 8, "a", "", 0, "noDelete");
         fixture.putAndDeliver("a", "1");
@@ -276,7 +276,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldBringThePairFromBefore() {
+    void shouldIncludeThePreviousKeyValue() {
         fixture.put("a", "1");
         fixture.create(1, 7, "a", "", 0, "previous");
         fixture.putAndDeliver("a", "2");
@@ -324,9 +324,9 @@ class WatchHubTest {
         assertEquals(1, fixture.watch(1, 8).revisions.get(2L).size());
     }
 
-    /** The next revision, which finds no room in the frame, may take long to come. */
+    /** The next revision does not fit into the frame, and may be sent much later. */
     @Test
-    void shouldSayOfARevisionThatItIsWholeWhateverComesNext() {
+    void shouldMarkARevisionAsCompleteWithoutWaitingForTheNext() {
         limits(new WatchLimits().batch(64 * 1024, 64, 2000));
         fixture.create(1, 7, "k", "l", 0);
         String value = "v".repeat(700);
@@ -360,7 +360,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldLeaveAStoppedReaderBehindWhileOthersGoOn() {
+    void shouldServeOtherWatchersWhileOneStopsReading() {
         limits(new WatchLimits().logBytes(4096).logRevisionsMax(16));
         fixture.create(1, 7, "k", "l", 0);
         fixture.create(2, 7, "k", "l", 0);
@@ -371,7 +371,7 @@ class WatchHubTest {
         assertEquals(0, fixture.received(1).eventCount);
         assertEquals(200, fixture.received(2).eventCount);
         assertEquals(1, fixture.hub.sessionsBehind());
-        assertEquals(0, fixture.hub.slicesRead(), "nobody reads for it");
+        assertEquals(0, fixture.hub.slicesRead(), "no history is read for the stalled watcher");
         fixture.progress(1);
         assertEquals(1, fixture.received(1).progressRevision);
         fixture.connection(1).hasCapacity = true;
@@ -383,7 +383,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldEndAWatchThatCompactionHasOvertaken() {
+    void shouldCancelAWatchThatCompactionHasOvertaken() {
         limits(new WatchLimits().logBytes(1024).logRevisionsMax(4));
         fixture.create(1, 7, "k", "l", 0);
         fixture.create(1, 8, "other", "", 0);
@@ -398,12 +398,12 @@ class WatchHubTest {
         assertTrue(fixture.watch(1, 7).isCanceled);
         assertEquals(50, fixture.watch(1, 7).compactRevision);
         assertEquals(0, fixture.watch(1, 7).revisions.size());
-        assertFalse(fixture.watch(1, 8).isCanceled, "nothing of its own was lost");
+        assertFalse(fixture.watch(1, 8).isCanceled, "none of its events was lost");
     }
 
     /** A revision that is longer than the log is read from history, and takes many cycles. */
     @Test
-    void shouldNotEndWhoIsUpToDateWhenALongRevisionIsCompactedAtOnce() {
+    void shouldNotCancelASyncedWatchWhenALongRevisionIsCompactedAtOnce() {
         limits(new WatchLimits().logBytes(1024).logRevisionsMax(4));
         fixture.create(1, 7, "other", "", 0);
         for (int i = 0; i < 100; i++) {
@@ -420,7 +420,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldDeliverFromTheLogWhatIsCompactedMeanwhile() {
+    void shouldDeliverCompactedEventsFromTheEventLog() {
         fixture.create(1, 7, "k", "l", 0);
         fixture.connection(1).hasCapacity = false;
         puts(20);
@@ -433,7 +433,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldReadThePastOnceForAllConnectionsThatNeedIt() {
+    void shouldReadHistoryOnceForAllConnectionsThatNeedIt() {
         puts(500);
         for (int connection = 1; connection <= 20; connection++) {
             fixture.create(connection, 7, "k", "l", 2);
@@ -446,7 +446,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldSayHowFarAQuietWatchIs() {
+    void shouldSendProgressToAnIdleWatch() {
         fixture.create(1, 7, "quiet", "", 0, "progress");
         fixture.create(1, 8, "k0", "", 0, "progress");
         fixture.put("k0", "v");
@@ -456,11 +456,11 @@ class WatchHubTest {
         fixture.nowNs += 301_000_000_000L;
         fixture.deliver();
         assertEquals(3, fixture.watch(1, 7).bookmark);
-        assertEquals(2, fixture.watch(1, 8).bookmark, "it heard something meanwhile");
+        assertEquals(2, fixture.watch(1, 8).bookmark, "the watch received an event meanwhile");
     }
 
     @Test
-    void shouldSayHowFarAQuietWatchIsWhenGatheredEventsAreOut() {
+    void shouldSendProgressToAnIdleWatchAfterBatchedEvents() {
         long restNs = 1_000_000;
         limits(new WatchLimits().restNs(restNs, restNs));
         fixture.create(1, 7, "quiet", "", 0, "progress");
@@ -477,7 +477,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldGoOnWithAnotherStateWithoutAGap() {
+    void shouldContinueAfterASnapshotInstallWithoutAGap() {
         fixture.create(1, 7, "k", "l", 0);
         List<Request> past = List.of(Request.put("k1", "1"), Request.put("k2", "2"));
         fixture.apply(past.get(0));
@@ -490,7 +490,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldEndWhatAnotherStateHasCompacted() {
+    void shouldCancelWatchesThatAnInstalledSnapshotHasCompacted() {
         fixture.create(1, 7, "k", "l", 0);
         List<Request> past = List.of(Request.put("k1", "1"));
         fixture.apply(past.get(0));
@@ -508,7 +508,7 @@ class WatchHubTest {
     }
 
     @Test
-    void shouldEndWatchesThatWantALeader() {
+    void shouldCancelWatchesThatRequireALeader() {
         fixture.create(1, 7, "k", "", 0, "leader");
         fixture.create(1, 8, "k", "", 0);
         fixture.hub.endLeaderless();

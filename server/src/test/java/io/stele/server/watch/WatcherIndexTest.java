@@ -13,7 +13,7 @@ class WatcherIndexTest {
     private static final WatchOptions OPTIONS = new WatchOptions(false, false, false, false, false);
 
     @Test
-    void shouldFindThoseThatIncludeAKeyAndNoOthers() {
+    void shouldFindExactlyTheWatchersOfAKey() {
         for (long seed = 1; seed <= 20; seed++) {
             Random random = new Random(seed);
             WatcherIndex index = new WatcherIndex(seed);

@@ -72,7 +72,7 @@ public final class ReplyCheck {
     public void onAnswerBegun(long correlationId, boolean isLate) {
         Call call = calls.get(correlationId);
         if (call == null) {
-            throw new Violation("answers", "an answer to request " + correlationId + ", which was never made");
+            throw new Violation("answers", "a reply to request " + correlationId + ", which was never made");
         }
         if (isLate) {
             call.isLate = true;
@@ -176,7 +176,7 @@ public final class ReplyCheck {
         if (!isRight) {
             throw new Violation(
                     "answers",
-                    call + (call.logIndex == 0 ? "" : ", entry " + call.logIndex) + "\n  was answered"
+                    call + (call.logIndex == 0 ? "" : ", entry " + call.logIndex) + "\n  got the reply"
                             + CanonicalReply.text(answer) + "\n  expected" + CanonicalReply.text(expected.answer));
         }
     }
@@ -200,7 +200,7 @@ public final class ReplyCheck {
         if (CanonicalReply.errorText(then) == null && !Arrays.equals(answer, then)) {
             throw new Violation(
                     "answers",
-                    call + "\n  was answered" + CanonicalReply.text(answer) + "\n  expected"
+                    call + "\n  got the reply" + CanonicalReply.text(answer) + "\n  expected"
                             + CanonicalReply.text(then));
         }
     }

@@ -38,7 +38,7 @@ public final class SimLabels {
 
     private SimLabels() {}
 
-    /** A JSON object with labels and so many bytes of padding. One in ten lacks its last brace and has no labels. */
+    /** A JSON object with labels and the given bytes of padding. One in ten lacks its last brace and has no labels. */
     public static byte[] value(SplittableRandom random, int paddingLength) {
         StringJoiner labels = new StringJoiner(",", "{\"l\":{", "}");
         for (String name : NAMES) {

@@ -69,7 +69,7 @@ final class Campaign {
         return violations.isEmpty() ? 0 : 1;
     }
 
-    /** On SIGINT and SIGTERM: the runs under way are the last. */
+    /** On SIGINT and SIGTERM: finishes the current runs and starts no more. */
     private void stopEarly() {
         isStopped = true;
         try {
@@ -105,7 +105,8 @@ final class Campaign {
 
     private void watch(List<Thread> threads, long first, long last, String what, long startNs)
             throws InterruptedException {
-        boolean hasTerminal = Boolean.getBoolean("stele.sim.terminal"); // the launcher knows; Java 17 cannot ask
+        boolean hasTerminal = Boolean.getBoolean(
+                "stele.sim.terminal"); // set by the launcher, because Java 17 cannot detect a terminal on stderr
         long everyNs = hasTerminal ? PROGRESS_NS : PROGRESS_WITHOUT_TERMINAL_NS;
         long lastNs = startNs;
         for (Thread thread : threads) {
@@ -127,7 +128,7 @@ final class Campaign {
         synchronized (total) {
             String of = last == Long.MAX_VALUE ? "" : " of " + (last - first + 1);
             line = String.format(
-                    "%,d%s %ss  %.0f s  %.2f h simulated  %,d entries, %,d answers, %,d events checked"
+                    "%,d%s %ss  %.0f s  %.2f h simulated  %,d entries, %,d replies, %,d events checked"
                             + "  %,d crashes  %d violations",
                     total.runCount(),
                     of,

@@ -39,7 +39,7 @@ final class Report {
     }
 
     static void printReached(Coverage coverage) {
-        StringBuilder printReached = new StringBuilder("situations met:");
+        StringBuilder printReached = new StringBuilder("situations reached:");
         for (Sometimes situation : Sometimes.values()) {
             if (coverage.count(situation) > 0) {
                 printReached.append(String.format("%n  %,12d  %s", coverage.count(situation), name(situation)));
@@ -50,7 +50,7 @@ final class Report {
 
     void neverReached(Coverage coverage) {
         if (!coverage.never(scope).isEmpty()) {
-            StringBuilder never = new StringBuilder("never met:");
+            StringBuilder never = new StringBuilder("never reached:");
             coverage.never(scope).forEach(situation -> never.append(String.format("%n  %s", name(situation))));
             System.out.println(never);
         }

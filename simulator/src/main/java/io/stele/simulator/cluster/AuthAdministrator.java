@@ -30,7 +30,7 @@ final class AuthAdministrator {
     }
 
     private void turn() {
-        if (world.isPeaceful) {
+        if (world.isFaultPhaseOver) {
             return;
         }
         schedule();

@@ -76,7 +76,7 @@ final class AuthUser implements ConnectedClient {
     }
 
     private void turn() {
-        if (world.isPeaceful) {
+        if (world.isFaultPhaseOver) {
             return;
         }
         schedule();
@@ -117,7 +117,7 @@ final class AuthUser implements ConnectedClient {
     private void openWatch() {
         if (watch == null) {
             watched = client.member();
-            watched.guests.add(this);
+            watched.connectedClients.add(this);
             watch = watched.connect().caller(identity.caller());
             WatchSpec spec = new WatchSpec(WATCHED_KEY, new byte[0], 0, false, false, false, false, false);
             byte[] request = new WatchRequestWriter().create(world.nextCorrelationId(), spec, 0, 0);
@@ -153,7 +153,7 @@ final class AuthUser implements ConnectedClient {
 
     @Override
     public void lose() {
-        watched.guests.remove(this);
+        watched.connectedClients.remove(this);
         watch = null;
     }
 }

@@ -69,7 +69,7 @@ final class ClusterClient implements ConnectedClient {
 
     /** In the recovery phase, every request must get a reply. */
     private boolean requiresReply() {
-        return waitsForEver || world.isPeaceful;
+        return waitsForEver || world.isFaultPhaseOver;
     }
 
     private boolean isOverdue(long nowNs) {
@@ -92,7 +92,7 @@ final class ClusterClient implements ConnectedClient {
     void connect(SimMember newMember) {
         member = newMember;
         connection = member.connect();
-        member.guests.add(this);
+        member.connectedClients.add(this);
     }
 
     /** Stops generating requests. */
@@ -151,8 +151,8 @@ final class ClusterClient implements ConnectedClient {
         if (call == null) {
             throw new Violation(
                     "answers",
-                    "client " + number + " got an answer to " + CanonicalReply.correlationId(frame)
-                            + ", for which it does not wait");
+                    "client " + number + " got a reply to " + CanonicalReply.correlationId(frame)
+                            + ", which is not pending");
         }
         call.frames.add(frame);
         if (!CanonicalReply.isPartial(frame)) {
@@ -185,7 +185,7 @@ final class ClusterClient implements ConnectedClient {
         }
         waiting.clear();
         if (member != null) {
-            member.guests.remove(this);
+            member.connectedClients.remove(this);
         }
         connection = null;
         member = null;

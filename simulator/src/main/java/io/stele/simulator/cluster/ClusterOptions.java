@@ -68,14 +68,14 @@ final class ClusterOptions {
     /** Average time between two calls of one client. */
     final long thinkNs;
 
-    /** How long a client waits for an answer. */
+    /** How long a client waits for a reply. */
     final long patienceNs;
 
     /** Average time between two faults. */
     final long calmNs;
 
     /** Average time for which a fault lasts. */
-    final long troubleNs;
+    final long faultDurationNs;
 
     /** Average time for which a process that has ended is down. */
     final long downNs;
@@ -112,7 +112,7 @@ final class ClusterOptions {
     final int longTurnOneIn;
 
     /** Whether the host of a stopped process replies "port unreachable". */
-    final boolean hostsTell;
+    final boolean hostsReportUnreachable;
 
     /** The administrator keeps at least this many voters. */
     final int votersMin;
@@ -139,7 +139,7 @@ final class ClusterOptions {
         thinkNs = Prng.logUniform(random, 5 * SimTime.MS_NS, 500 * SimTime.MS_NS);
         patienceNs = Prng.logUniform(random, 300 * SimTime.MS_NS, 9 * SimTime.SECOND_NS);
         calmNs = Prng.logUniform(random, 150 * SimTime.MS_NS, 5 * SimTime.SECOND_NS);
-        troubleNs = Prng.logUniform(random, 50 * SimTime.MS_NS, 5 * SimTime.SECOND_NS);
+        faultDurationNs = Prng.logUniform(random, 50 * SimTime.MS_NS, 5 * SimTime.SECOND_NS);
         downNs = Prng.logUniform(random, 20 * SimTime.MS_NS, 8 * SimTime.SECOND_NS);
         driftPpmMax = random.nextBoolean() ? 0 : Prng.logUniform(random, 10, 50_000);
         fsyncNs = Prng.logUniform(random, 50_000, 10 * SimTime.MS_NS);
@@ -162,12 +162,12 @@ final class ClusterOptions {
         boolean numbered = numbering.nextInt(3) > 0 && prng.seed() >= EXACTLY_ONCE_SEEDS_FROM;
         once = numbered ? new ExactlyOnceOptions(numbering) : null;
         workload.sparedFrom = numbered ? EXACTLY_ONCE_KEYS.getBytes(StandardCharsets.US_ASCII) : null;
-        boolean isHasty = prng.seed() >= SLOW_CYCLE_SEEDS_FROM;
-        SplittableRandom hasty = prng.stream(Decision.OPTIONS, 21, 0);
-        longTurnOneIn = isHasty && hasty.nextBoolean() ? (int) Prng.logUniform(hasty, 10, 1000) : 0;
-        hostsTell = isHasty && hasty.nextInt(4) > 0;
-        votersMin = isHasty && hasty.nextBoolean() ? 1 : 2;
-        if (isHasty && hasty.nextInt(8) == 0) {
+        boolean hasSlowCycles = prng.seed() >= SLOW_CYCLE_SEEDS_FROM;
+        SplittableRandom slowCycles = prng.stream(Decision.OPTIONS, 21, 0);
+        longTurnOneIn = hasSlowCycles && slowCycles.nextBoolean() ? (int) Prng.logUniform(slowCycles, 10, 1000) : 0;
+        hostsReportUnreachable = hasSlowCycles && slowCycles.nextInt(4) > 0;
+        votersMin = hasSlowCycles && slowCycles.nextBoolean() ? 1 : 2;
+        if (hasSlowCycles && slowCycles.nextInt(8) == 0) {
             lengthenValues();
         }
         for (ClusterFault fault : ClusterFault.values()) {
@@ -274,12 +274,13 @@ final class ClusterOptions {
     public String toString() {
         return memberCount + " members, heartbeat " + heartbeatMs + " ms, election " + electionMs + " ms, "
                 + workload.clientCount + " clients, a call each " + thinkNs / SimTime.MS_NS + " ms, a fault each "
-                + calmNs / SimTime.MS_NS + " ms for " + troubleNs / SimTime.MS_NS + " ms, down for "
+                + calmNs / SimTime.MS_NS + " ms for " + faultDurationNs / SimTime.MS_NS + " ms, down for "
                 + downNs / SimTime.MS_NS + " ms, log kept " + walRetainedBytes + " B, " + networkFaults
                 + (watches == null ? "" : ", " + watches) + (leases == null ? "" : ", " + leases)
                 + (once == null ? "" : ", " + once) + (rotMax == 0 ? "" : ", rot")
-                + (longTurnOneIn == 0 ? "" : ", one turn in " + longTurnOneIn + " takes long")
-                + (hostsTell ? ", hosts tell of ends" : "") + (rolloutNs > 0 ? ", rolling upgrade" : "")
+                + (longTurnOneIn == 0 ? "" : ", one duty cycle in " + longTurnOneIn + " is slow")
+                + (hostsReportUnreachable ? ", hosts report unreachable ports" : "")
+                + (rolloutNs > 0 ? ", rolling upgrade" : "")
                 + (authChangeNs > 0 ? ", auth" : "") + (workload.hasIndexes ? ", indexes" : "");
     }
 }

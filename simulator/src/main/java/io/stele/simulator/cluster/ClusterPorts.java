@@ -57,7 +57,7 @@ public interface ClusterPorts {
     default void afterTurn(Node node) {}
 
     /** Whether a lock waiter checks that its own key still exists before it takes the lock. */
-    default boolean lockersLookForTheirOwnKey() {
+    default boolean lockersCheckTheirOwnKey() {
         return true;
     }
 

@@ -38,7 +38,7 @@ import java.util.function.Consumer;
 
 /** The members, their network and their clients, all run by one thread. It passes every event to the checks. */
 public final class ClusterWorld {
-    private static final long LEASE_LOOK_NS = 100 * SimTime.MS_NS;
+    private static final long LEASE_POLL_INTERVAL_NS = 100 * SimTime.MS_NS;
 
     /** The simulator has no gateway, so of these settings only the bcrypt cost has an effect. */
     private static final FaceConfig CHEAP_BCRYPT =
@@ -73,7 +73,7 @@ public final class ClusterWorld {
     private long lastCorrelationId;
 
     /** Whether the fault phase is over. */
-    boolean isPeaceful;
+    boolean isFaultPhaseOver;
 
     /** Called when a member's process has ended. */
     Consumer<SimMember> onEnded = member -> {};
@@ -113,7 +113,7 @@ public final class ClusterWorld {
         }
         if (options.leases != null) {
             leaseSlot = scheduler.add(this::observeLeases);
-            scheduler.set(leaseSlot, time.nanoTime() + LEASE_LOOK_NS);
+            scheduler.set(leaseSlot, time.nanoTime() + LEASE_POLL_INTERVAL_NS);
         }
     }
 
@@ -271,7 +271,7 @@ public final class ClusterWorld {
         }
         if (logIndex > prefix.lastIndex()) {
             throw new Violation(
-                    "snapshot", member + " installed the state of entry " + logIndex + ", which nobody has applied");
+                    "snapshot", member + " installed the state of entry " + logIndex + ", which no member has applied");
         }
     }
 
@@ -284,8 +284,8 @@ public final class ClusterWorld {
         if (!trusts && members.stream().noneMatch(each -> each.rot.isDamaged())) {
             throw new Violation(
                     "trust",
-                    member + " does not trust " + (node.isFenced() ? "its state" : "the others or its log")
-                            + ", and no disk was harmed");
+                    member + " reports corruption of " + (node.isFenced() ? "its state" : "its peers or its log")
+                            + ", although no disk was damaged");
         }
     }
 
@@ -319,12 +319,12 @@ public final class ClusterWorld {
     /** A node stopped, which is allowed only after a disk fault. */
     void onStopped(SimMember member, StorageException e) {
         boolean isFull = e.kind() == StorageException.Kind.NO_SPACE;
-        boolean isRotten = member.rot.explains(e);
-        boolean hasCause = member.trouble.errorHappened() || (isFull && member.disk.isLimited()) || isRotten;
+        boolean isExplainedByRot = member.rot.explains(e);
+        boolean hasCause = member.diskFaults.errorHappened() || (isFull && member.disk.isLimited()) || isExplainedByRot;
         if (!hasCause) {
             throw new Violation("no failure without a cause", member + ": " + e.getMessage(), e);
         }
-        if (isRotten) {
+        if (isExplainedByRot) {
             log(member + " stops: " + e.getMessage());
             return;
         }
@@ -351,7 +351,7 @@ public final class ClusterWorld {
      * term, which a stalled disk can delay long after the commit.
      */
     private void observeLeases() {
-        scheduler.set(leaseSlot, time.nanoTime() + LEASE_LOOK_NS);
+        scheduler.set(leaseSlot, time.nanoTime() + LEASE_POLL_INTERVAL_NS);
         SimMember leader = leader();
         if (leader == null
                 || leader.node().machine().appliedTerm() != leader.node().raft().term()) {
@@ -420,7 +420,7 @@ public final class ClusterWorld {
         watchers.forEach(watcher -> text.append(watcher.describe()));
         clients.forEach(client -> text.append(client.describe()));
         holders.forEach(holder -> text.append(holder.describe()));
-        return text.append("\n    applied by anyone: ")
+        return text.append("\n    highest applied index: ")
                 .append(prefix.lastIndex())
                 .toString();
     }

@@ -88,7 +88,7 @@ final class ExactlyOnceClient {
                 loseSession(sessionId);
             }
         } else {
-            slots.forEach(lane -> lane.step(sessionId, isSettling));
+            slots.forEach(slot -> slot.step(sessionId, isSettling));
         }
     }
 
@@ -114,7 +114,7 @@ final class ExactlyOnceClient {
             long nonce = random.nextLong();
             opening = send(0, id -> new RequestWriter().openSession(id, nonce).take(), "open a session");
             for (int i = random.nextInt(options.unusedMax + 1); i > 0; i--) {
-                send(1, id -> new RequestWriter().openSession(id, id).take(), "open a session for nobody");
+                send(1, id -> new RequestWriter().openSession(id, id).take(), "open a session that stays unused");
             }
         }
     }
@@ -148,9 +148,9 @@ final class ExactlyOnceClient {
                 loseSession(closingId);
             }
         } else if (call.templateId != OpenSessionRequestDecoder.TEMPLATE_ID) {
-            boolean isKnown = slots.stream().anyMatch(lane -> lane.onAnswered(call, error));
+            boolean isKnown = slots.stream().anyMatch(slot -> slot.onAnswered(call, error));
             if (!isKnown && error == null) {
-                throw new Violation("answers", call + " was answered, but nobody waits");
+                throw new Violation("answers", call + " got a reply, but is not pending");
             }
         }
         if (call.wasRefused && random.nextBoolean()) {

@@ -48,7 +48,7 @@ final class HistoryReader implements ConnectedClient {
         WatchSpec all = new WatchSpec(new byte[0], NO_END, oldest, true, false, false, false, false);
         check = new WatchCheck("history of " + member, all, history, world.coverage);
         connection = member.connect();
-        member.guests.add(this);
+        member.connectedClients.add(this);
         byte[] request = new WatchRequestWriter().create(CORRELATION_ID, all, 0, oldest);
         connection.send(new UnsafeBuffer(request), 0, request.length);
         member.wake(world.time.nanoTime());
@@ -67,7 +67,7 @@ final class HistoryReader implements ConnectedClient {
 
     @Override
     public void lose() {
-        member.guests.remove(this);
+        member.connectedClients.remove(this);
         connection = null;
     }
 
@@ -94,9 +94,9 @@ final class HistoryReader implements ConnectedClient {
         String error = CanonicalReply.errorText(frame);
         if (!member.rot.isDamaged()) {
             throw new Violation(
-                    "history", member + " does not tell it: " + (error == null ? "message " + templateId : error));
+                    "history", member + " does not deliver it: " + (error == null ? "message " + templateId : error));
         }
-        world.log(member + " does not tell its history: " + (error == null ? ApiError.UNHEALTHY.text() : error));
+        world.log(member + " does not deliver its history: " + (error == null ? ApiError.UNHEALTHY.text() : error));
         leave();
     }
 }

@@ -26,7 +26,7 @@ final class LeaseClient {
         /** Has no lease. */
         NONE,
         /** Waits for a grant. */
-        ASKED,
+        REQUESTED,
         /** Renews its lease. */
         KEPT,
         /** Waits for its lease to end. */
@@ -95,7 +95,7 @@ final class LeaseClient {
         }
         switch (state) {
             case NONE -> grant();
-            case ASKED -> onAsked();
+            case REQUESTED -> onGrantRequested();
             case KEPT -> keep(nowNs);
             case NEGLECTED -> {
                 lock();
@@ -114,10 +114,10 @@ final class LeaseClient {
         check.onGrantSent(leaseId, ttl);
         grant = send(
                 id -> new RequestWriter().grant(id, leaseId, ttl).take(), "grant lease " + leaseId + " for " + ttl);
-        state = State.ASKED;
+        state = State.REQUESTED;
     }
 
-    private void onAsked() {
+    private void onGrantRequested() {
         if (grant.outcome == Call.Outcome.ANSWERED && check.isLive(leaseId)) {
             state = State.KEPT;
             locker = random.nextBoolean() ? null : new Locker(world, client, leaseId);
@@ -208,7 +208,7 @@ final class LeaseClient {
                 renewals.remove(i);
                 check.onRenewalLost(leaseIdOf(call));
             } else {
-                check.onRenewalUnderWay(leaseIdOf(call));
+                check.onRenewalInFlight(leaseIdOf(call));
             }
         }
     }

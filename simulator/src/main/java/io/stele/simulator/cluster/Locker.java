@@ -38,7 +38,7 @@ final class Locker {
     private final byte[] key;
     private State state = State.NEW;
     private Call entry;
-    private Call look;
+    private Call read;
     private long token;
 
     Locker(ClusterWorld world, ClusterClient client, long leaseId) {
@@ -57,13 +57,13 @@ final class Locker {
             }
             case ENTERING -> enter();
             case WAITING -> {
-                if (look == null || look.outcome != Call.Outcome.WAITING) {
-                    look = send(id -> new RequestWriter().between(id, PREFIX, PREFIX_END), "look at the lock");
+                if (read == null || read.outcome != Call.Outcome.WAITING) {
+                    read = send(id -> new RequestWriter().between(id, PREFIX, PREFIX_END), "read the lock");
                 }
             }
             case HOLDING -> {
                 if (isTired) {
-                    send(id -> new RequestWriter().delete(id, key, new byte[0], false), "let go of the lock");
+                    send(id -> new RequestWriter().delete(id, key, new byte[0], false), "release the lock");
                     state = State.GONE;
                 }
             }
@@ -87,7 +87,7 @@ final class Locker {
     }
 
     void onAnswered(Call call) {
-        if (call != look || state != State.WAITING || CanonicalReply.errorText(call.frames.get(0)) != null) {
+        if (call != read || state != State.WAITING || CanonicalReply.errorText(call.frames.get(0)) != null) {
             return;
         }
         boolean isThere = false;
@@ -104,7 +104,7 @@ final class Locker {
                 isThere |= Arrays.equals(key, other) && pair.createRevision() == token;
             }
         }
-        if (!isThere && world.ports.lockersLookForTheirOwnKey()) {
+        if (!isThere && world.ports.lockersCheckTheirOwnKey()) {
             world.coverage.note(Sometimes.LOCK_LOST_WAITING);
             state = State.GONE;
         } else if (isFirst) {

@@ -43,9 +43,9 @@ final class MemberRot {
     }
 
     /** Corrupts the disk of a stopped member. */
-    void damage(SplittableRandom random, boolean mayHarmLog) {
+    void damage(SplittableRandom random, boolean mayDamageLog) {
         SimDisk disk = member.disk;
-        damage = damage(disk, random, mayHarmLog, world.prng.seed() >= ClusterOptions.BAD_SECTOR_SEEDS_FROM);
+        damage = damage(disk, random, mayDamageLog, world.prng.seed() >= ClusterOptions.BAD_SECTOR_SEEDS_FROM);
         wasOpened = false;
         isAllLost = false;
         world.log(member + ": rot, " + damage);
@@ -94,16 +94,17 @@ final class MemberRot {
     }
 
     /** Corrupts any one file, and possibly further places in the WAL and the pages. */
-    private static String damage(SimDisk disk, SplittableRandom random, boolean mayHarmLog, boolean mayWearOut) {
+    private static String damage(
+            SimDisk disk, SplittableRandom random, boolean mayDamageLog, boolean mayBecomeUnreadable) {
         List<String> names = new ArrayList<>(disk.names());
-        names.removeIf(name -> !mayHarmLog && name.startsWith("wal"));
-        Rot.Damage first = names.isEmpty() ? Rot.NONE : Rot.damage(disk, names, random, mayWearOut);
+        names.removeIf(name -> !mayDamageLog && name.startsWith("wal"));
+        Rot.Damage first = names.isEmpty() ? Rot.NONE : Rot.damage(disk, names, random, mayBecomeUnreadable);
         StringBuilder text = new StringBuilder(first.text());
         // No member can detect the loss of both the WAL's end and its copy in this file.
-        boolean isCopyHarmed = first.file().equals("wal.headers");
-        names.removeIf(name -> (isCopyHarmed || !name.startsWith("wal-")) && !name.startsWith("pages"));
+        boolean isCopyDamaged = first.file().equals("wal.headers");
+        names.removeIf(name -> (isCopyDamaged || !name.startsWith("wal-")) && !name.startsWith("pages"));
         for (int i = names.isEmpty() ? 0 : random.nextInt(4); i > 0; i--) {
-            text.append(", ").append(Rot.damage(disk, names, random, mayWearOut));
+            text.append(", ").append(Rot.damage(disk, names, random, mayBecomeUnreadable));
         }
         return text.toString();
     }
@@ -111,7 +112,7 @@ final class MemberRot {
     /** Checks, while the member is stopped, whether the damage has been repaired. */
     void look() {
         if (isDamaged() && wasOpened && isClean()) {
-            world.log(member + ": nothing is left of the rot");
+            world.log(member + ": the corruption is repaired");
             world.coverage.note(isAllLost ? Sometimes.LOST_DISK_REPAIRED : Sometimes.ROT_REPAIRED);
             damage = null;
             member.log.onRepaired();
@@ -156,8 +157,8 @@ final class MemberRot {
         if (isDamaged() && !isAllLost && kept < member.log.acknowledgedTo() && !hasVoteFloor()) {
             throw new Violation(
                     "rot",
-                    member + " has acknowledged entry " + member.log.acknowledgedTo() + ", has lost what is after "
-                            + kept + " to rot (" + damage + "), and does not know it");
+                    member + " has acknowledged entry " + member.log.acknowledgedTo() + ", has lost the entries after "
+                            + kept + " to rot (" + damage + "), and has not noticed");
         }
         if (isDamaged() && kept < member.log.durableTo()) {
             world.coverage.note(Sometimes.ROT_COST_ENTRIES);

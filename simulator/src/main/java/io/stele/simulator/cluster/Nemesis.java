@@ -34,7 +34,7 @@ final class Nemesis {
     void end() {
         world.situations.onFaultsEnding();
         isOver = true;
-        world.isPeaceful = true;
+        world.isFaultPhaseOver = true;
         world.scheduler.set(place, Scheduler.NEVER);
         world.onEnded = member -> {};
         world.networkFaults.clear();
@@ -42,8 +42,8 @@ final class Nemesis {
         for (SimMember member : world.members) {
             member.disk.quota(Long.MAX_VALUE);
             member.resume();
-            if (member.trouble != null) {
-                member.trouble.arm(0, DiskFault.NONE);
+            if (member.diskFaults != null) {
+                member.diskFaults.arm(0, DiskFault.NONE);
             }
         }
     }
@@ -58,7 +58,7 @@ final class Nemesis {
     }
 
     private long untilNs() {
-        return world.time.nanoTime() + ClusterOptions.around(random, world.options.troubleNs);
+        return world.time.nanoTime() + ClusterOptions.around(random, world.options.faultDurationNs);
     }
 
     private void turn() {
@@ -96,8 +96,8 @@ final class Nemesis {
     private void injectDiskFault(ClusterFault fault, SimMember member) {
         switch (fault) {
             case CRASH_AT_CALL ->
-                member.trouble.arm(Prng.logUniform(random, 1, CALLS_MAX), CRASHES[random.nextInt(CRASHES.length)]);
-            case ERROR_AT_CALL -> member.trouble.arm(Prng.logUniform(random, 1, CALLS_MAX), DiskFault.EIO);
+                member.diskFaults.arm(Prng.logUniform(random, 1, CALLS_MAX), CRASHES[random.nextInt(CRASHES.length)]);
+            case ERROR_AT_CALL -> member.diskFaults.arm(Prng.logUniform(random, 1, CALLS_MAX), DiskFault.EIO);
             case FULL_DISK -> {
                 world.log(member + ": disk full");
                 member.disk.quota(member.disk.usedBytes() + random.nextInt(20_000));
@@ -113,11 +113,11 @@ final class Nemesis {
 
     /** Whether enough members would stay intact to repair this one. */
     private boolean mayDamage(SimMember member) {
-        int harmed = 0;
+        int damaged = 0;
         for (SimMember each : world.members) {
-            harmed += each.rot.isDamaged() ? 1 : 0;
+            damaged += each.rot.isDamaged() ? 1 : 0;
         }
-        return harmed < world.options.rotMax && !member.rot.isDamaged() && member.bootNumber() > 0;
+        return damaged < world.options.rotMax && !member.rot.isDamaged() && member.bootNumber() > 0;
     }
 
     private void rot(SimMember member) {
@@ -231,11 +231,11 @@ final class Nemesis {
 
     /** Cuts the member's outgoing or incoming links, to all peers or to some. */
     private void oneWay(SimMember member) {
-        boolean isMute = random.nextBoolean();
+        boolean isSendBlocked = random.nextBoolean();
         boolean byAll = random.nextBoolean();
         for (SimMember other : world.members) {
             if (other != member && (byAll || random.nextBoolean())) {
-                world.networkFaults.cut(isMute ? member : other, isMute ? other : member);
+                world.networkFaults.cut(isSendBlocked ? member : other, isSendBlocked ? other : member);
             }
         }
     }

@@ -42,7 +42,7 @@ final class NetworkFaultOptions {
 
     @Override
     public String toString() {
-        return "frames take " + delayNs / 1000 + " + " + jitterNs / 1000 + " us, of 100 are lost " + lost / 10_000.0
+        return "frames take " + delayNs / 1000 + " + " + jitterNs / 1000 + " us, percent lost " + lost / 10_000.0
                 + ", repeated " + repeated / 10_000.0 + ", flipped " + flipped / 10_000.0;
     }
 }

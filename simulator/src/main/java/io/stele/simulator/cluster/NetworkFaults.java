@@ -133,18 +133,18 @@ final class NetworkFaults implements SimPeerFaults {
     @Override
     public boolean reportsPortUnreachable(long from, long to, boolean isThere) {
         int link = link(from, to);
-        if (!world.options.hostsTell || link < 0 || cut[link] || cut[link(to, from)]) {
+        if (!world.options.hostsReportUnreachable || link < 0 || cut[link] || cut[link(to, from)]) {
             return false;
         }
         if (isThere) {
             return happens(from, to, 5, FALSE_REPORTS_PER_MILLION, frameCount(from, to));
         }
         SimMember ended = world.memberById(to);
-        boolean isTold = Prng.hash(world.prng.seed(), Decision.NETWORK, ended.number, -ended.bootNumber()) % 3 != 0;
-        if (isTold) {
+        boolean isReported = Prng.hash(world.prng.seed(), Decision.NETWORK, ended.number, -ended.bootNumber()) % 3 != 0;
+        if (isReported) {
             world.coverage.note(Sometimes.PORT_UNREACHABLE_REPORTED);
         }
-        return isTold;
+        return isReported;
     }
 
     private long frameCount(long from, long to) {

@@ -19,12 +19,12 @@ final class Rollout {
         }
     }
 
-    /** What the member runs at its next start. */
+    /** The build that the member runs from its next start. */
     Build installedOn(SimMember member) {
         if (!world.options.hasLevels) {
             return Build.OLD;
         }
-        if (world.options.rolloutNs == 0 || world.isPeaceful) {
+        if (world.options.rolloutNs == 0 || world.isFaultPhaseOver) {
             return Build.NEW;
         }
         return installed.computeIfAbsent(member.number, number -> random.nextInt(3) == 0 ? Build.NEW : Build.OLD);
@@ -53,7 +53,7 @@ final class Rollout {
     }
 
     private void turn() {
-        if (world.isPeaceful) {
+        if (world.isFaultPhaseOver) {
             return;
         }
         schedule();

@@ -77,7 +77,7 @@ final class Scheduler {
             once.turn.take();
             return;
         }
-        assert times[earliest] != NEVER : "nobody will ever move again";
+        assert times[earliest] != NEVER : "no event is scheduled";
         time.advanceTo(times[earliest]);
         times[earliest] = NEVER;
         turns[earliest].take();

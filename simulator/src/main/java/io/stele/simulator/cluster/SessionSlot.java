@@ -53,7 +53,7 @@ final class SessionSlot {
     /** Null if no write is in progress. */
     private Attempt current;
 
-    private Call look;
+    private Call read;
     private boolean hasRead;
     private long sequence;
 
@@ -68,7 +68,7 @@ final class SessionSlot {
     }
 
     boolean isIdle() {
-        return current == null && look == null;
+        return current == null && read == null;
     }
 
     /** Whether the last write was abandoned and could still be applied. */
@@ -100,14 +100,14 @@ final class SessionSlot {
     }
 
     void step(long sessionId, boolean isSettling) {
-        if (look != null) {
-            look = look.outcome == Call.Outcome.WAITING ? look : null;
+        if (read != null) {
+            read = read.outcome == Call.Outcome.WAITING ? read : null;
         } else if (current != null) {
             retryIfDue(isSettling);
         } else if (!key.isUnknown() && (!key.isKnown() || isSettling)) {
             if (!hasRead || !key.isKnown()) {
-                look = client.send(
-                        0, id -> new RequestWriter().get(id, key.key()).take(), "look at " + name);
+                read = client.send(
+                        0, id -> new RequestWriter().get(id, key.key()).take(), "read " + name);
             }
         } else {
             sequence += (long) SLOTS * (1 + (sequence == 0 ? 0 : random.nextInt(2)));
@@ -157,8 +157,8 @@ final class SessionSlot {
 
     /** False if the call does not belong to this slot. */
     boolean onAnswered(Call call, String error) {
-        if (call == look) {
-            look = null;
+        if (call == read) {
+            read = null;
             if (error == null) {
                 key.onRead(CanonicalReply.canonical(call.frames));
                 hasRead = true;
@@ -185,7 +185,7 @@ final class SessionSlot {
         } else if (error.equals(ApiError.SEQUENCE_OVERTAKEN.text())) {
             world.coverage.note(Sometimes.SESSION_WRITE_OVERTAKEN);
             if (attempt.sequence == sequence && attempt == attempts.get(attempts.size() - 1)) {
-                throw new Violation("exactly once", call + " is said to be overtaken, but nothing came after it");
+                throw new Violation("exactly once", call + " is reported as overtaken, but no later write was sent");
             }
         } else if (!call.wasRefused) {
             throw new Violation("exactly once", call + " was answered " + error);

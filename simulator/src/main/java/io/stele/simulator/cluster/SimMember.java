@@ -37,7 +37,7 @@ public final class SimMember {
     public final SimDisk disk = new SimDisk();
     public final LogTracker log = new LogTracker();
     final MemberRot rot;
-    final List<ConnectedClient> guests = new ArrayList<>();
+    final List<ConnectedClient> connectedClients = new ArrayList<>();
     final Joining joining;
     private final ClusterWorld world;
     private final NodeSettings settings;
@@ -45,7 +45,7 @@ public final class SimMember {
     private final int syncSlot;
     private final int checkpointSlot;
     private final SplittableRandom random;
-    DiskFaultInjector trouble;
+    DiskFaultInjector diskFaults;
     private Node node;
     private Build build;
     private MemberClock clock;
@@ -85,7 +85,7 @@ public final class SimMember {
         return node;
     }
 
-    /** What its process runs, or ran last. */
+    /** The build that its process runs, or ran last. */
     public Build build() {
         return build;
     }
@@ -123,7 +123,7 @@ public final class SimMember {
         }
         bootNumber++;
         build = world.rollout.installedOn(this);
-        trouble = new DiskFaultInjector(world, this);
+        diskFaults = new DiskFaultInjector(world, this);
         turn(() -> {
             rot.look();
             if (!rot.isDamaged()) {
@@ -151,8 +151,8 @@ public final class SimMember {
         pausedUntilNs = 0;
         lastTurnNs = nowNs;
         sleptNs = 0;
-        world.log(name + ": life " + bootNumber + " begins");
-        disk.plan(trouble);
+        world.log(name + ": boot " + bootNumber + " begins");
+        disk.plan(diskFaults);
         world.onOpening(this);
         ClusterPorts.MemberProcess process = new ClusterPorts.MemberProcess(number, bootNumber);
         SimClientLink newLink = new SimClientLink(settings.clientInFlightMax, settings.clientQueueBytes);
@@ -161,7 +161,7 @@ public final class SimMember {
                 .config(world.config(this))
                 .featureLevel(build.supportedLevel)
                 .joining(() -> Optional.ofNullable(joining)
-                        .orElseThrow(() -> new IllegalStateException("nobody is there to be asked")))
+                        .orElseThrow(() -> new IllegalStateException("no member to join through")))
                 .files(world.ports.files(disk.mount(), process))
                 .index(() -> world.ports.index(new HeapKeyIndex(), process))
                 .clients(identity -> world.ports.clients(observed, process))
@@ -190,7 +190,7 @@ public final class SimMember {
         memberId = identity.memberId();
         return new ObservedPeers(
                 world.network.open(identity),
-                new DurabilityCheck(this, world.raft, () -> trouble.takeVoteSynced()),
+                new DurabilityCheck(this, world.raft, () -> diskFaults.takeVoteSynced()),
                 this,
                 world);
     }
@@ -283,15 +283,15 @@ public final class SimMember {
         }
         long waitNs = work > 0 ? world.options.cycleNs : node.nodeAgent().dueNs(idleNs);
         world.scheduler.sooner(nodeSlot, nowNs + waitNs);
-        for (int i = 0; i < guests.size(); i++) {
-            guests.get(i).receive();
+        for (int i = 0; i < connectedClients.size(); i++) {
+            connectedClients.get(i).receive();
         }
     }
 
     /** Simulates a slow apply that is too short to count as a process pause. */
     private boolean beginLongTurn() {
         int oneIn = world.options.longTurnOneIn;
-        boolean isLong = oneIn > 0 && !world.isPeaceful && random.nextInt(oneIn) == 0;
+        boolean isLong = oneIn > 0 && !world.isFaultPhaseOver && random.nextInt(oneIn) == 0;
         if (isLong) {
             long atMostNs = world.options.electionMs * SimTime.MS_NS / 4;
             clock.pass(1 + random.nextLong(atMostNs / 2), atMostNs);
@@ -388,7 +388,7 @@ public final class SimMember {
      * Cuts the power or kills the process. After a failed msync it always cuts the power, as {@code World} explains.
      */
     private void crashProcess() {
-        if (random.nextBoolean() || trouble.pageSyncFailed()) {
+        if (random.nextBoolean() || diskFaults.pageSyncFailed()) {
             powerCut();
         } else {
             kill();
@@ -439,8 +439,8 @@ public final class SimMember {
         world.scheduler.set(nodeSlot, Scheduler.NEVER);
         world.scheduler.set(syncSlot, Scheduler.NEVER);
         world.scheduler.set(checkpointSlot, Scheduler.NEVER);
-        for (ConnectedClient guest : new ArrayList<>(guests)) {
-            guest.lose();
+        for (ConnectedClient client : new ArrayList<>(connectedClients)) {
+            client.lose();
         }
     }
 

@@ -42,9 +42,9 @@ final class WatchClient implements ConnectedClient {
         final WatchCheck check;
         long watchId;
         /** The member's applied index when the watch was last requested. */
-        long askedAtIndex;
+        long requestedAtIndex;
 
-        boolean isAsked;
+        boolean isRequested;
         boolean isOpen;
 
         Watch(WatchSpec spec, WatchCheck check) {
@@ -66,7 +66,7 @@ final class WatchClient implements ConnectedClient {
      * @param watch null if the request is not about a single watch
      * @param ids the server's watch IDs; empty if the server chooses the ID or all watches are meant
      */
-    private record Asked(Kind kind, Watch watch, List<Long> ids, long sinceNs) {}
+    private record PendingRequest(Kind kind, Watch watch, List<Long> ids, long sinceNs) {}
 
     private final ClusterWorld world;
     private final int number;
@@ -76,7 +76,7 @@ final class WatchClient implements ConnectedClient {
     private final EventHistory history;
     private final WatchRequestWriter writer = new WatchRequestWriter();
     private final List<Watch> watches = new ArrayList<>();
-    private final Map<Long, Asked> asked = new LinkedHashMap<>();
+    private final Map<Long, PendingRequest> asked = new LinkedHashMap<>();
     private final Map<Long, Watch> byId = new LinkedHashMap<>();
     private SimMember member;
     private int installCount;
@@ -101,7 +101,7 @@ final class WatchClient implements ConnectedClient {
         world.scheduler.set(place, nowNs + ClusterOptions.around(random, options.thinkNs));
         receive();
         if (!hasStoppedReading() && isOverdue(nowNs)) {
-            leave("has no answer from " + member);
+            leave("has no reply from " + member);
         }
         if (connection == null) {
             List<SimMember> up = world.up();
@@ -138,7 +138,7 @@ final class WatchClient implements ConnectedClient {
                     .append(watch.check)
                     .append(" of ")
                     .append(watch.spec)
-                    .append(watch.isOpen ? " open" : watch.isAsked ? " asked for" : " closed")
+                    .append(watch.isOpen ? " open" : watch.isRequested ? " requested" : " closed")
                     .append(" next ")
                     .append(watch.check.next())
                     .append(watch.check.isCaughtUp() ? "" : ", behind");
@@ -151,7 +151,7 @@ final class WatchClient implements ConnectedClient {
     }
 
     private boolean isOverdue(long nowNs) {
-        return !world.isPeaceful
+        return !world.isFaultPhaseOver
                 && !asked.isEmpty()
                 && nowNs - asked.values().iterator().next().sinceNs > world.options.patienceNs;
     }
@@ -171,8 +171,8 @@ final class WatchClient implements ConnectedClient {
             String name = "watch " + number + "." + ++watchCount;
             watches.add(new Watch(spec, new WatchCheck(name, spec, history, world.coverage)));
         }
-        if (happens(options.askOneIn)) {
-            askForProgress();
+        if (happens(options.progressRequestOneIn)) {
+            requestProgress();
         }
         if (happens(options.cancelOneIn) && !byId.isEmpty()) {
             Watch watch = any();
@@ -181,8 +181,8 @@ final class WatchClient implements ConnectedClient {
         }
         if (happens(options.leaveOneIn)) {
             leave("leaves " + member);
-        } else if (happens(options.deafOneIn)) {
-            notReadingUntilNs = nowNs + ClusterOptions.around(random, options.deafNs);
+        } else if (happens(options.readPauseOneIn)) {
+            notReadingUntilNs = nowNs + ClusterOptions.around(random, options.readPauseNs);
             world.coverage.note(Sometimes.WATCH_READER_STOPPED);
             log("stops reading");
         }
@@ -192,7 +192,7 @@ final class WatchClient implements ConnectedClient {
         return new ArrayList<>(byId.values()).get(random.nextInt(byId.size()));
     }
 
-    private void askForProgress() {
+    private void requestProgress() {
         List<Long> ids = random.nextBoolean() || byId.isEmpty() ? List.of() : List.of(any().watchId, any().watchId);
         send(writer.progress(nextRequest(Kind.PROGRESS, null, ids), ids));
     }
@@ -200,9 +200,9 @@ final class WatchClient implements ConnectedClient {
     /** Resumes the closed watches at their next revisions. */
     private void openAll() {
         for (Watch watch : watches) {
-            if (!watch.isAsked && !watch.isOpen) {
-                watch.isAsked = true;
-                watch.askedAtIndex = member.applied();
+            if (!watch.isRequested && !watch.isOpen) {
+                watch.isRequested = true;
+                watch.requestedAtIndex = member.applied();
                 boolean isChosen = random.nextInt(4) == 0;
                 boolean isTaken = isChosen && !byId.isEmpty() && random.nextInt(4) == 0;
                 long wantedId = isTaken ? any().watchId : isChosen ? FIRST_CHOSEN_ID + requestCount : 0;
@@ -216,7 +216,7 @@ final class WatchClient implements ConnectedClient {
 
     private long nextRequest(Kind kind, Watch watch, List<Long> ids) {
         long id = FIRST_CORRELATION_ID * (number + 1) + ++requestCount;
-        asked.put(id, new Asked(kind, watch, ids, world.time.nanoTime()));
+        asked.put(id, new PendingRequest(kind, watch, ids, world.time.nanoTime()));
         return id;
     }
 
@@ -230,7 +230,7 @@ final class WatchClient implements ConnectedClient {
         member = newMember;
         installCount = member.installCount();
         connection = member.connect();
-        member.guests.add(this);
+        member.connectedClients.add(this);
     }
 
     private void leave(String why) {
@@ -243,7 +243,7 @@ final class WatchClient implements ConnectedClient {
     @Override
     public void lose() {
         if (member != null) {
-            member.guests.remove(this);
+            member.connectedClients.remove(this);
         }
         for (Watch watch : watches) {
             if (watch.isOpen) {
@@ -258,7 +258,7 @@ final class WatchClient implements ConnectedClient {
     }
 
     private static void close(Watch watch) {
-        watch.isAsked = false;
+        watch.isRequested = false;
         watch.isOpen = false;
         watch.check.onLost();
     }
@@ -309,7 +309,7 @@ final class WatchClient implements ConnectedClient {
 
     private void requireMissingIndex(Watch watch, String error) {
         if (watch.spec.selector() == null
-                || !world.answers.lackedIndexSince(watch.askedAtIndex, watch.spec.key(), watch.spec.end())) {
+                || !world.answers.lackedIndexSince(watch.requestedAtIndex, watch.spec.key(), watch.spec.end())) {
             throw protocol(watch.check + " of " + watch.spec + " has an index, but got: " + error);
         }
     }
@@ -318,10 +318,10 @@ final class WatchClient implements ConnectedClient {
         return new Violation("watch protocol", "watcher " + number + " at " + member + ": " + message);
     }
 
-    private Asked taken(long correlationId, Kind... kinds) {
-        Asked request = asked.remove(correlationId);
+    private PendingRequest taken(long correlationId, Kind... kinds) {
+        PendingRequest request = asked.remove(correlationId);
         if (request == null || !List.of(kinds).contains(request.kind)) {
-            throw protocol("answer to " + correlationId + ", which was not asked");
+            throw protocol("reply to " + correlationId + ", which was not requested");
         }
         return request;
     }
@@ -329,14 +329,14 @@ final class WatchClient implements ConnectedClient {
     private void onCreated(MessageSequence m) {
         WatchCreatedReplyDecoder d = new WatchCreatedReplyDecoder();
         d.wrap(m.buffer(), m.bodyOffset(), m.blockLength(), m.version());
-        Asked request = taken(d.correlationId(), Kind.CREATE);
+        PendingRequest request = taken(d.correlationId(), Kind.CREATE);
         Watch watch = request.watch;
         boolean isOther = !request.ids.isEmpty() && request.ids.get(0) != d.watchId();
         if (isOther || byId.containsKey(d.watchId()) || watch.spec.refusal() != null) {
-            throw protocol(watch.check + " of " + watch.spec + " was created as " + d.watchId() + ", wanted was "
-                    + request.ids);
+            throw protocol(
+                    watch.check + " of " + watch.spec + " was created as " + d.watchId() + ", expected " + request.ids);
         }
-        watch.isAsked = false;
+        watch.isRequested = false;
         watch.isOpen = true;
         watch.watchId = d.watchId();
         byId.put(watch.watchId, watch);
@@ -355,20 +355,20 @@ final class WatchClient implements ConnectedClient {
             onEnded(watchId, compactRevision, reason);
             return;
         }
-        Asked request = taken(correlationId, Kind.CREATE, Kind.CANCEL);
+        PendingRequest request = taken(correlationId, Kind.CREATE, Kind.CANCEL);
         if (request.kind == Kind.CREATE) {
             onRefused(request, request.watch, reason);
         } else if (watchId != request.ids.get(0)) {
-            throw protocol("the end of " + watchId + ", asked for was that of " + request.ids);
+            throw protocol("cancellation of " + watchId + ", but the request was for " + request.ids);
         } else if (byId.containsKey(watchId)) { // possibly a newer watch with the same ID
             Watch ended = byId.get(watchId);
-            log(ended.check + " has ended as asked");
+            log(ended.check + " was cancelled as requested");
             world.coverage.note(Sometimes.WATCH_CANCELED);
             forget(ended);
         }
     }
 
-    private void onRefused(Asked request, Watch watch, String reason) {
+    private void onRefused(PendingRequest request, Watch watch, String reason) {
         boolean isTaken = !request.ids.isEmpty() && byId.containsKey(request.ids.get(0));
         String expected = watch.spec.refusal() != null ? watch.spec.refusal() : isTaken ? DUPLICATE_ID : null;
         if (!reason.equals(expected)) {
@@ -376,7 +376,7 @@ final class WatchClient implements ConnectedClient {
         }
         world.coverage.note(Sometimes.WATCH_REFUSED);
         if (reason.equals(DUPLICATE_ID)) {
-            watch.isAsked = false;
+            watch.isRequested = false;
         } else {
             forget(watch);
         }
@@ -392,9 +392,9 @@ final class WatchClient implements ConnectedClient {
     private void onEnded(long watchId, long compactRevision, String reason) {
         Watch watch = byId.remove(watchId);
         if (watch == null) {
-            throw protocol("the end of watch " + watchId + ", which there is not");
+            throw protocol("cancellation of watch " + watchId + ", which does not exist");
         }
-        log(watch.check + " was ended by " + member + ": "
+        log(watch.check + " was cancelled by " + member + ": "
                 + (compactRevision > 0 ? "compacted " + compactRevision : reason));
         if (compactRevision > 0) {
             watch.check.onCompacted(compactRevision, memberRevisions());
@@ -408,7 +408,7 @@ final class WatchClient implements ConnectedClient {
         } else if (reason.contains(ApiError.USER_NAME_EMPTY.text()) && world.options.authChangeNs > 0) {
             log(watch.check + " was opened before authentication was enabled");
         } else {
-            throw protocol(watch.check + " was ended: " + reason);
+            throw protocol(watch.check + " was cancelled: " + reason);
         }
         close(watch);
     }
@@ -421,7 +421,7 @@ final class WatchClient implements ConnectedClient {
         if (d.correlationId() == PUSHED) {
             Watch watch = byId.get(d.watchId());
             if (watch == null || !watch.spec.progressNotify() || !isSynced) {
-                throw protocol("progress of " + d.watchId() + ", which nobody wants to know");
+                throw protocol("progress of " + d.watchId() + ", which did not request it");
             }
             world.coverage.note(Sometimes.WATCH_PROGRESS_NOTIFIED);
             about = List.of(d.watchId());
@@ -436,13 +436,13 @@ final class WatchClient implements ConnectedClient {
                 watch.check.onProgress(d.revision(), isSynced, memberRevisions());
             }
         }
-        log("hears of progress up to revision " + d.revision() + (isSynced ? "" : ", not up to date"));
+        log("gets progress up to revision " + d.revision() + (isSynced ? "" : ", unsynced"));
     }
 
     private void onEvents(WatchFrame frame) {
         if (world.timeline.isRead()) {
             log("gets " + frame.events().size() + " events up to revision " + frame.revision()
-                    + (frame.isFragment() ? ", not all of it," : "") + " for " + frame.watchIds());
+                    + (frame.isFragment() ? ", a fragment," : "") + " for " + frame.watchIds());
         }
         if (frame.watchIds().size() > 1) {
             world.coverage.note(Sometimes.WATCH_EVENT_FOR_SEVERAL);
@@ -454,7 +454,7 @@ final class WatchClient implements ConnectedClient {
         for (long watchId : frame.watchIds()) {
             Watch watch = byId.get(watchId);
             if (watch == null) {
-                throw protocol("events for watch " + watchId + ", which there is not");
+                throw protocol("events for watch " + watchId + ", which does not exist");
             }
             world.coverage.event(frame.events().size());
             watch.check.onEvents(frame, memberRevisions);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Which alarms are raised, and what is refused for them. */
+/** The raised alarms, and the requests that they refuse. */
 final class Alarms {
     private static final int RAISE = 1;
     private static final int NO_SPACE = 1;

@@ -153,7 +153,7 @@ public final class AuthModel {
         return condition ? null : error;
     }
 
-    /** An error in the canonical form of answers. */
+    /** An error in the canonical form of replies. */
     public static byte[] error(long correlationId, ApiError error) {
         Reply reply = new Reply();
         reply.error(correlationId, error);

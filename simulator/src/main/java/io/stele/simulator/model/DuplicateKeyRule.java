@@ -10,7 +10,7 @@ final class DuplicateKeyRule {
     private final TreeSet<byte[]> puts = new TreeSet<>(Arrays::compareUnsigned);
     private final List<Op.Delete> deletes = new ArrayList<>();
 
-    /** What one branch claims; null if it changes a key twice. */
+    /** The keys that one branch changes; null if it changes a key twice. */
     static DuplicateKeyRule of(List<Op> branch) {
         DuplicateKeyRule claims = new DuplicateKeyRule();
         for (Op op : branch) {

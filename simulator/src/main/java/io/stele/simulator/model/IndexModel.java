@@ -19,7 +19,7 @@ final class IndexModel {
         this.keys = keys;
     }
 
-    /** What the indexes say against a request, or null. */
+    /** The error that the indexes cause for a request, or null. */
     ApiError error(Op op) {
         Map<String, String> indexes = at(keys.commandHorizon);
         if (op instanceof Op.IndexCreate create) {

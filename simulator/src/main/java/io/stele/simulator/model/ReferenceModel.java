@@ -94,7 +94,7 @@ public final class ReferenceModel implements Reference {
         if (numbers == null) {
             return executeRequest(request);
         }
-        switch (sessions.look(numbers)) {
+        switch (sessions.lookUp(numbers)) {
             case NEW -> {
                 byte[] answer = executeRequest(request);
                 sessions.remember(numbers, answer, entryIndex);

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 final class SessionModel {
     static final int SLOTS = 128;
     static final int SESSIONS_MAX_DEFAULT = 1024;
-    private static final int EVICTED_AT_ONCE = 16;
+    private static final int EVICTION_BATCH = 16;
     private static final int REPLY_LENGTH_MAX = 2048;
 
     /** A write's status before it is applied. */
@@ -54,7 +54,7 @@ final class SessionModel {
 
     void open(long logIndex) {
         if (sessions.size() >= sessionsMax) {
-            for (int i = 0; i < EVICTED_AT_ONCE && !sessions.isEmpty(); i++) {
+            for (int i = 0; i < EVICTION_BATCH && !sessions.isEmpty(); i++) {
                 sessions.remove(usedLongestAgo());
             }
         }
@@ -91,7 +91,7 @@ final class SessionModel {
         sessions.remove(names.get(sessionId));
     }
 
-    Verdict look(SessionSequence numbers) {
+    Verdict lookUp(SessionSequence numbers) {
         Session session = session(numbers.sessionId());
         if (numbers.sequence() <= 0) {
             return Verdict.OVERTAKEN;

@@ -73,7 +73,7 @@ public final class Sweep {
         World world = new World(script.settings(), ports, CLIENTS, listener);
         Violation violation = null;
         try {
-            tell(world, point);
+            logPoint(world, point);
         } catch (Violation e) {
             violation = e;
         } catch (RuntimeException | Error e) {
@@ -85,8 +85,8 @@ public final class Sweep {
         return world.verdict(script.name() + " " + point, violation);
     }
 
-    private void tell(World world, Point point) {
-        world.damage(point.call(), point.fault(), point.tearSeed());
+    private void logPoint(World world, Point point) {
+        world.scheduleFault(point.call(), point.fault(), point.tearSeed());
         Actor actor = new Actor(world);
         attempt(world, point, -1, () -> world.boot());
         int done = 0;
@@ -113,7 +113,7 @@ public final class Sweep {
             if (!world.wasFaultInjected()) {
                 throw e;
             }
-            world.timeline.log("the node stops: " + e.getMessage());
+            world.timeline.log("the node stopped: " + e.getMessage());
             world.coverage.note(
                     point.fault() == DiskFault.EIO ? Sometimes.ERROR_STOPPED_NODE : Sometimes.NO_SPACE_STOPPED_NODE);
             world.crashProcess(point.tearSeed() % 2 == 1, seed);

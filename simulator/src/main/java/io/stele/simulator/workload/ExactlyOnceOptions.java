@@ -43,6 +43,6 @@ public final class ExactlyOnceOptions {
 
     @Override
     public String toString() {
-        return clientCount + " who number " + slotCount + " writes each in one of " + sessionsMax + " sessions";
+        return clientCount + " with sessions of " + slotCount + " writes each in one of " + sessionsMax + " sessions";
     }
 }

@@ -76,14 +76,14 @@ public final class Session {
         if (call == null) {
             throw new Violation(
                     "answers",
-                    "client " + number + " got an answer to " + CanonicalReply.correlationId(frame)
-                            + ", for which it does not wait");
+                    "client " + number + " got a reply to " + CanonicalReply.correlationId(frame)
+                            + ", which is not pending");
         }
         call.frames.add(frame);
         if (!CanonicalReply.isPartial(frame)) {
             waiting.remove(call.correlationId);
             if (timeline.isRead()) {
-                timeline.log("client " + number + " has the answer to " + call);
+                timeline.log("client " + number + " has the reply to " + call);
             }
             answers.onAnswered(call);
         }

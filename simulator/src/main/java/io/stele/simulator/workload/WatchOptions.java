@@ -14,26 +14,26 @@ public final class WatchOptions {
     public final long thinkNs;
 
     /** At one in this many actions, a client stops reading, reconnects or requests progress; 0 for never. */
-    public final int deafOneIn;
+    public final int readPauseOneIn;
 
     public final int leaveOneIn;
-    public final int askOneIn;
+    public final int progressRequestOneIn;
     public final int cancelOneIn;
-    public final long deafNs;
+    public final long readPauseNs;
 
     public WatchOptions(SplittableRandom random) {
         clientCount = 1 + random.nextInt(4);
         watchesMax = (int) Prng.logUniform(random, 1, 12);
         thinkNs = Prng.logUniform(random, 10 * MS_NS, 500 * MS_NS);
-        deafOneIn = random.nextBoolean() ? 0 : 3 + random.nextInt(30);
+        readPauseOneIn = random.nextBoolean() ? 0 : 3 + random.nextInt(30);
         leaveOneIn = random.nextBoolean() ? 0 : 3 + random.nextInt(60);
-        askOneIn = random.nextBoolean() ? 0 : 2 + random.nextInt(10);
+        progressRequestOneIn = random.nextBoolean() ? 0 : 2 + random.nextInt(10);
         cancelOneIn = random.nextBoolean() ? 0 : 5 + random.nextInt(40);
-        deafNs = Prng.logUniform(random, 100 * MS_NS, 8_000 * MS_NS);
+        readPauseNs = Prng.logUniform(random, 100 * MS_NS, 8_000 * MS_NS);
     }
 
     @Override
     public String toString() {
-        return clientCount + " who watch, " + watchesMax + " watches each";
+        return clientCount + " watchers, " + watchesMax + " watches each";
     }
 }

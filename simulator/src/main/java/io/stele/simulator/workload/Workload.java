@@ -241,15 +241,15 @@ public final class Workload {
                 writer.put(correlationId, none, value(), 0, 0);
             }
             case 1 -> {
-                text.append("put with a value to be ignored");
+                text.append("put with a value and ignore_value");
                 writer.put(correlationId, key(), new byte[] {1}, 0, RequestWriter.IGNORE_VALUE);
             }
             case 2 -> {
-                text.append("put with a lease to be ignored");
+                text.append("put with a lease and ignore_lease");
                 writer.put(correlationId, key(), value(), 7, RequestWriter.IGNORE_LEASE);
             }
             case 3 -> {
-                text.append("put to no lease");
+                text.append("put with an unknown lease");
                 writer.put(correlationId, key(), value(), MISSING_LEASE, 0);
             }
             case 4 -> {
@@ -267,7 +267,7 @@ public final class Workload {
                 writer.put(0, key, value(), 0, 0).put(0, key, value(), 0, 0);
             }
             default -> {
-                text.append("txn with an operation that is none");
+                text.append("txn with an empty operation");
                 writer.txn(correlationId, 0, 1, 0).noOperation();
             }
         }

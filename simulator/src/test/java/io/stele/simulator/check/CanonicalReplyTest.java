@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 final class CanonicalReplyTest {
     @Test
-    void shouldTakeAnErrorAfterSomeRowsForTheWholeAnswer() {
+    void shouldTreatAnErrorAfterSomeRowsAsTheWholeReply() {
         ReplyEncoder reply = new ReplyEncoder();
         reply.endRange(reply.beginRange(1, 2, false), 0, 0, false, true);
         byte[] rows = bytesOf(reply);

@@ -26,12 +26,12 @@ class SimCommandTest {
     @Test
     void shouldPrintATimelineOfOneSeed() {
         assertEquals(0, run("--node", "--seed", "5", "--timeline"));
-        assertTrue(output.contains("life 1 begins"), output);
+        assertTrue(output.contains("boot 1 begins"), output);
         assertTrue(output.contains("nothing was violated"), output);
         assertEquals(0, run("--cluster", "--seed", "7", "--timeline"));
-        assertTrue(output.contains("m1: life 1 begins"), output);
+        assertTrue(output.contains("m1: boot 1 begins"), output);
         assertEquals(0, run("--seed", "7"));
-        assertTrue(!output.contains("life"), output);
+        assertTrue(!output.contains("boot 1"), output);
     }
 
     @Test

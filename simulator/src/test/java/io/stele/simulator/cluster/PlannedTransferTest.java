@@ -118,7 +118,7 @@ class PlannedTransferTest {
         }
 
         private void start() {
-            world.isPeaceful = true;
+            world.isFaultPhaseOver = true;
             world.networkFaults.clear();
             world.clients.forEach(ClusterClient::stop);
             world.watchers.forEach(WatchClient::settle);

@@ -21,12 +21,12 @@ public enum Profile {
             && options.downNs < SimTime.SECOND_NS / 2),
     ELECTIONS(options -> options.injects(ClusterFault.ISOLATE_LEADER)
             && options.injects(ClusterFault.PAUSE_LEADER)
-            && options.troubleNs > 2L * options.electionMs * SimTime.MS_NS
+            && options.faultDurationNs > 2L * options.electionMs * SimTime.MS_NS
             && options.electionMs < 300),
     /** Slow fsyncs keep forwarded requests pending while their senders restart. */
     QUICK_RESTARTS(options -> options.injects(ClusterFault.KILL)
             && options.injects(ClusterFault.DISK_STALL)
-            && options.troubleNs > SimTime.SECOND_NS
+            && options.faultDurationNs > SimTime.SECOND_NS
             && options.downNs < SimTime.SECOND_NS / 5),
     REPEATED_FRAMES(options -> options.networkFaults.repeated > NetworkFaultOptions.MILLION / 20),
     SNAPSHOTS(options -> options.walRetainedBytes == 0
@@ -34,7 +34,8 @@ public enum Profile {
             && options.injects(ClusterFault.CLEAN_STOP)
             && options.thinkNs < 60 * SimTime.MS_NS),
     MEMBERSHIP(options -> options.reformNs > 0 && options.reformNs < 2 * SimTime.SECOND_NS),
-    WATCHES(options -> options.watches != null && options.watches.clientCount > 1 && options.watches.deafOneIn > 0),
+    WATCHES(options ->
+            options.watches != null && options.watches.clientCount > 1 && options.watches.readPauseOneIn > 0),
     WATCHED_COMPACTIONS(options -> options.watches != null
             && options.watches.leaveOneIn > 0
             && options.watches.watchesMax > 3
@@ -49,7 +50,7 @@ public enum Profile {
     LEASES_ON_STALLED_DISKS(options -> options.leases != null
             && options.injects(ClusterFault.DISK_STALL)
             && options.injects(ClusterFault.PAUSE_LEADER)
-            && options.troubleNs > SimTime.SECOND_NS),
+            && options.faultDurationNs > SimTime.SECOND_NS),
     LEASE_CHECKPOINTS(options -> options.leases != null && options.leaseCheckpointMs < 1500),
     SESSIONS(options -> options.once != null && options.once.secondOneIn > 0 && options.once.giveUpOneIn > 0),
     ROT(options -> options.injects(ClusterFault.ROT)

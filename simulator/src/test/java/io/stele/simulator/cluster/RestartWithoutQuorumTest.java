@@ -68,7 +68,7 @@ class RestartWithoutQuorumTest {
     private boolean run(ClusterWorld newWorld) {
         world = newWorld;
         random = world.prng.stream(Decision.AUTH, 0, 0);
-        world.isPeaceful = true;
+        world.isFaultPhaseOver = true;
         world.networkFaults.clear();
         world.clients.forEach(ClusterClient::stop);
         world.watchers.forEach(WatchClient::settle);

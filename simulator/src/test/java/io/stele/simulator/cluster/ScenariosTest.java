@@ -61,7 +61,7 @@ class ScenariosTest {
                     client.cut();
                     world.networkFaults.calm();
                     await(world, "the new term", () -> first.node().raft().term() >= newTerm);
-                    first.trouble.arm(seed % 3, DiskFault.CRASH_INSIDE);
+                    first.diskFaults.arm(seed % 3, DiskFault.CRASH_INSIDE);
                     world.runTo(world.time.nanoTime() + SimTime.SECOND_NS);
                 }));
     }
@@ -100,7 +100,7 @@ class ScenariosTest {
         @Override
         public void afterTurn(Node node) {
             if (victim != null && victim.node() == node && node.machine().appliedIndex() > victim.applied()) {
-                victim.trouble.arm(0, DiskFault.CRASH_BEFORE);
+                victim.diskFaults.arm(0, DiskFault.CRASH_BEFORE);
                 victim = null;
                 node.superblock()
                         .save(node.superblock().term(), node.superblock().vote());

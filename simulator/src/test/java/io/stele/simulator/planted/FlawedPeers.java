@@ -16,7 +16,7 @@ final class FlawedPeers extends ForwardingPeerLink {
     /** A bug in a member's peer traffic. */
     abstract static class Flaw {
         /** Forged frames for the member to receive, with their senders. */
-        final ArrayDeque<Heard> imagined = new ArrayDeque<>();
+        final ArrayDeque<Incoming> forged = new ArrayDeque<>();
 
         /** Changes an outgoing frame; false drops it. */
         boolean onSend(long to, PeerFrame frame) {
@@ -29,7 +29,7 @@ final class FlawedPeers extends ForwardingPeerLink {
         }
     }
 
-    record Heard(long from, UnsafeBuffer frame) {}
+    record Incoming(long from, UnsafeBuffer frame) {}
 
     private final Flaw flaw;
 
@@ -59,8 +59,8 @@ final class FlawedPeers extends ForwardingPeerLink {
     @Override
     public int poll(PeerHandler handler, int limit) {
         int count = 0;
-        while (!flaw.imagined.isEmpty()) {
-            Heard heard = flaw.imagined.poll();
+        while (!flaw.forged.isEmpty()) {
+            Incoming heard = flaw.forged.poll();
             handler.onFrame(heard.from, heard.frame, 0, heard.frame.capacity());
             count++;
         }

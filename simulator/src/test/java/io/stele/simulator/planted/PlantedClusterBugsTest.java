@@ -72,7 +72,7 @@ class PlantedClusterBugsTest {
                 new ClusterBug(
                         "a rejected append is acknowledged",
                         Profile.ELECTIONS,
-                        PlantedPeerBugs::acknowledgesWhatItRefuses,
+                        PlantedPeerBugs::acknowledgesRejectedAppends,
                         "acknowledged is durable",
                         "committed is durable"),
                 new ClusterBug(
@@ -112,7 +112,7 @@ class PlantedClusterBugsTest {
                 new ClusterBug(
                         "an applied request is reported as refused",
                         Profile.FAULTS,
-                        PlantedPeerBugs::deniesWhatItHasDone,
+                        PlantedPeerBugs::reportsAppliedAsRefused,
                         "unknown outcome",
                         "exactly once"),
                 new ClusterBug(
@@ -131,7 +131,7 @@ class PlantedClusterBugsTest {
                 new ClusterBug(
                         "rejected appends are not answered",
                         Profile.ELECTIONS,
-                        PlantedPeerBugs::keepsRefusalsToItself,
+                        PlantedPeerBugs::dropsAppendRejections,
                         "liveness"),
                 new ClusterBug(
                         "heartbeats are not answered",

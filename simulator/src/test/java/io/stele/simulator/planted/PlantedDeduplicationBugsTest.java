@@ -38,12 +38,12 @@ class PlantedDeduplicationBugsTest {
                 new ClusterBug(
                         "retried writes have no sequence numbers",
                         Profile.SESSIONS,
-                        PlantedDeduplicationBugsTest::tellsNoNumbers,
+                        PlantedDeduplicationBugsTest::omitsSequenceNumbers,
                         "exactly once"),
                 new ClusterBug(
                         "a repeated put shows another revision",
                         Profile.SESSIONS,
-                        PlantedDeduplicationBugsTest::answersRepetitionsAnew,
+                        PlantedDeduplicationBugsTest::changesRepeatedReplies,
                         "answers"),
                 new ClusterBug(
                         "sessions have the same ID",
@@ -59,7 +59,7 @@ class PlantedDeduplicationBugsTest {
     }
 
     /** Retries without deduplication, as if there were no sessions. */
-    private static ClusterPorts tellsNoNumbers() {
+    private static ClusterPorts omitsSequenceNumbers() {
         return new ClusterPorts() {
             @Override
             public boolean writesAreNumbered() {
@@ -68,8 +68,8 @@ class PlantedDeduplicationBugsTest {
         };
     }
 
-    /** A write whose number was seen before is answered with the revision after the one it had. */
-    private static ClusterPorts answersRepetitionsAnew() {
+    /** A repeated write gets a revision one higher than its first reply. */
+    private static ClusterPorts changesRepeatedReplies() {
         Set<String> numbers = new HashSet<>();
         Set<Long> repetitions = new HashSet<>();
         return onClients(new Flaw() {

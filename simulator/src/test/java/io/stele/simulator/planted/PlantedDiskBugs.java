@@ -110,8 +110,8 @@ final class PlantedDiskBugs {
 
                     @Override
                     public void write(long position, DirectBuffer buffer, int offset, int length) {
-                        boolean isAstray = ++writes % 5 == 0 && position + length + 512 <= file.length();
-                        file.write(isAstray ? position + 512 : position, buffer, offset, length);
+                        boolean isMisdirected = ++writes % 5 == 0 && position + length + 512 <= file.length();
+                        file.write(isMisdirected ? position + 512 : position, buffer, offset, length);
                     }
                 });
     }

@@ -21,7 +21,7 @@ final class PlantedLeaseBugs {
     private PlantedLeaseBugs() {}
 
     /** The checkpoint of a renewed lease records one remaining second. */
-    static ClusterPorts writesRenewedLeasesDownAsOld() {
+    static ClusterPorts checkpointsRenewedLeasesAsOld() {
         return new ClusterPorts() {
             private final IdentityHashMap<Node, Long> seen = new IdentityHashMap<>();
             private final EntryView entry = new EntryView();

@@ -30,7 +30,7 @@ class PlantedLevelAndAuthBugsTest {
                 new ClusterBug(
                         "every caller is root",
                         Profile.AUTH,
-                        PlantedLevelAndAuthBugsTest::takesEveryCallerForRoot,
+                        PlantedLevelAndAuthBugsTest::treatsEveryCallerAsRoot,
                         "access"));
     }
 
@@ -59,7 +59,7 @@ class PlantedLevelAndAuthBugsTest {
         };
     }
 
-    private static ClusterPorts takesEveryCallerForRoot() {
+    private static ClusterPorts treatsEveryCallerAsRoot() {
         return new ClusterPorts() {
             @Override
             public ClientLink clients(ClientLink clients, MemberProcess process) {

@@ -3,7 +3,7 @@ package io.stele.simulator.planted;
 import io.stele.consensus.MessageType;
 import io.stele.simulator.cluster.ClusterPorts;
 import io.stele.simulator.planted.FlawedPeers.Flaw;
-import io.stele.simulator.planted.FlawedPeers.Heard;
+import io.stele.simulator.planted.FlawedPeers.Incoming;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.wal.Superblock;
 import io.stele.transport.peer.codec.ForwardedReplyDecoder;
@@ -26,7 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class PlantedPeerBugs {
     private PlantedPeerBugs() {}
 
-    private static ClusterPorts saying(MessageType type, BiConsumer<PeerFrame, Long> change) {
+    private static ClusterPorts changingMessages(MessageType type, BiConsumer<PeerFrame, Long> change) {
         return FlawedPeers.of(() -> new Flaw() {
             @Override
             boolean onSend(long to, PeerFrame frame) {
@@ -38,7 +38,7 @@ final class PlantedPeerBugs {
         });
     }
 
-    private static ClusterPorts notSaying(BiPredicate<PeerFrame, Long> kept) {
+    private static ClusterPorts droppingMessages(BiPredicate<PeerFrame, Long> kept) {
         return FlawedPeers.of(() -> new Flaw() {
             @Override
             boolean onSend(long to, PeerFrame frame) {
@@ -49,7 +49,7 @@ final class PlantedPeerBugs {
 
     /** A member acknowledges one entry more than it has synced. */
     static ClusterPorts acknowledgesTooMuch() {
-        return saying(MessageType.APPEND_REPLY, (frame, to) -> {
+        return changingMessages(MessageType.APPEND_REPLY, (frame, to) -> {
             if (frame.raft().flag() == 0) {
                 frame.change().logIndex(frame.raft().logIndex() + 1);
             }
@@ -57,13 +57,15 @@ final class PlantedPeerBugs {
     }
 
     /** A follower acknowledges an append that does not match its log. */
-    static ClusterPorts acknowledgesWhatItRefuses() {
-        return saying(MessageType.APPEND_REPLY, (frame, to) -> frame.change().flag((byte) 0));
+    static ClusterPorts acknowledgesRejectedAppends() {
+        return changingMessages(
+                MessageType.APPEND_REPLY, (frame, to) -> frame.change().flag((byte) 0));
     }
 
     /** A member votes for every candidate. */
     static ClusterPorts votesForEverybody() {
-        return saying(MessageType.VOTE_REPLY, (frame, to) -> frame.change().flag((byte) 0));
+        return changingMessages(
+                MessageType.VOTE_REPLY, (frame, to) -> frame.change().flag((byte) 0));
     }
 
     /** A leader tells every member its own commit index, whatever the member is known to hold. */
@@ -86,7 +88,7 @@ final class PlantedPeerBugs {
 
     /** An append says that one entry more is committed than is. */
     static ClusterPorts appendsCommitTooMuch() {
-        return saying(
+        return changingMessages(
                 MessageType.APPEND,
                 (frame, to) -> frame.change().commit(frame.raft().commit() + 1));
     }
@@ -149,7 +151,7 @@ final class PlantedPeerBugs {
                             .messageType(MessageType.HEARTBEAT_REPLY.code())
                             .commit(0)
                             .flag((byte) 0);
-                    imagined.add(new Heard(to, answer.bytes));
+                    forged.add(new Incoming(to, answer.bytes));
                 }
                 return true;
             }
@@ -176,7 +178,7 @@ final class PlantedPeerBugs {
     }
 
     /** A leader reports an applied forwarded request as not applied. */
-    static ClusterPorts deniesWhatItHasDone() {
+    static ClusterPorts reportsAppliedAsRefused() {
         return FlawedPeers.of(() -> new Flaw() {
             private int count;
 
@@ -242,19 +244,19 @@ final class PlantedPeerBugs {
     }
 
     /** A follower never reports a rejected append. */
-    static ClusterPorts keepsRefusalsToItself() {
-        return notSaying((frame, to) ->
+    static ClusterPorts dropsAppendRejections() {
+        return droppingMessages((frame, to) ->
                 !frame.is(MessageType.APPEND_REPLY) || frame.raft().flag() == 0);
     }
 
     /** Followers do not reply to heartbeats. */
     static ClusterPorts doesNotAnswerHeartbeats() {
-        return notSaying((frame, to) -> !frame.is(MessageType.HEARTBEAT_REPLY));
+        return droppingMessages((frame, to) -> !frame.is(MessageType.HEARTBEAT_REPLY));
     }
 
     /** Every vote reply is lost. */
     static ClusterPorts losesVotes() {
-        return notSaying((frame, to) -> !frame.is(MessageType.VOTE_REPLY));
+        return droppingMessages((frame, to) -> !frame.is(MessageType.VOTE_REPLY));
     }
 
     /** Election timeouts are thirty times as long as they are set. */
@@ -287,7 +289,7 @@ final class PlantedPeerBugs {
 
     /** Entries are sent with the term of the message instead of their own. */
     static ClusterPorts sendsEntriesUnderNewTerms() {
-        return saying(MessageType.APPEND, (frame, to) -> {
+        return changingMessages(MessageType.APPEND, (frame, to) -> {
             UnsafeBuffer bytes = frame.bytes;
             int at = PeerFrame.BODY + frame.raft().sbeBlockLength() + Integer.BYTES;
             for (int i = 0; i < frame.raft().entryCount(); i++) {

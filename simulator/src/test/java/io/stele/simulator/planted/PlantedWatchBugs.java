@@ -68,7 +68,7 @@ final class PlantedWatchBugs {
     }
 
     /** Progress notifications carry the member's revision, regardless of undelivered events: #15220. */
-    static Ports tellsOfProgressAhead() {
+    static Ports reportsProgressAhead() {
         return of(() -> new Flaw() {
             @Override
             UnsafeBuffer onReply(long connectionId, UnsafeBuffer frame) {
@@ -94,8 +94,8 @@ final class PlantedWatchBugs {
         });
     }
 
-    /** A watch from a later revision is told of progress before it: #20221. */
-    static Ports tellsFutureWatchesOfProgress() {
+    /** A watch from a future revision gets a progress notification for an earlier one: #20221. */
+    static Ports reportsProgressToFutureWatches() {
         return of(() -> new Flaw() {
             private final Set<Long> future = new HashSet<>();
 
@@ -200,7 +200,7 @@ final class PlantedWatchBugs {
     }
 
     /** A member confirms a renewal without checking that it is still the leader: #15247. */
-    static Ports renewsWhatItMayNot() {
+    static Ports renewsWithoutLeadership() {
         return of(() -> new Flaw() {
             private final Map<Long, Long> ttls = new HashMap<>();
 

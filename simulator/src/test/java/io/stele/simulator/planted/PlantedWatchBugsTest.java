@@ -16,7 +16,7 @@ class PlantedWatchBugsTest {
                 new ClusterBug(
                         "progress is ahead of the events",
                         Profile.WATCHES,
-                        () -> ClusterBug.inAll(PlantedWatchBugs.tellsOfProgressAhead()),
+                        () -> ClusterBug.inAll(PlantedWatchBugs.reportsProgressAhead()),
                         "watch bookmark"),
                 new ClusterBug(
                         "a watch of a future revision begins in the past",
@@ -26,7 +26,7 @@ class PlantedWatchBugsTest {
                 new ClusterBug(
                         "a watch of a future revision gets earlier progress",
                         Profile.WATCHES,
-                        () -> ClusterBug.inAll(PlantedWatchBugs.tellsFutureWatchesOfProgress()),
+                        () -> ClusterBug.inAll(PlantedWatchBugs.reportsProgressToFutureWatches()),
                         "watch bookmark"),
                 new ClusterBug(
                         "deletions at the compact revision are lost",
@@ -61,7 +61,7 @@ class PlantedWatchBugsTest {
                 new ClusterBug(
                         "a member renews leases without the right to",
                         Profile.LEASES,
-                        () -> ClusterBug.inAll(PlantedWatchBugs.renewsWhatItMayNot()),
+                        () -> ClusterBug.inAll(PlantedWatchBugs.renewsWithoutLeadership()),
                         "lease",
                         "answers"),
                 new ClusterBug("clocks are too fast", Profile.LEASES, () -> clock(3, 2), "lease never early"),
@@ -69,7 +69,7 @@ class PlantedWatchBugsTest {
                 new ClusterBug(
                         "renewed leases are checkpointed as old",
                         Profile.LEASE_CHECKPOINTS,
-                        PlantedLeaseBugs::writesRenewedLeasesDownAsOld,
+                        PlantedLeaseBugs::checkpointsRenewedLeasesAsOld,
                         "lease"),
                 new ClusterBug(
                         "a lock is taken with an expired lease",
@@ -97,7 +97,7 @@ class PlantedWatchBugsTest {
     private static ClusterPorts lockersIgnoreTheirOwnKey() {
         return new ClusterPorts() {
             @Override
-            public boolean lockersLookForTheirOwnKey() {
+            public boolean lockersCheckTheirOwnKey() {
                 return false;
             }
         };

@@ -243,11 +243,11 @@ public final class DiskFileStore implements FileStore {
 
     @Override
     public boolean exists(String name) {
-        return look(path(name)) != null;
+        return attributes(path(name)) != null;
     }
 
     /** Returns null only if the file does not exist. Other errors throw, so that the caller does not recreate it. */
-    private static BasicFileAttributes look(Path path) {
+    private static BasicFileAttributes attributes(Path path) {
         try {
             return Files.readAttributes(path, BasicFileAttributes.class);
         } catch (NoSuchFileException e) {
@@ -283,7 +283,7 @@ public final class DiskFileStore implements FileStore {
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             for (Path entry : entries) {
                 String name = entry.getFileName().toString();
-                BasicFileAttributes found = isOwn(name) ? null : look(entry);
+                BasicFileAttributes found = isOwn(name) ? null : attributes(entry);
                 if (found != null && found.isRegularFile()) {
                     names.add(name);
                 }

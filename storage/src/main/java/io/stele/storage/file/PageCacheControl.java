@@ -14,7 +14,7 @@ public interface PageCacheControl {
         return false;
     }
 
-    /** Reads through this channel bring in only what they ask for. */
+    /** Disables read-ahead for this channel. */
     default void disableReadAhead(FileChannel channel) {}
 
     /** Faults in this mapping bring in only their own page. */

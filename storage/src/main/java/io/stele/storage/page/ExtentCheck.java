@@ -15,7 +15,7 @@ final class ExtentCheck {
     private final IntObjConsumer<String> problems;
     private final Map<Integer, BitSet> reached = new HashMap<>();
 
-    /** {@code problems} takes a block and what is wrong with it. */
+    /** {@code problems} receives a block and its problem. */
     ExtentCheck(int blockBytes, int regionBlocks, IntObjConsumer<String> problems) {
         this.regionBlocks = regionBlocks;
         this.problems = problems;

@@ -61,7 +61,7 @@ final class FreeMap {
             meta.mapCrcs[i] = pages.checksum(meta.mapBlocks[i]).of(b, p, meta.mapLengths[i]);
         }
         if (word < liveBlocks.length) { // the next start would refuse such a root
-            throw new IllegalStateException("the free map has no room for the file");
+            throw new IllegalStateException("the free map is too short for the file");
         }
     }
 

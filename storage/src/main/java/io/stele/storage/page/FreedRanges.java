@@ -47,7 +47,7 @@ final class FreedRanges {
         waiting += count;
     }
 
-    /** Releases what no frozen state reaches. {@code frozen}: ascending epochs. */
+    /** Releases the ranges that no frozen state reaches. {@code frozen}: ascending epochs. */
     void release(long[] frozen, int frozenCount) {
         int kept = 0;
         for (int i = 0; i < length; i += STRIDE) {

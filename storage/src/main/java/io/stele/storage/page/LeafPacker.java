@@ -64,7 +64,7 @@ final class LeafPacker {
             pages.checkWhole(group[i]);
         }
         int pageCount = plan(count, bytes);
-        assert pageCount >= pagesNeeded(count, bytes) : "packed by more than there is";
+        assert pageCount >= pagesNeeded(count, bytes) : "packed more entries than there are";
         if (pageCount > pageCountMax || !separatorsFit(path, depth, count, pageCount)) {
             return false;
         }
@@ -102,17 +102,17 @@ final class LeafPacker {
 
     /** The group's entries take this many pages at least. */
     private int pagesNeeded(int count, int bytes) {
-        int room = bytes - PAGE_HEADER_BYTES;
+        int available = bytes - PAGE_HEADER_BYTES;
         long used = 0;
         for (int i = 0; i < count; i++) {
-            used += room - Page.free(pages.buffer(group[i]), pages.offset(group[i]), LEAF_SLOT_BYTES);
+            used += available - Page.free(pages.buffer(group[i]), pages.offset(group[i]), LEAF_SLOT_BYTES);
         }
-        return (int) ((used + room - 1) / room);
+        return (int) ((used + available - 1) / available);
     }
 
     /** Plans the page boundaries for refilling the group's entries in order; returns the number of pages. */
     private int plan(int count, int bytes) {
-        int room = bytes - PAGE_HEADER_BYTES;
+        int available = bytes - PAGE_HEADER_BYTES;
         int pageCount = 1;
         int used = 0;
         cutPage[0] = 0;
@@ -122,7 +122,7 @@ final class LeafPacker {
             int p = pages.offset(group[i]);
             for (int j = 0, entries = Page.count(b, p); j < entries; j++) {
                 int need = Page.entryBytes(b, Page.entry(b, p, LEAF_SLOT_BYTES, j)) + LEAF_SLOT_BYTES;
-                if (used + need > room) {
+                if (used + need > available) {
                     if (pageCount == GROUP_MAX) {
                         return GROUP_MAX;
                     }

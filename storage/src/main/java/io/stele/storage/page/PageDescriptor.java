@@ -11,7 +11,7 @@ package io.stele.storage.page;
  * meta    0 magic 8 | 8 version 4 | 12 blockBytes 4 | 16 regionBytes 4 | 20 mapPieceCount 4 | 24 sequence 8
  *         | 32 epoch 8 | 40 fileBlocks 8 | 48 usedBlocks 8 | 56 removedBytes 8
  *         | 64 trees: 8 x { rootBlock 4, rootCrc 4, height 4, reserved 4, entryCount 8, weight 8 }
- *         | 320 stamp 512 | 832 ninth tree 32 | 864 regionCount 4 | 868 hasUnconvertedValues 4 | 872 reserved
+ *         | 320 user metadata 512 | 832 ninth tree 32 | 864 regionCount 4 | 868 hasUnconvertedValues 4 | 872 reserved
  *         | 1024 free map pieces: 128 x { block 4, crc 4, length 4, reserved 4 }
  *         | 4092 crc32c of all before
  *

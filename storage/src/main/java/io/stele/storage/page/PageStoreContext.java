@@ -51,7 +51,7 @@ public final class PageStoreContext {
         return writes;
     }
 
-    /** Where the store counts what it writes. */
+    /** The counters for the store's writes. */
     public PageStoreContext writes(DiskWrites value) {
         writes = value;
         return this;

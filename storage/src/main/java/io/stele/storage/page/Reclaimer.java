@@ -81,7 +81,7 @@ final class Reclaimer {
         if (!isSparse && !(mayHaveFreeSpace() && target.isFileTooLong())) {
             return false;
         }
-        if (isSparse) { // else what was removed adds up until it is worth a pass
+        if (isSparse) { // otherwise removals accumulate until they are worth a pass
             removedBytes = 0;
         }
         isRunning = true;
@@ -105,7 +105,9 @@ final class Reclaimer {
         }
     }
 
-    /** One group of neighbouring leaves; the pages looked at, or 0 if there is no room to work in. */
+    /**
+     * Processes one group of neighbouring leaves; returns the pages read, or 0 if there is no free space to work in.
+     */
     private int group(BTree tree, int budget) {
         TreePath path = tree.path();
         path.begin();

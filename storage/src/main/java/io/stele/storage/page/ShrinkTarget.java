@@ -1,11 +1,11 @@
 package io.stele.storage.page;
 
 /**
- * Where the pages and the values would end if they were moved together. Both need room for what they hold, for what
- * checkpoints hold back, and for their share of the growth that is expected.
+ * Where the pages and the values would end if they were packed together. Both need space for their live data, for the
+ * data that checkpoints retain, and for their share of the expected growth.
  */
 final class ShrinkTarget {
-    /** Room beyond the pages that are live, as a share of them. The file must be able to lose as much again. */
+    /** Slack beyond the live pages, as a share of them. The file must be able to shrink by as much again. */
     private static final int PAGE_SLACK_SHARE = 64;
 
     /** The same for values, whose holes do not all fit the next value. */

@@ -74,8 +74,8 @@ final class SpaceKeeper {
      */
     int stepsToKeep() {
         int used = (map.usedEnd() + stepBlocks - 1) / stepBlocks;
-        long room = map.usedCount() + takenInRun + regionBlocks / 8L + putHeadroom();
-        int likely = (int) ((room + stepBlocks - 1) / stepBlocks);
+        long available = map.usedCount() + takenInRun + regionBlocks / 8L + putHeadroom();
+        int likely = (int) ((available + stepBlocks - 1) / stepBlocks);
         long neededSoon = map.usedCount() + (expectedGrowth - values.freeBytes()) / blockBytes;
         int uncut = (int) Math.min(map.capacity(), Math.max(0, neededSoon)) / stepBlocks;
         return Math.max(Math.max(likely, uncut), nearEnd ? used + lead : used);

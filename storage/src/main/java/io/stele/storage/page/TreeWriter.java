@@ -12,14 +12,14 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Makes pages writable, inserts, splits. Works on the path that the tree has descended.
+ * Makes pages writable, inserts entries and splits pages, along the path that the tree has descended.
  *
- * <p>A page is of the tree's page length unless an entry needs more than its share of it, half of a leaf or an eighth
- * of a branch: then it is as long as the entry asks for. So a split always finds parts that fit, and those of a branch
- * have several children each whatever their keys: the tree's height is logarithmic.
+ * <p>A page has the tree's page length unless an entry needs more than its share, which is half of a leaf or an eighth
+ * of a branch; then the page grows to fit. So a split always finds parts that fit, each part of a branch has several
+ * children whatever their keys, and the tree's height is logarithmic.
  */
 final class TreeWriter {
-    /** Entries of any length that a branch has room for. */
+    /** The number of entries, of any length, that fit into a branch. */
     static final int BRANCH_ENTRIES_MIN = 8;
 
     /** After this many ascending insertions a page is split at the insertion point, leaving full pages behind. */
@@ -266,8 +266,8 @@ final class TreeWriter {
             }
             Page.compact(b, p, bytesOf(depth), store.scratch());
         }
-        int room = Page.insert(b, p, index, key, keyOffset, keyLength, valueLength);
-        fill(b, p, level, index, room, word, weight);
+        int available = Page.insert(b, p, index, key, keyOffset, keyLength, valueLength);
+        fill(b, p, level, index, available, word, weight);
         if (isLocal) {
             PageGuard guard = path.guard(depth);
             guard.updateHeaderAndSlots(index, path.count(depth));
@@ -328,11 +328,11 @@ final class TreeWriter {
         return Page.blockCount(path.buffers[depth], path.offsets[depth]) * pages.blockBytes();
     }
 
-    private void fill(UnsafeBuffer b, int p, int level, int index, int room, int word, long weight) {
+    private void fill(UnsafeBuffer b, int p, int level, int index, int available, int word, long weight) {
         if (level == 0) {
             Page.flags(b, p, index, word);
             valueBuffer = b;
-            valueOffset = room;
+            valueOffset = available;
         } else {
             Page.child(b, p, index, word);
             Page.weight(b, p, index, weight);

@@ -5,7 +5,7 @@ package io.stele.storage.page;
  * from an older format, or from a time when the disk had no room for another region. Between steps it holds only a key.
  */
 final class ValueConverter {
-    /** Entries that cost as much to look at as a page. */
+    /** Entries that cost as much to scan as a page. */
     private static final int ENTRIES_PER_PAGE = 64;
 
     /**

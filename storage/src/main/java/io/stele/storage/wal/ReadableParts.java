@@ -16,7 +16,7 @@ final class ReadableParts {
 
     private final StoredFile file;
     private final int length;
-    private final BitSet askedParts = new BitSet();
+    private final BitSet probedParts = new BitSet();
     private final BitSet lostPages = new BitSet();
 
     ReadableParts(StoredFile file, int length) {
@@ -27,7 +27,7 @@ final class ReadableParts {
     boolean contains(int offset, int count) {
         int end = offset + count;
         for (int part = offset / PART_LENGTH; part * PART_LENGTH < end; part++) {
-            if (!askedParts.get(part)) {
+            if (!probedParts.get(part)) {
                 ask(part);
             }
         }
@@ -49,6 +49,6 @@ final class ReadableParts {
                 lostPages.set(at / PAGE_LENGTH, !file.isReadable(at, Math.min(PAGE_LENGTH, to - at)));
             }
         }
-        askedParts.set(part);
+        probedParts.set(part);
     }
 }

@@ -206,7 +206,7 @@ public final class Superblock implements AutoCloseable {
     /** Saves term and vote durably. After a failure, every further save fails. */
     public void save(long newTerm, long newVote) {
         if (newTerm < content.term) {
-            throw new IllegalArgumentException("term cannot go back from " + content.term + " to " + newTerm);
+            throw new IllegalArgumentException("term cannot decrease from " + content.term + " to " + newTerm);
         }
         SuperblockContent next = noted.next();
         next.term = newTerm;

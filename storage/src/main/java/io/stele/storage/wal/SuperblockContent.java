@@ -12,18 +12,18 @@ import org.agrona.concurrent.UnsafeBuffer;
  *  copy
  *   0       8         12         16         24         32        40     48     56      64     72      80
  *  +-------+---------+----------+----------+----------+---------+------+------+-------+------+-------+--
- *  | magic | version | copy no. | sequence | cluster  | member  | term | vote | flags | life | pledge        ...
+ *  | magic | version | copy no. | sequence | cluster  | member  | term | vote | flags | inc. | vote floor    ...
  *  |       |         |          |          | id       | id      |      |      |       |      | index | term
  *  +-------+---------+----------+----------+----------+---------+------+------+-------+------+-------+--
  *   88      96                            1020     1024
  *  +-------+--------+------+------+-- - --+--------+
  *  | peer  | peer's | its  | its  | 30    | CRC32C | of bytes 0..1019
- *  | count | id     | life | boot | more  |        |
+ *  | count | id     | inc. | boot | more  |        |
  *  +-------+--------+------+------+-- - --+--------+
  *  flags   1: the member is fenced and its state must be replaced
- *  life    incarnation number; jumps to the voting range after the first incarnation handshake
+ *  inc.    incarnation number; jumps to the voting range after the first incarnation handshake
  *  peers   the highest incarnation number seen from each peer, and its boot ID
- *  pledge  vote floor: the last entry that the member may have acknowledged before losing log; 0 for none
+ *  floor   the last entry that the member may have acknowledged before losing log; 0 for none
  * </pre>
  *
  * <p>In version 1 there are 16 peers at most, and the checksum is at 508. Version 3 adds the feature level, a 32-bit

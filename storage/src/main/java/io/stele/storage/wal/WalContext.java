@@ -74,7 +74,7 @@ public final class WalContext {
         return salt;
     }
 
-    /** Where the log counts what it writes. */
+    /** The counters for the WAL's writes. */
     public WalContext writes(DiskWrites value) {
         writes = value;
         return this;

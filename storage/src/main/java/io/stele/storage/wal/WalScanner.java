@@ -22,7 +22,7 @@ import java.util.List;
  * does not write.
  */
 final class WalScanner {
-    private static final int UNUSED_LOOK_LENGTH = 64 * 1024;
+    private static final int UNUSED_PROBE_LENGTH = 64 * 1024;
 
     private final List<WalSegment> segments;
     private final HeaderRing ring;
@@ -51,7 +51,7 @@ final class WalScanner {
         }
     }
 
-    /** What is wrong with the log, with file, position and index; null if nothing. */
+    /** The problem with the log, with file, position and index; null if there is none. */
     String fault() {
         return fault;
     }
@@ -156,9 +156,9 @@ final class WalScanner {
         for (int i = current + 1; i < segments.size(); i++) {
             // A segment begins with short records: if its start holds none it was never used, and is not read further.
             WalSegment later = segments.get(i);
-            long atStart = findHeadersBeyond(later, WalDescriptor.SEGMENT_HEADER_LENGTH, UNUSED_LOOK_LENGTH);
+            long atStart = findHeadersBeyond(later, WalDescriptor.SEGMENT_HEADER_LENGTH, UNUSED_PROBE_LENGTH);
             if (atStart > 0) {
-                long further = findHeadersBeyond(later, UNUSED_LOOK_LENGTH, later.capacity());
+                long further = findHeadersBeyond(later, UNUSED_PROBE_LENGTH, later.capacity());
                 evidence = Math.max(evidence, Math.max(atStart, further));
             }
         }

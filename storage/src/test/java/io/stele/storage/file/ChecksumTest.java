@@ -16,7 +16,7 @@ class ChecksumTest {
     private final Checksum checksum = new Checksum();
 
     @Test
-    void shouldKnowTheTestVector() {
+    void shouldMatchTheTestVector() {
         UnsafeBuffer buffer = new UnsafeBuffer("123456789".getBytes(StandardCharsets.US_ASCII));
         assertEquals(0xe3069283, checksum.compute(buffer, 0, 9));
     }

@@ -53,7 +53,8 @@ class DiskFileStoreTest extends FileStoreContract {
 
     @Test
     void shouldRefuseASecondProcess() throws Exception {
-        assertThrows(StorageException.class, this::openStore, "which must not give the first one's lock away");
+        assertThrows(
+                StorageException.class, this::openStore, "the failed attempt must not release the first store's lock");
         Process process = new ProcessBuilder(java(SecondProcess.class, directory()))
                 .redirectErrorStream(true)
                 .start();
@@ -178,7 +179,7 @@ class DiskFileStoreTest extends FileStoreContract {
     }
 
     @Test
-    void shouldRemoveWhatAnInterruptedCreateHasLeft() throws IOException {
+    void shouldRemoveTheLeftoversOfAnInterruptedCreate() throws IOException {
         Path other = Files.createDirectory(parent.resolve("other"));
         Path leftover = Files.createFile(other.resolve("a.tmp"));
         try (DiskFileStore store = DiskFileStore.open(other)) {
@@ -192,7 +193,7 @@ class DiskFileStoreTest extends FileStoreContract {
         try (DiskFileStore store = DiskFileStore.open(parent.resolve("blocks"));
                 StoredFile file = store.create("a", 1 << 20)) {
             file.extend(2 << 20);
-            // 512-byte blocks really taken: a sparse file would have none.
+            // Counts the allocated 512-byte blocks: a sparse file would have none.
             Process stat = new ProcessBuilder(
                             "stat", "-c", "%b", parent.resolve("blocks/a").toString())
                     .start();
@@ -206,7 +207,7 @@ class DiskFileStoreTest extends FileStoreContract {
         StorageException full = DiskFileStore.failure("cannot extend a", new IOException("No space left on device"));
         assertEquals(StorageException.Kind.NO_SPACE, full.kind());
         assertEquals("cannot extend a: No space left on device", full.getMessage());
-        StorageException broken = DiskFileStore.failure("cannot force a", new IOException("Input/output error"));
+        StorageException broken = DiskFileStore.failure("cannot sync a", new IOException("Input/output error"));
         assertEquals(StorageException.Kind.IO, broken.kind());
     }
 }

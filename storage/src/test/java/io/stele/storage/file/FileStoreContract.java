@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 public abstract class FileStoreContract {
     private FileStore store;
 
-    /** Opens the directory under test; the second call of a test finds what the first has left. */
+    /** Opens the directory under test. A second call in one test sees the files of the first. */
     protected abstract FileStore openStore();
 
     @BeforeEach

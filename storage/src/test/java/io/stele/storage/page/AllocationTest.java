@@ -8,7 +8,7 @@ import java.nio.ByteOrder;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** The operations of the hot path leave no garbage. */
+/** Hot-path operations allocate nothing. */
 final class AllocationTest {
     private static final int OPERATIONS = 20_000;
 

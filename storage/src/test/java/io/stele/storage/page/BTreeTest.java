@@ -10,7 +10,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The tree against {@code java.util.TreeMap}, on seeds; every page of the store is checked along the way. */
+/** Compares the tree with {@code java.util.TreeMap} on seeded operations, and checks every page along the way. */
 final class BTreeTest {
     private static final int SEEDS = 50;
     private static final int WAVE_SEEDS = 10;
@@ -24,9 +24,9 @@ final class BTreeTest {
         }
     }
 
-    /** Whole ranges come and go, in order and out of order, so that branches split and merge on every level. */
+    /** Whole ranges are inserted and removed, in and out of order, so that branches split and merge on every level. */
     @Test
-    void shouldKeepItsOrderUnderWavesOfRanges() {
+    void shouldKeepItsOrderWhileRangesAreInsertedAndRemoved() {
         for (int seed = 0; seed < WAVE_SEEDS; seed++) {
             Random random = new Random(seed);
             PageStoreContext context = new PageStoreContext().blockBytes(512).regionBytes(64 * 1024);
@@ -98,7 +98,7 @@ final class BTreeTest {
         }
     }
 
-    /** A run of short entries is followed by a long one, and what is to the right of it fills most of the page. */
+    /** A run of short entries is followed by a long one, and the entries to its right fill most of the page. */
     @Test
     void shouldSplitBeforeLongEntriesWhereARunEndsWithALongOne() {
         PageStore store = PageStore.open(new HeapFileStore(16 << 20), new PageStoreContext());
@@ -139,7 +139,7 @@ final class BTreeTest {
         KeySource keys = new KeySource(random, store.keyLengthMax());
         ModelTree[] models = {new ModelTree(), new ModelTree()};
         int removeShare = random.nextInt(60);
-        int extentsFrom = seed % 3 * OPERATIONS / 2; // at once, converting on the way, or never
+        int extentsFrom = seed % 3 * OPERATIONS / 2; // extents are used from the start, from midway, or never
         files.freeBytesReported = seed % 3 == 1 ? 1L << 40 : 0;
         try {
             for (int i = 0; i < OPERATIONS; i++) {

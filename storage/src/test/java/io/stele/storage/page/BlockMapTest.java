@@ -13,7 +13,7 @@ final class BlockMapTest {
     private static final int REGION_BLOCKS = 128;
 
     @Test
-    void shouldAlwaysFindTheLowestPlaceThatFits() {
+    void shouldAlwaysFindTheLowestFreeRunThatFits() {
         for (int seed = 0; seed < 30; seed++) {
             compare(new Random(seed));
         }

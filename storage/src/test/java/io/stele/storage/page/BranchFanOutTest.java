@@ -12,7 +12,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Trees stay low however long their keys are and in whatever order they come and go. */
+/** Trees stay low for any key length and any order of insertion and removal. */
 @Tag("slow")
 final class BranchFanOutTest {
     private static final int[] KEY_LENGTHS = {100, 900, 2_000, 2_600, 3_000, 4_000, 7_000, 8_000, 10_000, 20_000, 32_000
@@ -88,7 +88,7 @@ final class BranchFanOutTest {
         }
     }
 
-    /** Keys of all lengths side by side, put and removed: branches become longer and, as they merge, shorter again. */
+    /** Keys of mixed lengths are put and removed, so branch pages grow and, as they merge, shrink again. */
     @Test
     void shouldStayLowWhereLengthsAreMixed() {
         for (int seed = 0; seed < 8; seed++) {

@@ -195,7 +195,7 @@ final class CorruptionTest {
         disk.crash(1);
         if (failed) {
             try (FileStore files = disk.mount()) {
-                assertFalse(PageCheck.check(files, "pages").isClean(), "the check missed what a reader met");
+                assertFalse(PageCheck.check(files, "pages").isClean(), "the check missed damage that a read found");
             }
         }
         return failed;

@@ -23,7 +23,7 @@ final class CrashSweepTest {
     private static final int OPERATIONS = 250;
 
     @Test
-    void shouldRecoverACheckpointExactlyWhereverTheMachineStops() {
+    void shouldRecoverACheckpointAfterACrashAtAnyDiskCall() {
         long runs = 0;
         for (int script = 0; script < SCRIPTS; script++) {
             SimDisk quiet = new SimDisk();
@@ -76,19 +76,19 @@ final class CrashSweepTest {
         run.recover(where);
     }
 
-    /** A seeded script on one tree, and what the checkpoints of its run have promised. */
+    /** A seeded script on one tree, and the expected content of each of its checkpoints. */
     private static final class Run {
         private final SimDisk disk;
         private final Random random;
         private final PageStoreContext context;
         private final TreeMap<Long, ModelTree> begun = new TreeMap<>();
-        /** The operation from which on values go into extents: at once, converting on the way, or never. */
+        /** The operation from which values go into extents: the first, one midway, or none. */
         private final int extentsFrom;
 
         private ModelTree model = new ModelTree();
         private long operation;
         private long done;
-        private long underWay = -1;
+        private long inProgress = -1;
 
         Run(int script, SimDisk disk) {
             this.disk = disk;
@@ -139,7 +139,8 @@ final class CrashSweepTest {
                 }
                 PageStore store = PageStore.open(files, context);
                 long found = store.userMetadata().getLong(0);
-                assertTrue(found == done || found == underWay, "found " + found + ", not " + done + " or " + underWay);
+                assertTrue(
+                        found == done || found == inProgress, "found " + found + ", not " + done + " or " + inProgress);
                 model = begun.get(found).copy();
                 model.assertSame(store.tree(0).cursor());
                 KeySource keys = new KeySource(random, 300);
@@ -155,7 +156,7 @@ final class CrashSweepTest {
             }
         }
 
-        /** Operations go on between the three parts of a checkpoint. */
+        /** Operations continue between the three phases of a checkpoint. */
         private void checkpoint(PageStore store, KeySource keys, int removeShare) {
             ModelTree frozen = model.copy();
             long number = operation;
@@ -164,10 +165,10 @@ final class CrashSweepTest {
             for (int i = random.nextInt(8); i > 0; i--) {
                 step(store, keys, removeShare);
             }
-            underWay = number;
+            inProgress = number;
             checkpoint.run();
             done = number;
-            underWay = -1;
+            inProgress = -1;
             for (int i = random.nextInt(8); i > 0; i--) {
                 step(store, keys, removeShare);
             }

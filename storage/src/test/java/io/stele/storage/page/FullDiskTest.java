@@ -13,10 +13,10 @@ import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** A full disk refuses puts and changes nothing; removals and checkpoints go on and make room again. */
+/** On a full disk a put fails and changes nothing. Removals and checkpoints still work, and free space. */
 final class FullDiskTest {
     @Test
-    void shouldRefusePutsUntilRemovalsHaveMadeRoom() {
+    void shouldRefusePutsUntilRemovalsHaveFreedSpace() {
         for (int seed = 0; seed < 12; seed++) {
             fillAndEmpty(new Random(seed), seed % 2 == 0);
         }
@@ -77,7 +77,7 @@ final class FullDiskTest {
         assertEquals(List.of(), PageCheck.check(store).problems());
     }
 
-    /** The first number that finds no room. */
+    /** Returns the number of the first put that is refused. */
     private static int putUntilRefused(PageStore store, ModelTree model, int from) {
         for (int i = from; ; i++) {
             try {
@@ -90,7 +90,7 @@ final class FullDiskTest {
 
     /** Otherwise the first large entry would stop a node whose disk has long had free space again. */
     @Test
-    void shouldGrowWhenThereIsSpaceAgainAlthoughItWasOpenedWithout() {
+    void shouldGrowWhenSpaceReturnsAfterOpeningOnAFullDisk() {
         HeapFileStore files = new HeapFileStore(4 << 20);
         ModelTree model = new ModelTree();
         int number = 0;
@@ -123,12 +123,12 @@ final class FullDiskTest {
         for (int i = 0; i < 1000; i += 2) {
             putNumber(store, model, i);
         }
-        List<Integer> crumbs = new ArrayList<>();
+        List<Integer> smallKeys = new ArrayList<>();
         while (store.fileLength() < files.lengthMax || store.map().freeCount() > 0) {
-            crumbs.add(store.allocate(1));
+            smallKeys.add(store.allocate(1));
         }
-        for (int i = 0; i < crumbs.size(); i += 2) {
-            store.free(crumbs.get(i), 1, store.epoch());
+        for (int i = 0; i < smallKeys.size(); i += 2) {
+            store.free(smallKeys.get(i), 1, store.epoch());
         }
         int refused = 0;
         for (int i = 1; i < 1000; i += 2) {
@@ -141,8 +141,8 @@ final class FullDiskTest {
         }
         assertTrue(refused > 0 && refused < 500, refused + " refused");
         model.assertSame(store.tree(0).cursor());
-        for (int i = 1; i < crumbs.size(); i += 2) {
-            store.free(crumbs.get(i), 1, store.epoch());
+        for (int i = 1; i < smallKeys.size(); i += 2) {
+            store.free(smallKeys.get(i), 1, store.epoch());
         }
         assertEquals(List.of(), PageCheck.check(store).problems());
     }

@@ -3,9 +3,9 @@ package io.stele.storage.page;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 
-/** Keys of the kinds that a tree meets: ascending, random, long, with shared prefixes, empty. */
+/** Generates keys of different kinds: ascending, random, long, with shared prefixes, empty. */
 final class KeySource {
-    /** Ascending runs between what is there already. */
+    /** Ascending runs between existing keys. */
     private static final String[] INTERLEAVED = {"a", "z", "b", "y", "c", "bb", "x", "ab"};
 
     private final Random random;

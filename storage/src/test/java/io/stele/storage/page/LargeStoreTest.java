@@ -16,7 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What keeps disk traffic low: read-ahead only where it pays, and zeros that are written once. */
+/** Disk traffic of a large store: read-ahead only where it helps, and zeros that are written once. */
 final class LargeStoreTest {
     private static final int BLOCK = 4096;
     private static final int KEYS = 36_000;

@@ -24,7 +24,7 @@ class LongValueTest {
             new PageStoreContext().blockBytes(512).regionBytes(REGION).pageBytes(1, 8192);
 
     @Test
-    void shouldKeepThemWhileTheFileShrinksGrowsAndIsReopened(@TempDir Path directory) {
+    void shouldKeepLongValuesWhileTheFileShrinksGrowsAndIsReopened(@TempDir Path directory) {
         try (DiskFileStore files = DiskFileStore.open(directory)) {
             try (PageStore store = PageStore.open(files, context)) {
                 put(store, 1, store.valueLengthMax());
@@ -48,7 +48,7 @@ class LongValueTest {
                 while (store.growFor(3 * REGION)) {}
                 long grown = store.fileLength();
                 put(store, 3, 3 * REGION);
-                assertEquals(grown, store.fileLength(), "the put found its room");
+                assertEquals(grown, store.fileLength(), "the put found space");
                 store.checkpoint();
                 put(store, 3, 2 * REGION); // not durable
             }
@@ -61,7 +61,7 @@ class LongValueTest {
     }
 
     @Test
-    void shouldNotServeOneThatIsDamagedInItsLastRegion() {
+    void shouldNotServeAValueThatIsDamagedInItsLastRegion() {
         HeapFileStore files = new HeapFileStore(8 * REGION);
         try (PageStore store = PageStore.open(files, context)) {
             put(store, 1, 3 * REGION);
@@ -74,7 +74,7 @@ class LongValueTest {
     }
 
     @Test
-    void shouldChangeNothingWhenTheDiskHasNoRoomForOne() {
+    void shouldChangeNothingWhenALongValueDoesNotFitOnTheDisk() {
         try (PageStore store = PageStore.open(new HeapFileStore(4 * REGION), context)) {
             put(store, 1, 2 * REGION);
             assertFalse(store.ensureSpace(1, 2 * REGION));

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** The check finds each kind of fault when one is planted, in memory and, sealed under right checksums, in the file. */
+/** The check finds each planted fault, both in memory and in a file whose checksums are valid. */
 final class PageCheckTest {
     private static final int ENTRIES = 2000;
 
@@ -123,7 +123,7 @@ final class PageCheckTest {
         }
     }
 
-    /** Leaves the path at a leaf in the middle, all of it writable. */
+    /** Positions the path at a leaf in the middle, with every page on it writable. */
     private void fill() {
         BTree tree = store.tree(0);
         UnsafeBuffer key = new UnsafeBuffer(new byte[8]);

@@ -11,7 +11,7 @@ import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** Space comes back by itself: reclaim steps between checkpoints shrink the file to little more than what it holds. */
+/** Reclaim steps between checkpoints shrink the file to little more than its live data. */
 final class ReclaimTest {
     private static final int VALUE_BYTES = 1024;
     private static final int ENTRIES = 20_000;
@@ -128,7 +128,7 @@ final class ReclaimTest {
         store.close();
     }
 
-    /** A quarter more than that many entries, the first quarter removed again; the bytes that they then take. */
+    /** Puts a quarter more than that many entries and removes the first quarter; returns the bytes in use. */
     private long fillAndSettle(PageStore store, int entries) {
         BTree tree = store.tree(1);
         for (int i = 0; i < entries + entries / 4; i++) {
@@ -144,7 +144,7 @@ final class ReclaimTest {
 
     /** Passes that only shorten the file must not forget how much was removed before them. */
     @Test
-    void shouldPackAtLastWhatIsRemovedLittleByLittle() {
+    void shouldEventuallyPackAfterManySmallRemovals() {
         HeapFileStore files = new HeapFileStore(256 << 20);
         PageStore store = PageStore.open(files, new PageStoreContext().regionBytes(1 << 20));
         BTree tree = store.tree(1);
@@ -246,7 +246,7 @@ final class ReclaimTest {
         assertEquals(false, store.checkpointWanted());
     }
 
-    /** What a node does all the time: a small step after each change, a checkpoint now and then. */
+    /** Like a busy node: a small reclaim step after each change, and an occasional checkpoint. */
     private static void work(PageStore store, int i) {
         if (i % 10 == 0) {
             store.reclaim(4);
@@ -256,7 +256,7 @@ final class ReclaimTest {
         }
     }
 
-    /** What a node does when it is idle; must come to an end. */
+    /** Like an idle node: reclaims and checkpoints until there is no work left. */
     private static void settle(PageStore store) {
         for (int round = 0; round < 50; round++) {
             int steps = 0;
@@ -268,7 +268,7 @@ final class ReclaimTest {
             }
             store.checkpoint();
         }
-        throw new AssertionError("reclaim and checkpoints do not come to rest");
+        throw new AssertionError("reclaim and checkpoints never finish");
     }
 
     private void key(long number) {

@@ -46,7 +46,7 @@ class SuperblockTest {
     }
 
     @Test
-    void shouldRemember() {
+    void shouldKeepItsContentAfterReopening() {
         assertTrue(Superblock.exists(store));
         try (Superblock superblock = Superblock.open(store)) {
             assertEquals(11, superblock.clusterId());
@@ -79,7 +79,7 @@ class SuperblockTest {
                 }
             }
             assertEquals(1, Superblock.validCopies(store));
-            shouldRemember();
+            shouldKeepItsContentAfterReopening();
             assertEquals(4, Superblock.validCopies(store));
         }
     }
@@ -98,12 +98,12 @@ class SuperblockTest {
         try (StoredFile file = store.open(Superblock.NAME)) {
             file.truncate(5000);
         }
-        shouldRemember();
+        shouldKeepItsContentAfterReopening();
         assertEquals(4, Superblock.validCopies(store));
     }
 
     @Test
-    void shouldNotTakeOneCopyForAnother() {
+    void shouldRejectACopyInTheWrongPosition() {
         UnsafeBuffer block = new UnsafeBuffer(new byte[4096]);
         try (StoredFile file = store.open(Superblock.NAME)) {
             file.read(0, block, 0, 4096);
@@ -134,9 +134,9 @@ class SuperblockTest {
             superblock.noteIncarnation(7);
             superblock.notePeer(55, 8, 9);
             assertFalse(superblock.takeNotes());
-            assertEquals(0, superblock.incarnation(), "it could still be forgotten");
+            assertEquals(0, superblock.incarnation(), "the update is not durable yet");
             assertTrue(superblock.saveNotes());
-            assertEquals(0, superblock.incarnation(), "nothing changes while the node is at work");
+            assertEquals(0, superblock.incarnation(), "the update stays invisible until the node thread takes it");
             assertTrue(superblock.takeNotes());
             assertEquals(7, superblock.incarnation());
             assertEquals(8, superblock.peerIncarnation(55));
@@ -169,7 +169,7 @@ class SuperblockTest {
             superblock.saveIncarnation(9);
         }
         assertEquals(2, Superblock.featureLevel(store));
-        shouldRemember();
+        shouldKeepItsContentAfterReopening();
     }
 
     @Test
@@ -212,13 +212,10 @@ class SuperblockTest {
                 file.write(copy * 4096L, block, 0, 512);
             }
         }
-        shouldRemember();
+        shouldKeepItsContentAfterReopening();
     }
 
-    /**
-     * Stops the machine at every call of a few saves; whatever comes back was saved, and nothing acknowledged is
-     * lost.
-     */
+    /** Crashes at every disk call of a few saves. The recovered content was saved, and no completed save is lost. */
     @Test
     void shouldSurviveACrashAtEveryCall() {
         boolean crashed = true;

@@ -44,13 +44,13 @@ class WalCrashTest {
                     model.sync();
                 }
             }),
-            new Script("segments made on the spot", model -> {
+            new Script("segments created on demand", model -> {
                 for (int i = 0; i < 3; i++) {
                     model.append(12, 900);
                     model.sync();
                 }
             }),
-            new Script("segments made ready before", model -> {
+            new Script("preallocated segments", model -> {
                 for (int i = 0; i < 5; i++) {
                     model.work();
                     model.append(5, 900);
@@ -125,7 +125,7 @@ class WalCrashTest {
                     model.open();
                 }
             }),
-            new Script("headers forced between", model -> {
+            new Script("headers synced in between", model -> {
                 for (int i = 0; i < 4; i++) {
                     model.append(3, 300);
                     model.sync();
@@ -252,7 +252,7 @@ class WalCrashTest {
                 .toList();
     }
 
-    /** After the error the process ends, then the power fails as well: what recovery has shown must stay. */
+    /** After the error the process ends, and then the power fails too. Entries that recovery returned must survive. */
     private static void failEveryCall(Script script, DiskFault fault) {
         long calls = callCount(script);
         for (long call = 1; call <= calls; call++) {
@@ -286,7 +286,7 @@ class WalCrashTest {
         }
         long calls = model.disk().callCount();
         assertThrows(StorageException.class, model::sync);
-        assertEquals(calls, model.disk().callCount(), "a failed force must not be tried again");
+        assertEquals(calls, model.disk().callCount(), "a failed fsync must not be retried");
     }
 
     @Test

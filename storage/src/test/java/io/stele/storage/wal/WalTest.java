@@ -87,7 +87,7 @@ class WalTest {
     }
 
     @Test
-    void shouldReadWhatWasAppended() {
+    void shouldReadAppendedEntries() {
         appendMany(1, 300, 3);
         assertEquals(300, wal.lastIndex());
         assertEntries(1, 300, 3);
@@ -233,7 +233,7 @@ class WalTest {
     }
 
     @Test
-    void shouldSyncOnlyWhatWasFlushed() {
+    void shouldSyncOnlyFlushedEntries() {
         UnsafeBuffer buffer = new UnsafeBuffer(new byte[100]);
         long before = wal.appendedPosition();
         wal.append(1, 1, (byte) 1, buffer, 0, 100);
@@ -246,7 +246,7 @@ class WalTest {
     }
 
     @Test
-    void shouldReadWhatWasNotFlushedYet() {
+    void shouldReadUnflushedEntries() {
         UnsafeBuffer buffer = new UnsafeBuffer(new byte[100]);
         buffer.setMemory(0, 100, (byte) 7);
         wal.append(1, 3, (byte) 1, buffer, 0, 100);
@@ -258,7 +258,7 @@ class WalTest {
     }
 
     @Test
-    void shouldShowWhatWasWrittenBeforeAWriteThatFailed() {
+    void shouldKeepTheEntriesBeforeAFailedWrite() {
         SimDisk disk = new SimDisk();
         Wal log = Wal.open(disk.mount(), context);
         UnsafeBuffer buffer = new UnsafeBuffer(new byte[100]);
@@ -279,7 +279,7 @@ class WalTest {
     }
 
     @Test
-    void shouldTakeAnEntryLargerThanASegment() {
+    void shouldAcceptAnEntryLargerThanASegment() {
         UnsafeBuffer large = new UnsafeBuffer(new byte[100_000]);
         large.setMemory(0, large.capacity(), (byte) 9);
         append(1, 1, "small");

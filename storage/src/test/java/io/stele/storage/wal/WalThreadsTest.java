@@ -15,7 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The three threads of a log at once, over many rolls, releases and truncations. */
+/** Runs the WAL's three threads together, over many segment rolls, releases and truncations. */
 class WalThreadsTest {
     private static final int APPEND_COUNT = 20_000;
     private static final WalContext CONTEXT =

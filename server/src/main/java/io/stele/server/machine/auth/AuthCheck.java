@@ -20,7 +20,7 @@ public final class AuthCheck {
         this.nameLengthMax = nameLengthMax;
     }
 
-    /** On an AuthChangeRequest; returns what is wrong, or null. */
+    /** Validates an AuthChangeRequest; returns the error, or null. */
     public ApiError check(MessageSequence sequence) {
         DirectBuffer buffer = sequence.buffer();
         request.wrap(buffer, sequence.bodyOffset(), sequence.blockLength(), sequence.version());

@@ -7,12 +7,10 @@ import io.stele.transport.MessageSequence;
 import org.agrona.DirectBuffer;
 
 /**
- * What is refused while there is an alarm: etcd's rules.
+ * etcd's rules for the requests that an alarm refuses.
  *
- * <ul>
- *   <li>NOSPACE: puts, transactions with a put in any of their branches, grants of leases. Removals are allowed.
- *   <li>CORRUPT: whatever changes the key space or the leases.
- * </ul>
+ * <p>NOSPACE refuses puts, transactions with a put in any branch, lease grants and new index entries; removals are
+ * allowed. CORRUPT refuses every change of keys, leases or indexes.
  */
 public final class AlarmRules {
     private final AlarmTable alarms;

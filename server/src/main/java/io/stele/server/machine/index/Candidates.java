@@ -20,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class Candidates {
     /** Distinct values that are merged for the requirements that name none, such as {@code canary}. */
     private static final int LISTED_VALUES_MAX = 1024;
-    /** Likewise when other requirements narrow the query already. */
+    /** The same limit when other requirements already narrow the query. */
     private static final int EXTRA_LISTED_VALUES_MAX = 32;
 
     private final IndexTree tree;

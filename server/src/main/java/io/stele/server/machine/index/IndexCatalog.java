@@ -129,7 +129,7 @@ public final class IndexCatalog {
         return tree.count(index.id, IndexDescriptor.OVERSIZED);
     }
 
-    /** Of the keys and values of all index entries, those of dropped indexes included. */
+    /** Bytes of the keys and values of all index entries, including those of dropped indexes. */
     public long byteCount() {
         return metadata.indexBytes();
     }

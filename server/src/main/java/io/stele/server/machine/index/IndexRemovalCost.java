@@ -18,7 +18,7 @@ import org.agrona.DirectBuffer;
 final class IndexRemovalCost {
     /** A leaf and the branch above it. */
     private static final long BYTES_PER_ENTRY = 16 * 1024;
-    /** What a page spends on an entry beside its key and value. */
+    /** The page overhead of an entry, beyond its key and value. */
     private static final long ENTRY_OVERHEAD = 16;
     /** Pages may be half empty, and a deletion adds markers. */
     private static final long PAGE_BYTES_PER_BYTE = 3;

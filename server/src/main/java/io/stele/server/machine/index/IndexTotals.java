@@ -6,7 +6,7 @@ import io.stele.storage.page.Slice;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Sums up the entries of the tree of label indexes, to verify a stored or a received state against its stamp. */
+/** Sums up the entries of the tree of label indexes, to verify a stored or a received state against its metadata. */
 public final class IndexTotals {
     static final long DIGEST_KIND = 0x3F84_D5B5_B547_0917L;
 
@@ -33,7 +33,7 @@ public final class IndexTotals {
         }
     }
 
-    /** Why the entries do not fit the stamp, apart from the digest; null if they do. */
+    /** Why the entries contradict the metadata, apart from the digest; null if they agree. */
     public String problem(MachineMetadata metadata) {
         return byteCount == metadata.indexBytes()
                 ? null

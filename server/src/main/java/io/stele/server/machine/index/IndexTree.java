@@ -14,8 +14,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The tree of all label indexes. Every change goes through here and updates the digest and the byte count in the stamp.
- * An entry is addressed with {@link #at}, which copies the key.
+ * The tree of all label indexes. Every change goes through here and updates the digest and the byte count in the
+ * metadata. An entry is addressed with {@link #at}, which copies the key.
  */
 final class IndexTree {
     private static final DirectBuffer EMPTY = new UnsafeBuffer(new byte[0]);

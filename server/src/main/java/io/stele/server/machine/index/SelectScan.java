@@ -5,7 +5,7 @@ import io.stele.server.machine.kv.SlicedRead;
 import io.stele.transport.codec.SelectRequestDecoder;
 import java.util.Arrays;
 
-/** One label query: what it asks for and how far it is. Holds back compaction at its revision until it is closed. */
+/** One label query and its progress. It delays the sweep of its revision until it is closed. */
 final class SelectScan implements SlicedRead {
     final long correlationId;
     final Selection selection;
@@ -51,7 +51,7 @@ final class SelectScan implements SlicedRead {
     @Override
     public boolean next(ReplyEncoder reply, int bytes) {
         if (isDone) {
-            throw new IllegalStateException("the query is over");
+            throw new IllegalStateException("the query has ended");
         }
         queries.runSlice(this, reply, bytes);
         return !isDone;

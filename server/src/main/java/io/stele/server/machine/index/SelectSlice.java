@@ -155,7 +155,7 @@ final class SelectSlice {
         }
     }
 
-    /** True if the key's record tells that it existed at the revision, and with which labels. */
+    /** True if the key's record alone shows that the key existed at the revision, and with which labels. */
     private boolean readStoredLabels(DirectBuffer buffer, int offset, int length) {
         if (index.state == Index.State.DROPPED) {
             return false; // its records are no longer updated, and its ID may be another index's by now

@@ -46,7 +46,7 @@ final class TermCursor {
 
     /** Moves to the first suffix at or after the target; false if there is none. */
     boolean advanceTo(Slice target) {
-        // The next entry is the usual answer, and costs much less than a descent.
+        // The next entry is usually the target, and costs much less than a descent.
         if (isOn && compare(suffix, target) < 0 && take(cursor.next()) && compare(suffix, target) < 0) {
             seek(target);
         }

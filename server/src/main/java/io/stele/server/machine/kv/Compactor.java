@@ -18,8 +18,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <p>The sweep walks the revisions from the previous target to the new one. For each version, it removes the preceding
  * version of the same key, which was superseded at or before the target. It also removes tombstones before the target.
  * Everything exactly at the target stays, even if superseded within that revision, because a watch may start there; the
- * next sweep therefore starts there again. The sweep's position is saved in the stamp, so it resumes after a restart;
- * repeating a part is harmless.
+ * next sweep therefore starts there again. The sweep's position is saved in the metadata, so it resumes after a
+ * restart; repeating a part is harmless.
  *
  * <p>From feature level 3 on, a compacted version may stay among the {@link CompactedVersions} for a while. A purge
  * removes all of those after the sweep, in order, so that each leaf is copied once.
@@ -70,7 +70,7 @@ public final class Compactor {
         return null;
     }
 
-    /** Has the sweep remove all compacted versions, those of the last compaction included. */
+    /** Makes the sweep remove all compacted versions, including those of the last compaction. */
     public void purge() {
         if (metadata.featureLevel() >= FeatureLevel.VALUE_EXTENTS && metadata.compactRevision() > 0) {
             metadata.purgeRevision(metadata.compactRevision());
@@ -90,7 +90,7 @@ public final class Compactor {
         return metadata.sweptTarget() >= revision && metadata.sweptMain() > metadata.sweptTarget();
     }
 
-    /** Whether {@link #sweep} would look at anything. */
+    /** Whether {@link #sweep} has work. */
     public boolean hasWork(long holdRevision) {
         long target = Math.min(metadata.compactRevision(), holdRevision);
         return target > metadata.sweptTarget() || metadata.sweptMain() <= metadata.sweptTarget() || isPurgeDue();

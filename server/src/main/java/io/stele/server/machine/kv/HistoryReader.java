@@ -20,7 +20,7 @@ public final class HistoryReader {
         cursor = space.revisions.cursor();
     }
 
-    /** The first revision from this one on at which something was changed; the next one to come if there is none. */
+    /** The first revision from this one on that changed a key; the next revision if there is none. */
     public long firstFrom(long main) {
         RevisionDescriptor.encodeKey(revisionKey, 0, main, 0);
         boolean found = cursor.seek(revisionKey, 0, RevisionDescriptor.KEY_LENGTH);
@@ -46,7 +46,7 @@ public final class HistoryReader {
             long changeMain = RevisionDescriptor.main(key.buffer(), key.offset());
             if (changeMain > expected) {
                 if (told == 0 || changeMain > expected + 1) {
-                    throw new IllegalStateException("history goes on at " + changeMain + " after " + expected);
+                    throw new IllegalStateException("history continues at " + changeMain + " after " + expected);
                 }
                 listener.onRevision(expected);
                 expected = changeMain;
@@ -71,7 +71,7 @@ public final class HistoryReader {
         return space.content(main, sub, into);
     }
 
-    /** Mod revision of what {@link #before} has found. */
+    /** The mod revision of the version that {@link #before} found. */
     public long foundMain() {
         return foundMain;
     }

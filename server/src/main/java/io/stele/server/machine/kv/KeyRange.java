@@ -6,8 +6,8 @@ import io.stele.server.machine.record.Bytes;
 import org.agrona.DirectBuffer;
 
 /**
- * Which keys a request means: one key where the end is empty, all from the key on where it is one zero byte, else those
- * from the key up to before the end, which are none if the end is not beyond the key. A view, not a copy.
+ * A request's key range, as a view. An empty end means the single key; an end of one zero byte means all keys from the
+ * key on. Otherwise the range is [key, end), which is empty unless the end is after the key.
  */
 public final class KeyRange {
     private DirectBuffer buffer;
@@ -55,7 +55,7 @@ public final class KeyRange {
                 && isBeforeEnd(key, offset, length);
     }
 
-    /** Whether it is a range, and one that has no keys in it. */
+    /** Whether the end is at or before the key, so that no key can match. */
     boolean isEmptyRange() {
         return !isSingleKey()
                 && !isUnbounded()

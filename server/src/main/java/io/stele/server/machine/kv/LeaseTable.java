@@ -69,7 +69,7 @@ public final class LeaseTable {
     /** Updates an existing lease. */
     public void update(LeaseRecord lease) {
         boolean found = find(lease.leaseId, record);
-        assert found : "only what exists is updated";
+        assert found : "updated a lease that does not exist";
         digest.removeLease(lease.leaseId, record.digest());
         put(lease);
     }
@@ -84,7 +84,7 @@ public final class LeaseTable {
     /** Removes a lease that has no attached keys. */
     public void remove(long leaseId) {
         boolean found = find(leaseId, record);
-        assert found : "only what exists is removed";
+        assert found : "removed a lease that does not exist";
         digest.removeLease(leaseId, record.digest());
         LeaseDescriptor.encodePrefix(keyScratch, LeaseDescriptor.LEASE, leaseId);
         tree.remove(keyScratch, 0, LeaseDescriptor.PREFIX_LENGTH);
@@ -98,7 +98,7 @@ public final class LeaseTable {
         if (from != 0) {
             LeaseDescriptor.encodePrefix(keyScratch, LeaseDescriptor.ATTACHMENT, from);
             boolean removed = tree.remove(keyScratch, 0, attachmentLength);
-            assert removed : "a key's lease knows the key";
+            assert removed : "a key is missing from its lease";
         }
         if (to != 0) {
             LeaseDescriptor.encodePrefix(keyScratch, LeaseDescriptor.ATTACHMENT, to);

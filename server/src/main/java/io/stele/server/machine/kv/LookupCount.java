@@ -24,7 +24,7 @@ public final class LookupCount {
             switch (parts.templateId()) {
                 case CompareDecoder.TEMPLATE_ID -> count += compared(request);
                 case RangeRequestDecoder.TEMPLATE_ID -> count += listed(request);
-                default -> {} // looks at a key, or holds others
+                default -> {} // reads one key, or contains other operations
             }
         }
         return count;
@@ -44,7 +44,7 @@ public final class LookupCount {
         query.wrap(request, parts.bodyOffset(), parts.blockLength(), parts.version());
         boolean isOld = query.revision > 0 && query.revision < space.revision();
         if (isOld && !query.range().isSingleKey()) {
-            // At worst it counts all keys, whatever its limit, and all that were deleted since.
+            // At worst a range counts all keys, regardless of its limit, and all keys deleted since its revision.
             return space.count(query.range()) + space.tombstones.entryCount();
         }
         if (query.countOnly && !query.hasFilters()) {

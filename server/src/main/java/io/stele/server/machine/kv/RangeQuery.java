@@ -8,7 +8,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** What a RangeRequest asks for, with copies of its two keys: outlives the request. */
+/** The fields of a RangeRequest, with copies of its two keys, so that it outlives the request. */
 public final class RangeQuery {
     private final RangeRequestDecoder decoder = new RangeRequestDecoder();
     private final MutableDirectBuffer buffer = new ExpandableDirectByteBuffer(1024);
@@ -73,15 +73,15 @@ public final class RangeQuery {
     }
 
     /**
-     * Rows to look at before sorting. With no order given the limit (and one row more, for {@code more}) comes before
-     * the sort, though a target was given: etcd takes "no order" for the default order there, and only there.
+     * Rows to read before sorting. Without a sort order, etcd applies the limit (plus one row, for {@code more}) before
+     * the sort, even if a sort target is set.
      */
     long sortedRowsWanted() {
         boolean limitFirst = sortOrder == SortOrder.NONE.value() && !hasFilters();
         return limitFirst && pairLimit != Long.MAX_VALUE ? pairLimit + 1 : Long.MAX_VALUE;
     }
 
-    /** Since etcd 3.7 keys alone come without their lease, unless they are sorted by value. */
+    /** Since etcd 3.7, a keys-only range omits the lease unless it is sorted by value. */
     public boolean omitsLease() {
         return keysOnly && sortTarget != SortTarget.VALUE.value();
     }

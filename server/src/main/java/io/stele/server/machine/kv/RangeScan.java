@@ -73,7 +73,7 @@ public final class RangeScan implements SlicedRead {
         return query;
     }
 
-    /** Starts what {@link #query} says. Returns why it cannot, or null. */
+    /** Starts the scan for {@link #query}. Returns the error, or null. */
     public ApiError open() {
         headerRevision = space.revision();
         if (query.revision > headerRevision) {
@@ -124,7 +124,7 @@ public final class RangeScan implements SlicedRead {
     @Override
     public boolean next(ReplyEncoder reply, int bytes) {
         if (state == State.DONE) {
-            throw new IllegalStateException("scan is over");
+            throw new IllegalStateException("the scan has ended");
         }
         int at = reply.beginRange(query.correlationId, headerRevision, false);
         frameRows = 0;
@@ -191,7 +191,7 @@ public final class RangeScan implements SlicedRead {
             }
             case SORTING -> sort(reply, bytesEnd, rows);
             case SORTED -> deliverSorted(reply, bytesEnd);
-            case DONE -> throw new IllegalStateException("scan is over");
+            case DONE -> throw new IllegalStateException("the scan has ended");
         }
         return true;
     }

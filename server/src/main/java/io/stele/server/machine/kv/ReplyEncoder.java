@@ -127,7 +127,7 @@ public final class ReplyEncoder {
         }
     }
 
-    /** Replaces what was written by an error. */
+    /** Replaces the reply so far with an error. */
     public void error(ApiError error, long correlationId, long revision) {
         byte[] text = errorTexts.get(error);
         if (text == null) {
@@ -137,7 +137,7 @@ public final class ReplyEncoder {
         error(error.code(), text, correlationId, revision, !error.leavesOutcomeOpen());
     }
 
-    /** Replaces what was written by an error whose text ends with a detail. */
+    /** Replaces the reply so far with an error whose text ends with a detail. */
     public void error(ApiError error, String detail, long correlationId, long revision) {
         byte[] text = error.text(detail).getBytes(StandardCharsets.UTF_8);
         error(error.code(), text, correlationId, revision, !error.leavesOutcomeOpen());
@@ -230,7 +230,7 @@ public final class ReplyEncoder {
         return at;
     }
 
-    /** Says that the previous pair follows. */
+    /** Marks that the previous key-value pair follows. */
     void previous(int at) {
         putReply.wrap(buffer, at + MessageHeaderEncoder.ENCODED_LENGTH);
         putReply.flags().clear().previous(true);
@@ -341,7 +341,7 @@ public final class ReplyEncoder {
         position = continuation.limit();
     }
 
-    /** The answer to a keep-alive; a ttl of 0 says that there is no such lease. */
+    /** The reply to a keep-alive; a TTL of 0 means that the lease does not exist. */
     public void leaseKeepAlive(long correlationId, long revision, long leaseId, long ttl) {
         keepAliveReply.wrapAndApplyHeader(buffer, position, header);
         keepAliveReply.correlationId(correlationId).revision(revision).raftTerm(raftTerm);

@@ -1,6 +1,6 @@
 package io.stele.server.machine.kv;
 
-/** A read whose answer is made in slices, while the state machine keeps applying between them. */
+/** A read whose reply is built in slices, while the state machine keeps applying between them. */
 public interface SlicedRead extends AutoCloseable {
     /**
      * Writes the next slice, of about {@code bytes}, into {@code reply}; nothing if it has only looked or sorted.

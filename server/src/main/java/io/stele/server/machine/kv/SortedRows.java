@@ -25,7 +25,7 @@ public final class SortedRows {
     private boolean byValue;
     private boolean descending;
 
-    // The sort under way: runs of this width are merged in pairs, those from here on have not been yet.
+    // The merge sort's progress: the width of the runs that are being merged in pairs, and the first unmerged row.
     private int width;
     private int from;
     private int left;

@@ -79,7 +79,7 @@ public final class Txn {
         return check();
     }
 
-    /** Does what was prepared. The reply may be null. */
+    /** Executes the prepared transaction. The reply may be null. */
     public void execute(int offset, ReplyEncoder reply) {
         sequence.position(offset);
         sequence.next();

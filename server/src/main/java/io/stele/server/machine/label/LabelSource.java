@@ -20,7 +20,7 @@ public final class LabelSource {
     public LabelSource(LabelFormat format, byte[] pointer) {
         this.format = format;
         this.pointer = pointer;
-        // ISO 8859-1 maps bytes to characters one to one, so no decoder has a say.
+        // ISO 8859-1 maps bytes to characters one to one, so the result does not depend on a decoder.
         String[] parts = new String(format == LabelFormat.JSON ? pointer : METADATA_LABELS, ISO_8859_1).split("/", -1);
         tokens = new byte[parts.length - 1][];
         arrayIndexes = new int[tokens.length];

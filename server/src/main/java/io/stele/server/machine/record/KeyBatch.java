@@ -3,7 +3,7 @@ package io.stele.server.machine.record;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 
-/** Some keys, copied out of the page store, because changing the store invalidates what points into it. */
+/** A batch of keys copied out of the page store, because changing the store invalidates references into it. */
 public final class KeyBatch {
     private static final int KEYS_MAX = 256;
     private static final int BYTES_MAX = 256 * 1024;

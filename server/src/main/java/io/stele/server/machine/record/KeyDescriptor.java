@@ -66,7 +66,7 @@ public final class KeyDescriptor {
         return Math.min(KEY_LENGTH_MAX, treeKeyLengthMax - LeaseDescriptor.PREFIX_LENGTH);
     }
 
-    /** The length of what was encoded, at most {@link #LENGTH_MAX}. */
+    /** Returns the encoded length, at most {@link #LENGTH_MAX}. */
     public static int encode(MutableDirectBuffer buffer, int offset, KeyRecord record) {
         long revisions = record.createRevision | record.modRevision | record.anchorRevision;
         if (revisions >>> RevisionDescriptor.REVISION_BITS != 0 || record.version >>> Integer.SIZE != 0) {

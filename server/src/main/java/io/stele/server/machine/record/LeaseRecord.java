@@ -1,6 +1,6 @@
 package io.stele.server.machine.record;
 
-/** What the replicated state knows of one lease. Reusable. Times are in seconds. */
+/** The replicated state of one lease. Reusable. Times are in seconds. */
 public final class LeaseRecord {
     public long leaseId;
     public long ttl;

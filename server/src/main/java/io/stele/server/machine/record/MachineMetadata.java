@@ -6,8 +6,8 @@ import io.stele.storage.file.UnsupportedVersionException;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The state machine's metadata, kept in the page store's stamp. It is saved atomically with the trees, so the applied
- * index, the revision and the data always agree.
+ * The state machine's metadata, kept in the page store's root as user metadata. It is saved atomically with the trees,
+ * so the applied index, the revision and the data always agree.
  *
  * <pre>
  *   little endian
@@ -61,7 +61,7 @@ public final class MachineMetadata {
 
     private final MutableDirectBuffer buffer;
 
-    /** Wraps the stamp of a store, initializing an empty one for an empty key space. */
+    /** Wraps a store's user metadata, and initializes it for an empty key space if it is blank. */
     public MachineMetadata(MutableDirectBuffer buffer) {
         this.buffer = buffer;
         long format = at(FORMAT_AT);

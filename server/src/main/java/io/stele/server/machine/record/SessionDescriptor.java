@@ -41,7 +41,7 @@ public final class SessionDescriptor {
     public static final int PUT = 0;
     /** The reply has an entry of its own. */
     public static final int KEPT = 1;
-    /** It was carried out, but the reply was too long to be kept. */
+    /** The write was applied, but its reply was too long to store. */
     public static final int NOT_KEPT = 2;
 
     private static final int KIND_AT = 8;

@@ -41,7 +41,7 @@ public final class TombstoneDescriptor {
     /** Fills in the tombstone's place, depth and anchor; the rest of the record stays. */
     public static void decode(Slice value, KeyRecord into) {
         if (value.length() != LENGTH) {
-            throw new IllegalStateException("grave of " + value.length() + " bytes");
+            throw new IllegalStateException("tombstone record of " + value.length() + " bytes");
         }
         DirectBuffer buffer = value.buffer();
         int offset = value.offset();

@@ -22,7 +22,7 @@ public final class PeerMonitor {
     private static final long REPEAT_NS = TimeUnit.SECONDS.toNanos(60);
 
     private static final class Peer {
-        private boolean wasHeard;
+        private boolean hadContact;
         private boolean isStopped;
         private boolean isReported;
         private long heardNs;
@@ -45,7 +45,7 @@ public final class PeerMonitor {
     public void onFrame(long memberId, long nowNs) {
         Peer peer = tracked.get(memberId);
         if (peer != null) {
-            peer.wasHeard = true;
+            peer.hadContact = true;
             peer.isStopped = false;
             peer.heardNs = nowNs;
         }
@@ -63,7 +63,7 @@ public final class PeerMonitor {
     public void onStopped(long memberId, long nowNs) {
         leadership.onPeerStopped(memberId, nowNs);
         Peer peer = tracked.get(memberId);
-        if (peer != null && peer.wasHeard && !peer.isStopped) {
+        if (peer != null && peer.hadContact && !peer.isStopped) {
             peer.isStopped = true;
             LOG.info("member {} has stopped: its peer port is closed", peers.describe(memberId));
         }
@@ -72,7 +72,7 @@ public final class PeerMonitor {
     boolean isActive(long memberId, long nowNs) {
         Peer peer = tracked.get(memberId);
         return memberId == raft.memberId()
-                || (peer != null && peer.wasHeard && !peer.isStopped && nowNs - peer.heardNs < SILENT_NS);
+                || (peer != null && peer.hadContact && !peer.isStopped && nowNs - peer.heardNs < SILENT_NS);
     }
 
     /** Entries that the member has not acknowledged; -1 unless this member is the leader. */
@@ -127,7 +127,7 @@ public final class PeerMonitor {
 
     private void report(long memberId, Peer peer, long nowNs) {
         long silentNs = nowNs - peer.heardNs;
-        if (silentNs >= (peer.isStopped || !peer.wasHeard ? RESTART_NS : WARN_AFTER_NS)) {
+        if (silentNs >= (peer.isStopped || !peer.hadContact ? RESTART_NS : WARN_AFTER_NS)) {
             LOG.warn(
                     "follower {} is unreachable: no message for {} s, {} entries behind; check its process and UDP"
                             + " traffic to its peer port",

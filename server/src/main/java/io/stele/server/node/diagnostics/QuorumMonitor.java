@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /** Notices that writes cannot be committed, and says why, in the log and in the member's status. */
 final class QuorumMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumMonitor.class);
-    private static final long PATIENCE_NS_MIN = TimeUnit.SECONDS.toNanos(3);
+    private static final long TIMEOUT_NS_MIN = TimeUnit.SECONDS.toNanos(3);
 
     /** Members of a cluster do not start at the same moment. */
     private static final long START_UP_NS = TimeUnit.SECONDS.toNanos(10);
@@ -40,7 +40,7 @@ final class QuorumMonitor {
         this.raft = raft;
         this.peers = peers;
         this.monitor = monitor;
-        patienceNs = Math.max(PATIENCE_NS_MIN, config.leaderlessNs());
+        patienceNs = Math.max(TIMEOUT_NS_MIN, config.leaderlessNs());
         commitIndex = raft.commitIndex();
         committedNs = nowNs;
         succeededNs = nowNs;
@@ -52,7 +52,10 @@ final class QuorumMonitor {
         return problem;
     }
 
-    /** A follower that receives no entries cannot see that its leader commits nothing, so the heartbeats say it. */
+    /**
+     * A follower that receives no entries cannot see that its leader commits nothing, so the heartbeats carry that
+     * fact.
+     */
     void onHeartbeat(boolean cannotCommit) {
         isLeaderStuck = cannotCommit;
     }

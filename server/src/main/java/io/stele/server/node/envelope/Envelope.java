@@ -127,7 +127,7 @@ public final class Envelope {
         return authorizedIndex == appliedIndex;
     }
 
-    /** Sets who pays for the request, and the account of its address; they are the same without a user. */
+    /** Sets the account that is charged for the request, and that of its address; they are the same without a user. */
     public void chargeTo(Account payer, Account ofAddress) {
         account = payer;
         addressAccount = ofAddress;
@@ -149,7 +149,7 @@ public final class Envelope {
         return isFirst;
     }
 
-    /** Sets what the request holds of its account's share; returns what it held before. */
+    /** Sets the request's part of its account's share; returns the previous part. */
     public long reserve(long cost) {
         long before = reservedCost;
         reservedCost = cost;

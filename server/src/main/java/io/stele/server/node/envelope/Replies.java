@@ -128,7 +128,7 @@ public final class Replies {
         return link.queuedBytes(connectionId) <= unsentBytesMax;
     }
 
-    /** Tries again what the link refused. */
+    /** Retries the replies that the link refused. */
     public int retry() {
         if (waiting.isEmpty()) {
             return 0;

@@ -1,6 +1,6 @@
 package io.stele.server.node.envelope;
 
-/** Is told what each reply, or part of one, has cost. */
+/** Notified of the cost of each reply or part of one. */
 @FunctionalInterface
 public interface ReplyMeter {
     /** {@code executionNs} and {@code length} are 0 for a request that ends without a reply. */

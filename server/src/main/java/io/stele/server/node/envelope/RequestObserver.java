@@ -2,7 +2,7 @@ package io.stele.server.node.envelope;
 
 import io.stele.transport.codec.ErrorCode;
 
-/** Is told about every request when it ends, successful or not. */
+/** Notified when a request ends, successfully or not. */
 @FunctionalInterface
 public interface RequestObserver {
     /** The envelope is valid during the call only. */

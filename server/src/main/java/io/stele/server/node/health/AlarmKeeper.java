@@ -46,7 +46,7 @@ public final class AlarmKeeper {
     private long leadsInTerm;
     private long agreementsBefore;
     private boolean isQuotaExceeded;
-    private boolean hasAsked;
+    private boolean hasRequested;
     private long askedNs;
 
     /** {@code requests}: submits this member's alarm requests. */
@@ -61,10 +61,10 @@ public final class AlarmKeeper {
 
     public int doWork(long nowNs) {
         isQuotaExceeded |= quota.pollExceeded();
-        if (hasAsked && nowNs - askedNs < REPEAT_NS) {
+        if (hasRequested && nowNs - askedNs < REPEAT_NS) {
             return 0;
         }
-        hasAsked = false;
+        hasRequested = false;
         if (state.isFenced() || raft.leaderId() == 0) {
             return 0;
         }
@@ -85,7 +85,7 @@ public final class AlarmKeeper {
                         + " disarm the alarm",
                 state.spaceUsed(),
                 quota.quotaBytes());
-        return ask(RAISE, AlarmTable.NO_SPACE, memberId, AlarmTable.CAUSE_QUOTA, nowNs);
+        return submitAlarm(RAISE, AlarmTable.NO_SPACE, memberId, AlarmTable.CAUSE_QUOTA, nowNs);
     }
 
     private boolean corrupt(long nowNs) {
@@ -97,21 +97,21 @@ public final class AlarmKeeper {
         if (state.isClusterCorrupt()) {
             long memberId = raft.memberId();
             return alarms.find(AlarmTable.CORRUPT, memberId) == null
-                    && ask(RAISE, AlarmTable.CORRUPT, memberId, AlarmTable.CAUSE_AUDIT, nowNs);
+                    && submitAlarm(RAISE, AlarmTable.CORRUPT, memberId, AlarmTable.CAUSE_AUDIT, nowNs);
         }
         if (!alarms.isRaised(AlarmTable.CORRUPT) || integrity.agreementCount() == agreementsBefore) {
             return false;
         }
         for (AlarmTable.Alarm alarm : alarms.alarms()) {
             if (alarm.alarm() == AlarmTable.CORRUPT && alarm.cause() == AlarmTable.CAUSE_AUDIT) {
-                return ask(LIFT, AlarmTable.CORRUPT, alarm.memberId(), alarm.cause(), nowNs);
+                return submitAlarm(LIFT, AlarmTable.CORRUPT, alarm.memberId(), alarm.cause(), nowNs);
             }
         }
         return false;
     }
 
     /** Submits an alarm request; a follower forwards it to the leader. */
-    private boolean ask(short action, int alarm, long memberId, int cause, long nowNs) {
+    private boolean submitAlarm(short action, int alarm, long memberId, int cause, long nowNs) {
         encoder.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(0)
                 .sessionId(0)
@@ -120,7 +120,7 @@ public final class AlarmKeeper {
                 .action(action)
                 .alarm((short) alarm)
                 .cause((short) cause);
-        hasAsked = true;
+        hasRequested = true;
         askedNs = nowNs;
         requests.submit(buffer, encoder.limit());
         return true;

@@ -76,9 +76,9 @@ public final class CorruptionCheck {
     private boolean agreedByAll;
     private long roundCount;
 
-    private long askedIndex = NEVER;
-    private long askedTerm;
-    private long askedBy;
+    private long requestedIndex = NEVER;
+    private long requestedTerm;
+    private long requestedBy;
 
     public CorruptionCheck(
             RaftStatus raft,
@@ -99,7 +99,7 @@ public final class CorruptionCheck {
 
     public int doWork(long nowNs) {
         if (state.isFenced()) {
-            askedIndex = NEVER;
+            requestedIndex = NEVER;
             round.close();
             return 0;
         }
@@ -208,7 +208,7 @@ public final class CorruptionCheck {
     }
 
     /** Sends the majority's digest to the members that differ, as soon as there is a majority. */
-    private void tell() {
+    private void sendVerdicts() {
         int majority = round.majority();
         for (int i = 0; majority >= 0 && i < round.count(); i++) {
             if (!round.isAnswered(i) || round.agree(i, majority)) {
@@ -248,7 +248,7 @@ public final class CorruptionCheck {
             return;
         }
         if (round.hasDifference(false)) {
-            tell();
+            sendVerdicts();
         }
     }
 
@@ -271,9 +271,9 @@ public final class CorruptionCheck {
             return; // a fenced member's digest is known to be wrong
         }
         dispute = probe.corrupt() == 1 ? differenceFrom(memberId) : null;
-        askedIndex = probe.logIndex();
-        askedTerm = probe.term();
-        askedBy = memberId;
+        requestedIndex = probe.logIndex();
+        requestedTerm = probe.term();
+        requestedBy = memberId;
         answer();
     }
 
@@ -297,21 +297,21 @@ public final class CorruptionCheck {
     }
 
     private int answer() {
-        if (askedIndex == NEVER || state.machine().appliedIndex() < askedIndex) {
+        if (requestedIndex == NEVER || state.machine().appliedIndex() < requestedIndex) {
             return 0;
         }
-        if (digests.find(askedIndex)) {
+        if (digests.find(requestedIndex)) {
             replyEncoder
                     .wrapAndApplyHeader(buffer, 0, headerEncoder)
-                    .term(askedTerm)
-                    .logIndex(askedIndex)
+                    .term(requestedTerm)
+                    .logIndex(requestedIndex)
                     .digestLow(digests.low())
                     .digestHigh(digests.high());
-            if (send(askedBy, DigestReplyEncoder.BLOCK_LENGTH) == SendResult.BACK_PRESSURED) {
+            if (send(requestedBy, DigestReplyEncoder.BLOCK_LENGTH) == SendResult.BACK_PRESSURED) {
                 return 0;
             }
         }
-        askedIndex = NEVER;
+        requestedIndex = NEVER;
         return 1;
     }
 

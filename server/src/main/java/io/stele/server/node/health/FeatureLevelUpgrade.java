@@ -116,7 +116,7 @@ public final class FeatureLevelUpgrade {
         return 1;
     }
 
-    /** The first release cannot tell that it is too old, so the leader says it. */
+    /** The first release cannot detect that it is too old, so the leader logs the warning. */
     private void warnOfOldMembers(int current, long nowNs) {
         if (nowNs - nextWarningNs < 0) {
             return;

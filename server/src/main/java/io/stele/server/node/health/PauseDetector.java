@@ -3,7 +3,7 @@ package io.stele.server.node.health;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Tells the time in which the node's thread did not run from the time in which it worked. A busy leader should keep its
+ * Distinguishes time in which the node's thread was paused from time in which it worked. A busy leader should keep its
  * role, because its successor would have the same work; a paused one should not.
  */
 final class PauseDetector {

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StateRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(StateRecovery.class);
-    private static final long ASK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long REQUEST_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ReplicatedLog log;
     private final StateView state;
@@ -37,7 +37,7 @@ public final class StateRecovery {
     private final StateRequestDecoder request = new StateRequestDecoder();
     private final StateRequestEncoder requestEncoder = new StateRequestEncoder();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(64);
-    private long nextAskNs;
+    private long nextRequestNs;
     private boolean hasLetGo;
 
     public StateRecovery(
@@ -63,15 +63,15 @@ public final class StateRecovery {
         }
         if (!hasLetGo) {
             hasLetGo = true;
-            nextAskNs = nowNs;
+            nextRequestNs = nowNs;
 
             snapshots.close();
             abortReads.run();
         }
-        if (nowNs - nextAskNs < 0 || raft.isLeader() || raft.leaderId() == 0) {
+        if (nowNs - nextRequestNs < 0 || raft.isLeader() || raft.leaderId() == 0) {
             return 0;
         }
-        nextAskNs = nowNs + ASK_INTERVAL_NS;
+        nextRequestNs = nowNs + REQUEST_INTERVAL_NS;
         requestEncoder.wrapAndApplyHeader(buffer, 0, headerEncoder).logIndex(raft.appliedIndex());
         peers.send(
                 raft.leaderId(),
@@ -84,7 +84,7 @@ public final class StateRecovery {
 
     /** A snapshot chunk has arrived, so the request need not be repeated yet. */
     public void onChunk(long nowNs) {
-        nextAskNs = nowNs + ASK_INTERVAL_NS;
+        nextRequestNs = nowNs + REQUEST_INTERVAL_NS;
     }
 
     /** Handles a fenced member's request for a snapshot. */

@@ -96,7 +96,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         return outcomeCount;
     }
 
-    /** Whether the process has paused since this was last asked: leadership is to be confirmed. */
+    /** Whether the process has paused since the previous call, so that leadership must be confirmed again. */
     public boolean takePaused() {
         boolean paused = hasPaused;
         hasPaused = false;
@@ -249,7 +249,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
 
     private boolean propose(int slot) {
         boolean found = state.machine().findLease(timers.leaseId(slot), record);
-        assert found : "what ends is told here";
+        assert found : "every lease that ends is reported to the keeper";
         expire.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(0)
                 .sessionId(0)

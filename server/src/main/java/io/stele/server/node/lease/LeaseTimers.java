@@ -54,7 +54,7 @@ public final class LeaseTimers {
 
     /** Adds a lease that is not tracked yet. */
     public int add(long leaseId, long ttl, long deadlineMs, long checkpointMs) {
-        assert find(leaseId) == NONE : "a lease is known once";
+        assert find(leaseId) == NONE : "the lease already has a timer";
         int slot = slab.allocate();
         slab.leaseId(slot, leaseId);
         slab.ttl(slot, ttl);

@@ -52,7 +52,7 @@ final class LeaseWheel {
         append(slot, bucket(level, due));
     }
 
-    /** Puts a record at the end of those that {@link #firstDue} delivers. */
+    /** Appends a record to the list that {@link #firstDue} returns from. */
     void makeDue(int slot) {
         remove(slot);
         append(slot, DUE_LIST);

@@ -45,7 +45,7 @@ public final class InlineFsync {
         return isDue;
     }
 
-    /** Syncs what {@link #takes} has taken, on this thread. */
+    /** Syncs the appended entries on this thread; call after {@link #takes} returned true. */
     public void fsync() {
         isDue = false;
         long takenNs = sync.syncInline();

@@ -141,7 +141,7 @@ public final class IncarnationHandshake {
         }
     }
 
-    /** All members; for one that has no state yet, those that it was told of. */
+    /** All member IDs; for a member without state, those of its seed members. */
     private long[] knownIds() {
         Membership membership = raft.membership();
         return membership.isEmpty() ? peers.seedIds() : membership.memberIds();

@@ -14,7 +14,7 @@ import io.stele.transport.ApiError;
 /** Decides from the request table whether this member accepts a request, and how it is routed. */
 final class Admission {
     /** Keys that a read-only transaction may look at between two heartbeats. */
-    private static final int LOOKUPS_AT_ONCE_MAX = 10_000;
+    private static final int LOCAL_LOOKUPS_MAX = 10_000;
 
     private final RaftStatus raft;
     private final StateView state;
@@ -54,7 +54,7 @@ final class Admission {
         boolean isLongRead = route != Route.PROPOSE
                 && request.type().routeRule() == RouteRule.BY_TXN_OPERATIONS
                 && state.machine().lookupCount(request.buffer(), request.offset(), request.length())
-                        > LOOKUPS_AT_ONCE_MAX;
+                        > LOCAL_LOOKUPS_MAX;
         return isLongRead ? Route.PROPOSE : route;
     }
 

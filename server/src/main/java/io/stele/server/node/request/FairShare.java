@@ -172,7 +172,8 @@ final class FairShare implements ReplyMeter {
     }
 
     /**
-     * Starts the waiting requests that have room, while {@code nodeHasCapacity}, and fails those that have timed out.
+     * Starts the waiting requests that fit their account's window, while {@code nodeHasCapacity}, and fails those that
+     * have timed out.
      */
     int doWork(BooleanSupplier nodeHasCapacity, long nowNs) {
         int workCount = 0;

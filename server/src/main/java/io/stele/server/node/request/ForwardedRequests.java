@@ -48,8 +48,8 @@ import org.agrona.collections.Long2ObjectHashMap;
  */
 final class ForwardedRequests {
 
-    /** Requests under way to the leader at once. */
-    static final int UNDER_WAY_MAX = 16 * 1024;
+    /** The limit on requests in flight to the leader. */
+    static final int IN_FLIGHT_MAX = 16 * 1024;
 
     private static final int LENGTH_LENGTH = Integer.BYTES;
     private static final int REQUEST_BLOCK_LENGTH_MIN = ForwardedRequestDecoder.bootIdEncodingOffset() + Long.BYTES;
@@ -84,7 +84,7 @@ final class ForwardedRequests {
     private final Long2ObjectHashMap<Waiting> waiting = new Long2ObjectHashMap<>();
     private final ArrayDeque<Waiting> inOrder = new ArrayDeque<>();
 
-    /** What other members have forwarded here, by member. */
+    /** The requests that other members have forwarded here, by member. */
     private final Long2ObjectHashMap<ForwardDeduplication> taken = new Long2ObjectHashMap<>();
 
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(4096);
@@ -105,7 +105,7 @@ final class ForwardedRequests {
     private long seenLeaderId;
 
     private long seenTerm;
-    private long leaderHeardNs;
+    private long leaderContactNs;
 
     /** The first term in which this process led. */
     private long firstLedTerm = Long.MAX_VALUE;
@@ -141,7 +141,7 @@ final class ForwardedRequests {
         if (!peers.hasAcknowledged(leaderId) || !peers.isHeard(leaderId)) {
             return ApiError.NO_LEADER; // it has not accepted this boot ID yet, or cannot reply
         }
-        if (waiting.size() >= UNDER_WAY_MAX
+        if (waiting.size() >= IN_FLIGHT_MAX
                 || (raft.term() == pausedTerm && nowNs - resumeNs < 0)
                 || (longRequestId == lastRequestId && waiting.containsKey(longRequestId))
                 || (envelope.length() > LongBuffer.HEAP_LENGTH_MAX && peers.isBackPressured(leaderId))) {
@@ -203,7 +203,7 @@ final class ForwardedRequests {
 
     private void followLeader(long nowNs) {
         if (raft.leaderId() != seenLeaderId || raft.term() != seenTerm) {
-            long giveUpNs = leaderHeardNs + config.electionTimeoutNs();
+            long giveUpNs = leaderContactNs + config.electionTimeoutNs();
             for (Waiting request : inOrder) {
                 if (request.leaderId == seenLeaderId && request.term == seenTerm && request.deadlineNs - giveUpNs > 0) {
                     request.deadlineNs = giveUpNs;
@@ -213,7 +213,7 @@ final class ForwardedRequests {
             seenTerm = raft.term();
             firstLedTerm = raft.isLeader() ? Math.min(firstLedTerm, seenTerm) : firstLedTerm;
         }
-        leaderHeardNs = nowNs - raft.leaderSilentTicks() * config.tickNs();
+        leaderContactNs = nowNs - raft.leaderSilentTicks() * config.tickNs();
     }
 
     /** Fails the requests whose reply will not come. */
@@ -279,7 +279,7 @@ final class ForwardedRequests {
                         && RequestType.of(source, offset) == RequestType.TOKEN);
     }
 
-    /** The leader has answered. */
+    /** Handles the leader's reply. */
     void onReply(long memberId, DirectBuffer source, int offset, int length, long nowNs) {
         header.wrap(source, offset);
         int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;

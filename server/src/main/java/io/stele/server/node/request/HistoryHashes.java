@@ -23,7 +23,7 @@ final class HistoryHashes {
 
     private final StateView state;
     private final Responder responder;
-    private final List<Asked> asked = new ArrayList<>();
+    private final List<PendingRequest> asked = new ArrayList<>();
     private final MessageHeaderDecoder requestHeader = new MessageHeaderDecoder();
     private final HashKvRequestDecoder request = new HashKvRequestDecoder();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -31,7 +31,7 @@ final class HistoryHashes {
     private final UnsafeBuffer buffer =
             new UnsafeBuffer(new byte[MessageHeaderEncoder.ENCODED_LENGTH + HashKvReplyEncoder.BLOCK_LENGTH]);
 
-    private record Asked(long connectionId, long correlationId, HistoryHash hash) {}
+    private record PendingRequest(long connectionId, long correlationId, HistoryHash hash) {}
 
     HistoryHashes(StateView state, Responder responder) {
         this.state = state;
@@ -57,14 +57,14 @@ final class HistoryHashes {
             responder.sendError(connectionId, correlationId, error);
             return;
         }
-        asked.add(new Asked(connectionId, correlationId, state.historyHash(wanted)));
+        asked.add(new PendingRequest(connectionId, correlationId, state.historyHash(wanted)));
     }
 
     int doWork() {
         if (asked.isEmpty()) {
             return 0;
         }
-        Asked oldest = asked.get(0);
+        PendingRequest oldest = asked.get(0);
         if (!oldest.hash.add(SLICE_BYTES)) {
             answer(oldest.connectionId, oldest.correlationId, oldest.hash);
             close(oldest);
@@ -86,7 +86,7 @@ final class HistoryHashes {
 
     /** Cancels a hash request; false if there is none with these IDs. */
     boolean cancel(long connectionId, long correlationId) {
-        for (Asked each : asked) {
+        for (PendingRequest each : asked) {
             if (each.connectionId == connectionId && each.correlationId == correlationId) {
                 responder.sendError(connectionId, correlationId, ApiError.CANCELLED);
                 close(each);
@@ -107,13 +107,13 @@ final class HistoryHashes {
     /** Fails all requests, because the state is being replaced. */
     void failAll() {
         while (!asked.isEmpty()) {
-            Asked first = asked.get(0);
+            PendingRequest first = asked.get(0);
             responder.sendError(first.connectionId, first.correlationId, ApiError.LEADER_CHANGED);
             close(first);
         }
     }
 
-    private void close(Asked done) {
+    private void close(PendingRequest done) {
         asked.remove(done);
         done.hash.close();
     }

@@ -17,7 +17,7 @@ final class LinearizableReads {
     static final int BYTES_MAX = 48 * 1024 * 1024;
 
     /** Reads served in one cycle: after an outage there may be a hundred thousand. */
-    static final int SERVED_AT_ONCE = 4096;
+    static final int SERVED_PER_CYCLE = 4096;
 
     /** While this many batches wait, further reads gather in the next one. */
     static final int BATCHES_MAX = 128;
@@ -91,7 +91,7 @@ final class LinearizableReads {
         open.closedNs = nowNs;
         open.requestId = nextRequestId;
         open.readIndex = UNCONFIRMED;
-        open.isReusable = open.reads.size() <= SERVED_AT_ONCE;
+        open.isReusable = open.reads.size() <= SERVED_PER_CYCLE;
         waiting.add(open);
         open = null;
         return nextRequestId++;
@@ -120,7 +120,7 @@ final class LinearizableReads {
         while (batch != null
                 && batch.readIndex != UNCONFIRMED
                 && batch.readIndex <= appliedIndex
-                && workCount < SERVED_AT_ONCE) {
+                && workCount < SERVED_PER_CYCLE) {
             if (!batch.reads.isEmpty()) {
                 workCount += server.serve(poll(batch));
             }

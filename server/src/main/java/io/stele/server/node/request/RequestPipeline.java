@@ -360,7 +360,10 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         return pending.count();
     }
 
-    /** Whether this former leader follows its successor, and has not yet answered or returned all that it took on. */
+    /**
+     * Whether this former leader follows its successor, and has not yet answered or returned all requests that it
+     * accepted.
+     */
     public boolean hasRequestsOfEarlierTerm() {
         return !raft.isLeader() && raft.leaderId() != 0 && (pending.count() > 0 || forwarded.isReturning());
     }

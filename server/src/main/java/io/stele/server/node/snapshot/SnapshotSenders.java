@@ -137,7 +137,7 @@ public final class SnapshotSenders {
     private void onEnd(SnapshotSender sender, long nowNs) {
         long memberId = sender.memberId();
         switch (sender.outcome()) {
-            case UNDER_WAY -> throw new IllegalStateException("it goes on");
+            case UNDER_WAY -> throw new IllegalStateException("the transfer is still in progress");
             case INSTALLED -> {
                 LOG.info(
                         "member {} installed the snapshot at index {}: {}",

@@ -18,7 +18,7 @@ public final class BackgroundWork {
     /** How long the node may sleep while a task rests. */
     private static final long RESTING_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
-    /** How often the store is asked whether there is something to relocate. */
+    /** How often the store is polled for pages to relocate. */
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** A store that is not written to is purged once compacted versions take a 16th of it. */

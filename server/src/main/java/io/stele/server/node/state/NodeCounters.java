@@ -4,7 +4,7 @@ import io.stele.server.node.agent.Durations;
 import org.HdrHistogram.Histogram;
 
 /**
- * What the node counts, written by its thread only. Histograms are of fixed size and record without allocating.
+ * The node's counters, written by its thread only. Histograms are of fixed size and record without allocating.
  *
  * <p>Latencies are in nanoseconds.
  */
@@ -115,7 +115,7 @@ public final class NodeCounters {
         return proposals;
     }
 
-    /** From one duty cycle to the next: what everything else waits for. */
+    /** The time from one duty cycle to the next, which every request waits for. */
     public Histogram cycles() {
         return cycles;
     }

@@ -10,7 +10,7 @@ import java.util.List;
  * needs no extra messages and works only on the leader.
  */
 public final class RoundTrips {
-    /** Rounds that a reply can still be matched with; more are not under way unless a member is very slow. */
+    /** Rounds that a reply can still be matched with; more are in flight only if a member is very slow. */
     private static final int ROUNDS = 64;
 
     /** One member's round-trip times, in nanoseconds. */

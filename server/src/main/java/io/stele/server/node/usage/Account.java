@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /** One user, client address or forwarding member: what it has used, and how far it is within its limits. */
 public final class Account {
-    /** What any request costs beside its execution: to receive, check, log and answer it. */
+    /** The fixed cost of a request: to receive, check, log and answer it. */
     private static final long REQUEST_NS = 3_000;
 
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);

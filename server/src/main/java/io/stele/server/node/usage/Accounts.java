@@ -13,7 +13,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 
 /** The usage of this member by user, address and key prefix, in bounded memory. Only a new account allocates. */
 public final class Accounts {
-    /** Of each kind, not counting those that have watches. Beyond it the lighter half is forgotten. */
+    /** The limit for each kind, not counting accounts with watches. Beyond it the less active half is evicted. */
     static final int ACCOUNTS_MAX = 4096;
 
     /** The number of top rows reported for each of the three measures. */
@@ -56,7 +56,7 @@ public final class Accounts {
     }
 
     /** {@code address}: a host, with or without a port. */
-    @SuppressWarnings({"ReferenceEquality", "StringEquality"}) // a connection's requests come with one instance
+    @SuppressWarnings({"ReferenceEquality", "StringEquality"}) // all requests of a connection share one instance
     public Account ofAddress(String address) {
         if (address == lastAddress) {
             return lastAccount;

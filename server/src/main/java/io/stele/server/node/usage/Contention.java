@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells which accounts are heavy: those that keep the node busy, and use several times as much of it as another
- * account that is active. A client that has the node to itself is never heavy, nor are clients that are alike.
+ * Identifies heavy accounts: those that keep the node busy, and use several times as much of it as another active
+ * account. A client that has the node to itself is never heavy, nor are clients with similar loads.
  */
 public final class Contention {
     private static final long EPOCH_NS = TimeUnit.MILLISECONDS.toNanos(100);

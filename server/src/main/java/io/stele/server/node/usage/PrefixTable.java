@@ -8,8 +8,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Hashing;
 
 /**
- * Usage by key prefix, in fixed memory and without allocation. A prefix has a few possible places, and takes that of
- * the lightest one there, so heavy prefixes stay however many others come.
+ * Usage by key prefix, in fixed memory and without allocation. A prefix has a few possible slots and evicts the least
+ * used prefix among them, so heavy prefixes stay however many others appear.
  */
 final class PrefixTable {
     static final int LENGTH_MAX = 48;

@@ -16,12 +16,12 @@ public final class Share {
     private long restedNs;
     private boolean hasRested;
 
-    /** What a request is expected to cost, going by the account's recent ones. */
+    /** The expected cost of a request, from the account's recent ones. */
     public long estimate(int length) {
         return Account.cost(1, length, meanReplyCost);
     }
 
-    /** The cost of what is in flight, or of all that began in this duty cycle if that is more. */
+    /** The cost of the requests in flight, or of all that began in this duty cycle if that is more. */
     public long outstanding(long currentCycle) {
         return Math.max(inFlightCost, cycle == currentCycle ? cycleCost : 0);
     }

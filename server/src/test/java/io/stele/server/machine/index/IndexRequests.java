@@ -89,7 +89,7 @@ public final class IndexRequests {
                 SelectWatchRequestEncoder.TEMPLATE_ID, SelectWatchRequestEncoder.BLOCK_LENGTH, key, end, selector);
     }
 
-    /** What {@link #watch} selects in a state. */
+    /** The selection of a {@link #watch} request in a state. */
     public static Selection selection(StateMachine machine, String key, String end, String selector) {
         int partsOffset = MessageHeaderEncoder.ENCODED_LENGTH + SelectWatchRequestEncoder.BLOCK_LENGTH;
         return Selection.of(machine.indexes().catalog(), watch(key, end, selector), partsOffset);

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What two members with the same history say of it, however far each has come with removing what was compacted. */
+/** Members with the same history report the same hash, however far each has swept its compacted versions. */
 class HistoryHashTest {
     @Test
-    void shouldNotDependOnWhatHasBeenRemovedByNow() {
+    void shouldNotDependOnTheProgressOfTheSweep() {
         for (int seed = 0; seed < 20; seed++) {
             try (MachineFixture swept = new MachineFixture();
                     MachineFixture late = new MachineFixture()) {
@@ -75,14 +75,14 @@ class HistoryHashTest {
             assertNotEquals(hash(one, 2), hash(other, 2));
             one.ask(Request.put("k", "same"));
             other.ask(Request.put("k", "same"));
-            assertNotEquals(hash(one, 3), hash(other, 3), "one version is still another");
+            assertNotEquals(hash(one, 3), hash(other, 3), "one version still differs");
             compact(3, one, other);
             assertEquals(hash(one, 3), hash(other, 3));
         }
     }
 
     @Test
-    void shouldNotSeeWhatComesLater() {
+    void shouldIgnoreLaterRevisions() {
         try (MachineFixture fixture = new MachineFixture()) {
             fixture.ask(Request.put("a", "1"));
             fixture.ask(Request.put("a", "2"));

@@ -29,7 +29,7 @@ class RangeScanTest {
     }
 
     @Test
-    void shouldDeliverTheSameListWhateverHappensBetweenSlices() {
+    void shouldDeliverTheSameListDespiteChangesBetweenSlices() {
         Random random = new Random(7);
         load();
         for (int i = 0; i < 11; i++) {
@@ -52,7 +52,7 @@ class RangeScanTest {
     }
 
     @Test
-    void shouldHoldBackTheRemovalOfWhatAnOpenScanReads() {
+    void shouldRetainTheVersionsThatAnOpenScanReads() {
         load();
         Reply.Range expected = (Reply.Range) fixture.ask(Request.range("\0", "\0"));
         SlicedRead scan = fixture.startRead(Request.range("\0", "\0"), 1000);
@@ -77,7 +77,7 @@ class RangeScanTest {
     }
 
     @Test
-    void shouldKeepSlicesNearTheLengthAskedFor() {
+    void shouldKeepSlicesNearTheRequestedLength() {
         load();
         SlicedRead scan = fixture.startRead(Request.range("\0", "\0"), 1000);
         int slices = 1;
@@ -114,14 +114,14 @@ class RangeScanTest {
     }
 
     @Test
-    void shouldAnswerInOnePieceWhatFitsIntoOneSlice() {
+    void shouldReplyInOneFrameIfTheRangeFitsOneSlice() {
         fixture.ask(Request.put("a", "1"));
         assertNull(fixture.startRead(Request.range("a", "b"), 1000));
         assertTrue(fixture.encoder.length() > 0);
     }
 
     @Test
-    void shouldPauseWhereNothingIsFoundForLong() {
+    void shouldEndASliceThatFindsNothingForLong() {
         load();
         fixture.ask(Request.deleteRange("\0", "\0"));
         long revision = fixture.machine().revision();
@@ -173,7 +173,7 @@ class RangeScanTest {
         }
     }
 
-    /** Slices put together and compared with the whole. */
+    /** Joins the slices and compares them with the unsliced result. */
     private final class Scanned {
         private final Reply.Range expected;
         private int pairs;

@@ -37,14 +37,14 @@ final class RemovalCountTest {
     }
 
     @Test
-    void shouldCountWhatATransactionLooksAt() {
+    void shouldCountTheKeysThatATransactionReads() {
         for (int i = 0; i < 10; i++) {
             fixture.ask(Request.put("k" + i, "v", 0));
         }
         Request.Compare all = new Request.Compare("k", "l", 0, 0, 1, "");
         Request.Compare one = new Request.Compare("k", "", 0, 0, 1, "");
         Request.Range some = new Request.Range("k", "l", 0, 3, 0, 0, 0, 0, 0, 0, false, false, false);
-        assertEquals(1, fixture.removalCount(new Request.OpenSession(1)), "who removes wants a session first");
+        assertEquals(1, fixture.removalCount(new Request.OpenSession(1)), "a client opens a session before it deletes");
         Request.Txn inner = new Request.Txn(List.of(all), List.of(some), List.of(Request.sorted("k", "l", 3, 1, 1)));
         assertEquals(23, fixture.lookupCount(inner));
         assertEquals(34, fixture.lookupCount(new Request.Txn(List.of(all, one), List.of(inner), List.of())));
@@ -57,7 +57,7 @@ final class RemovalCountTest {
     }
 
     @Test
-    void shouldKnowWhatAddsData() {
+    void shouldRecognizeRequestsThatAddData() {
         assertEquals(-1, fixture.removalCount(Request.put("a", "v")));
         assertEquals(-1, fixture.removalCount(new Request.LeaseGrant(7, 1000)));
         Request.Txn inner = new Request.Txn(List.of(), List.of(), List.of(Request.put("a", "v")));

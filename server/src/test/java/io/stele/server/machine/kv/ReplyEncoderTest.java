@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class ReplyEncoderTest {
     @Test
-    void shouldSayThatWhatHasTooLongAReplyWasDone() {
+    void shouldReportAWriteWithAnOverlongReplyAsApplied() {
         ReplyEncoder reply = new ReplyEncoder();
         reply.reset();
         reply.lengthMax(1_000);

@@ -18,7 +18,7 @@ import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** One key with thousands of versions: each is found at each revision, whatever was compacted meanwhile. */
+/** One key with thousands of versions: a read at each revision finds the right one, also after compactions. */
 class VersionChainTest {
     private static final int VERSIONS = 4_500; // deeper than 16^3
 
@@ -36,7 +36,7 @@ class VersionChainTest {
     }
 
     @Test
-    void shouldFindWhatCompactionsHaveLeft() {
+    void shouldFindTheVersionsThatSurviveCompactions() {
         for (int seed = 0; seed < 8; seed++) {
             valueAt.subList(2, valueAt.size()).clear();
             Random random = new Random(seed);
@@ -82,7 +82,7 @@ class VersionChainTest {
     }
 
     @Test
-    void shouldBeginAnewWhereDepthsEnd() {
+    void shouldStartANewChainAtTheMaximumDepth() {
         for (int depth : new int[] {-1, -17, Integer.MIN_VALUE, Integer.MAX_VALUE, Integer.MAX_VALUE - 20}) {
             valueAt.subList(2, valueAt.size()).clear();
             try (MachineFixture fixture = new MachineFixture()) {
@@ -98,7 +98,7 @@ class VersionChainTest {
         }
     }
 
-    /** As if the key had been written so many times before. */
+    /** Sets the depth as if the key had been written that many times before. */
     private static void plantDepth(MachineFixture fixture, int depth) {
         BTree keys = fixture.store().tree(TreeIds.KEYS);
         UnsafeBuffer key = new UnsafeBuffer("key".getBytes(StandardCharsets.US_ASCII));

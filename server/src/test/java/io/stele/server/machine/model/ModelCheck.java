@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What is to be said against a request before its execution, written down once more. */
+/** An independent model of request validation. */
 public final class ModelCheck {
     private record Deletion(String key, String end) {
         boolean hits(String put) {
@@ -22,7 +22,7 @@ public final class ModelCheck {
 
     private ModelCheck() {}
 
-    /** Returns what is wrong, or null. */
+    /** Returns the error, or null. */
     public static ApiError check(Request request, int operationsMax) {
         if (request instanceof Request.LeaseGrant grant) {
             return grant.ttl() > 9_000_000_000L ? ApiError.LEASE_TTL_TOO_LARGE : null;

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What the key space should do, said as simply as possible: every version of every key in memory, nothing shared with
- * the real thing. Slow, and never compacted but in what it answers.
+ * The simplest model of the key space: every version of every key in memory, and no code shared with the state machine.
+ * Compaction only changes its replies.
  */
 public final class ReferenceModel {
     private static final long NEVER_COMPACTED = -1;

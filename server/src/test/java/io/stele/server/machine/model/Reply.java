@@ -2,11 +2,11 @@ package io.stele.server.machine.model;
 
 import java.util.List;
 
-/** Replies as plain data; two are equal when their bytes mean the same. */
+/** Decoded replies, which tests compare by value. */
 public sealed interface Reply {
     long revision();
 
-    /** A pair. */
+    /** A key-value pair. */
     record Pair(String key, String value, long create, long mod, long version, long lease) {}
 
     /** Reply to a put; the previous pair or null. */
@@ -24,18 +24,18 @@ public sealed interface Reply {
     /** Reply to a compaction. */
     record Compact(long revision) implements Reply {}
 
-    /** Reply to the grant of a lease. */
+    /** Reply to a lease grant. */
     record LeaseGrant(long revision, long id, long ttl) implements Reply {}
 
-    /** Reply to the end of a lease. */
+    /** Reply to a lease revocation. */
     record LeaseRevoke(long revision) implements Reply {}
 
     /** Reply to the opening of a session. */
     record OpenSession(long revision, long id, int slotCount) implements Reply {}
 
-    /** Reply to the end of a session. */
+    /** Reply to the closing of a session. */
     record CloseSession(long revision) implements Reply {}
 
-    /** Refusal, with the kind that gRPC has a number for. */
+    /** An error, with its gRPC status code. */
     record Refusal(int code, String text, long revision) implements Reply {}
 }

@@ -25,18 +25,18 @@ public final class ReplyCodec {
     private boolean partial;
     private long correlationId;
 
-    /** Decodes one reply in one piece. */
+    /** Decodes a reply that consists of one frame. */
     public Reply decode(DirectBuffer buffer, int offset, int length) {
         correlationId = ReplySplitter.correlationId(buffer, offset);
         sequence.wrap(buffer, offset, length);
         Reply reply = read();
         if (sequence.next()) {
-            throw new IllegalStateException("something behind the reply: message " + sequence.templateId());
+            throw new IllegalStateException("trailing bytes after the reply: message " + sequence.templateId());
         }
         return reply;
     }
 
-    /** Whether the last range decoded says that more of it follows. */
+    /** Whether more frames of the last decoded range follow. */
     public boolean isPartial() {
         return partial;
     }

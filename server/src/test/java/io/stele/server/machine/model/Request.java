@@ -8,7 +8,7 @@ import java.util.List;
  */
 public sealed interface Request {
 
-    /** An operation that may stand in a transaction. */
+    /** An operation that is allowed in a transaction. */
     sealed interface Operation extends Request {}
 
     /** Sets a key. */
@@ -35,16 +35,16 @@ public sealed interface Request {
     /** Deletes keys. */
     record DeleteRange(String key, String end, boolean previous) implements Operation {}
 
-    /** Does one list or the other. */
+    /** A transaction: runs one list of operations or the other. */
     record Txn(List<Compare> compares, List<Operation> success, List<Operation> failure) implements Operation {}
 
-    /** An operation that names none. */
+    /** An empty operation. */
     record None() implements Operation {}
 
     /** A comparison of a transaction. */
     record Compare(String key, String end, int target, int result, long number, String value) {}
 
-    /** Gives up history. */
+    /** Compacts the history. */
     record Compact(long revision, boolean physical) implements Request {
         public Compact(long revision) {
             this(revision, false);
@@ -54,22 +54,22 @@ public sealed interface Request {
     /** Creates a lease. */
     record LeaseGrant(long id, long ttl) implements Request {}
 
-    /** Ends a lease. */
+    /** Revokes a lease. */
     record LeaseRevoke(long id) implements Request {}
 
     /** Opens a session. */
     record OpenSession(long nonce) implements Request {}
 
-    /** Ends a session. */
+    /** Closes a session. */
     record CloseSession(long id) implements Request {}
 
-    /** A write that is to be done exactly once. */
+    /** A write with a session and sequence number, for deduplication. */
     record Once(long sessionId, long sequence, Request write) implements Request {}
 
-    /** A leader's own: ends a lease whose time is up. */
+    /** Proposed by the leader: expires a lease. */
     record LeaseExpire(long term, long id, long epoch) implements Request {}
 
-    /** A leader's own: says what a lease has left. */
+    /** Proposed by the leader: checkpoints a lease's remaining TTL. */
     record LeaseCheckpoint(long term, long id, long grantedIndex, long remaining) implements Request {}
 
     static Put put(String key, String value) {

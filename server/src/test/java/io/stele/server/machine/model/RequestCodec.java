@@ -26,7 +26,7 @@ import java.util.List;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** Encodes a {@link Request} as the native protocol has it. */
+/** Encodes a {@link Request} in the native protocol. */
 public final class RequestCodec {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final MutableDirectBuffer buffer = new ExpandableDirectByteBuffer(4096);
@@ -179,7 +179,7 @@ public final class RequestCodec {
         encoder.putKey(key, 0, key.length).putRangeEnd(end, 0, end.length);
         position = encoder.limit();
         int block = at + MessageHeaderEncoder.ENCODED_LENGTH;
-        // Raw, so that values can be sent that no client of ours would send.
+        // Written raw, so that tests can send values that the client never would.
         buffer.putByte(block + RangeRequestEncoder.sortOrderEncodingOffset(), (byte) range.order());
         buffer.putByte(block + RangeRequestEncoder.sortTargetEncodingOffset(), (byte) range.target());
     }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Random requests of all kinds, from a seed: mostly sensible ones, over few keys, so that they meet. */
+/** Generates seeded random requests of all kinds. Most are valid, and they use few keys so that they conflict. */
 public final class RequestGenerator {
     private final Random random;
     private final int keyCount;
@@ -16,7 +16,7 @@ public final class RequestGenerator {
         this.leaseCount = leaseCount;
     }
 
-    /** The next request, for a key space at such a revision. */
+    /** The next request, for a key space at this revision. */
     public Request next(long revision) {
         int kind = random.nextInt(100);
         if (kind < 30) {
@@ -107,7 +107,7 @@ public final class RequestGenerator {
 
     private String key() {
         int id = random.nextInt(keyCount);
-        // Zero bytes and prefixes of each other: what an escape gets wrong first.
+        // Zero bytes and keys that are prefixes of each other expose mistakes in escaping.
         return switch (id % 5) {
             case 0 -> "k" + (char) ('a' + id / 5 % 26);
             case 1 -> "k" + (char) ('a' + id / 5 % 26) + "\0";

@@ -11,7 +11,7 @@ import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What is encoded is decoded, however large its numbers, and the entries of older stores too. */
+/** Key records survive encoding and decoding, with numbers of any size and in the format of older stores. */
 final class KeyDescriptorTest {
     private static final int OFFSET = 3;
 
@@ -25,7 +25,7 @@ final class KeyDescriptorTest {
             KeyRecord record = record(random, random.nextInt(64));
             int length = KeyDescriptor.encode(buffer, OFFSET, record);
             assertTrue(length <= KeyDescriptor.LENGTH_MAX);
-            // No more than its bytes may be looked at: behind them may be the end of the file.
+            // The decoder must not read past the entry, which may be at the end of the file.
             UnsafeBuffer exact = new UnsafeBuffer(new byte[length]);
             exact.putBytes(0, buffer, OFFSET, length);
             KeyRecord decoded = record(random, 20);
@@ -35,7 +35,7 @@ final class KeyDescriptorTest {
     }
 
     @Test
-    void shouldBeShortForWhatIsUsual() {
+    void shouldBeCompactForTypicalValues() {
         KeyRecord record = new KeyRecord();
         record.createRevision = 900_000_000_000L;
         record.modRevision = 1_000_000_000_000L;

@@ -9,13 +9,15 @@ import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What is encoded is what a view shows, in the short form and in the one for large numbers and older stores. */
+/**
+ * A view returns the encoded fields, both in the short form and in the wide form for large numbers and older stores.
+ */
 final class RevisionDescriptorTest {
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[64 * 1024]);
     private final RevisionView view = new RevisionView();
 
     @Test
-    void shouldShowWhatWasEncoded() {
+    void shouldDecodeWhatItEncodes() {
         Random random = new Random(11);
         for (int i = 0; i < 100_000; i++) {
             int bits = random.nextInt(56);
@@ -35,7 +37,7 @@ final class RevisionDescriptorTest {
     }
 
     @Test
-    void shouldBeShortForWhatIsUsual() {
+    void shouldBeCompactForTypicalValues() {
         KeyRecord record = new KeyRecord();
         record.createRevision = (1L << 40) - 1;
         record.version = (1L << 32) - 1;
@@ -47,9 +49,9 @@ final class RevisionDescriptorTest {
         assertEquals(52, RevisionDescriptor.encodeHeader(buffer, record, previous, 1));
     }
 
-    /** Stores of before have the wide form for small numbers too. */
+    /** Older stores use the wide form for small numbers too. */
     @Test
-    void shouldShowSmallNumbersOfOlderStores() {
+    void shouldDecodeSmallNumbersOfOlderStores() {
         Random random = new Random(12);
         KeyRecord record = record(random, 20);
         KeyRecord previous = record(random, 20);

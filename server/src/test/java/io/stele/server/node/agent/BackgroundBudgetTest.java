@@ -24,7 +24,7 @@ final class BackgroundBudgetTest {
         "RELOCATION, false, 20000, 100",
         "SCRUB, false, 1000000, 1"
     })
-    void shouldGiveATaskItsShareWhateverItsStepsTake(Task task, boolean isBusy, long stepNs, int percent) {
+    void shouldGiveATaskItsShareRegardlessOfItsStepLength(Task task, boolean isBusy, long stepNs, int percent) {
         long endNs = 10_000 * MS;
         for (long nowNs = 0; nowNs < endNs; ) {
             if (isBusy) {
@@ -49,7 +49,7 @@ final class BackgroundBudgetTest {
     }
 
     @Test
-    void shouldNotRestACheckpointThatWritesWaitFor() {
+    void shouldNotPauseACheckpointThatWritesWaitFor() {
         assertEquals(3 * MS, budget.restNs(Task.CHECKPOINT, 3 * MS, 0));
         budget.checkpointUrgent(true);
         assertEquals(0, budget.restNs(Task.CHECKPOINT, 3 * MS, 0));

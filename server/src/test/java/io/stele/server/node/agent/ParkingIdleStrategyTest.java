@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 final class ParkingIdleStrategyTest {
     private static final int ROUNDS = 200_000;
     private static final long OVER = Long.MAX_VALUE;
-    /** With one core to spare each round takes a while. */
+    /** With only one spare core, each round is slow. */
     private static final long TIME_NS = TimeUnit.SECONDS.toNanos(10);
 
     @Test
@@ -30,7 +30,7 @@ final class ParkingIdleStrategyTest {
         idle.idle(0);
         assertEquals(0, sleeps.get(), "the flag is up, the next cycle still runs");
         idle.wake();
-        assertEquals(1, wakes.get(), "whoever enqueues from now on wakes");
+        assertEquals(1, wakes.get(), "a producer now has to wake the agent");
         idle.idle(1);
         assertEquals(0, sleeps.get(), "that cycle found work");
         idle.wake();
@@ -40,7 +40,7 @@ final class ParkingIdleStrategyTest {
     }
 
     @Test
-    void shouldLowerTheFlagWhileWorkGoesOn() {
+    void shouldLowerTheFlagWhileThereIsWork() {
         AtomicInteger calls = new AtomicInteger();
         ParkingIdleStrategy idle = new ParkingIdleStrategy(0, 1, ns -> calls.incrementAndGet(), calls::incrementAndGet);
         idle.idle(0);
@@ -52,7 +52,7 @@ final class ParkingIdleStrategyTest {
     }
 
     @Test
-    void shouldSleepNoLongerThanItWasToldBefore() {
+    void shouldSleepNoLongerThanTheRequestedLimit() {
         AtomicLong slept = new AtomicLong();
         ParkingIdleStrategy idle = new ParkingIdleStrategy(0, 1000, slept::set, () -> {});
         idle.sleepAtMost(30);
@@ -62,7 +62,7 @@ final class ParkingIdleStrategyTest {
         assertEquals(20, slept.get());
         idle.idle(0);
         idle.idle(0);
-        assertEquals(1000, slept.get(), "it was told for one sleep only");
+        assertEquals(1000, slept.get(), "the limit applies to one sleep only");
     }
 
     @Test
@@ -90,7 +90,7 @@ final class ParkingIdleStrategyTest {
         }
     }
 
-    /** Work comes by a release store, as from a queue, in the moment in which the agent raises its flag. */
+    /** Work is published by a release store, as by a queue, just as the agent raises its flag. */
     @Test
     @Timeout(60)
     @Tag("slow")
@@ -107,7 +107,7 @@ final class ParkingIdleStrategyTest {
                 idle.idle(work ? 1 : 0);
             }
         });
-        agent.setDaemon(true); // of a lost wake-up it would not end
+        agent.setDaemon(true); // a lost wake-up would make it sleep forever
         agent.start();
         long endNs = System.nanoTime() + TIME_NS;
         for (int i = 1; i <= ROUNDS && System.nanoTime() - endNs < 0; i++) {
@@ -117,7 +117,7 @@ final class ParkingIdleStrategyTest {
             produced.lazySet(i);
             idle.wake();
             while (consumed.get() < i) {
-                assertFalse(Thread.interrupted(), "asleep beside work");
+                assertFalse(Thread.interrupted(), "asleep with work pending");
                 Thread.onSpinWait();
             }
         }

@@ -147,7 +147,8 @@ final class DiagnosticsTest {
             assertMetric(member, "stele_commit_stalled 1");
             assertMetric(member, "etcd_server_proposals_failed_total 1");
         }
-        assertMetric(third, "stele_commit_stalled 1"); // it has seen no write: the heartbeats told it
+        assertMetric(
+                third, "stele_commit_stalled 1"); // this member saw no write: it learned of the stall from heartbeats
         bulkDelayNs = 0;
         cluster.rounds(500);
         assertMetric(follower, "stele_commit_stalled 0");

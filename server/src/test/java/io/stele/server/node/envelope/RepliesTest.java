@@ -21,7 +21,7 @@ final class RepliesTest {
     private final Replies replies = new Replies(link);
     private final UnsafeBuffer frame = new UnsafeBuffer(new byte[2 * MIB]);
 
-    /** A link whose slow connections take nothing. */
+    /** A link whose slow connections accept nothing. */
     private static final class Link implements ClientLink {
         private final LongHashSet slow = new LongHashSet();
         private final List<Long> closed = new ArrayList<>();
@@ -73,7 +73,7 @@ final class RepliesTest {
     }
 
     @Test
-    void shouldSendLaterWhatASlowClientDidNotTake() {
+    void shouldQueueRepliesForASlowClient() {
         link.slow.add(1);
         replies.send(1, frame, 0, 100);
         replies.send(1, frame, 0, 200);
@@ -88,9 +88,9 @@ final class RepliesTest {
         assertFalse(replies.isBackPressured(1));
     }
 
-    /** Else it would sleep through the moment: lists took twice as long as they had to. */
+    /** Otherwise the node would sleep while it could send, which doubles the time of long lists. */
     @Test
-    void shouldBeWokenWhenThereIsRoomAgain() {
+    void shouldWakeUpWhenAConnectionHasCapacityAgain() {
         link.queuedBytes = 100;
         assertTrue(replies.hasCapacity(1, 100));
         assertEquals(0, link.wakeCount);
@@ -98,12 +98,12 @@ final class RepliesTest {
         link.queuedBytes = 101;
         assertFalse(replies.hasCapacity(1, 100));
         assertEquals(1, link.wakeCount);
-        link.queuedBytesThen = 0; // taken while the wish was noted: nobody would wake
+        link.queuedBytesThen = 0; // drained while the wake-up was being requested, so none would come
         assertTrue(replies.hasCapacity(1, 100));
     }
 
     @Test
-    void shouldCloseAClientThatLetsTooMuchPileUp() {
+    void shouldCloseAClientWithTooManyQueuedReplies() {
         link.slow.add(1);
         while (link.closed.isEmpty()) {
             assertTrue(replies.waitingBytes() <= Replies.WAITING_BYTES_MAX);
@@ -118,7 +118,7 @@ final class RepliesTest {
         assertEquals(0, replies.waitingCount());
     }
 
-    /** Many callers may share the connection: none of them loses its answer because another's is long. */
+    /** Many callers may share a connection, and one long reply must not cost the others theirs. */
     @Test
     void shouldNotCloseAConnectionForLongReplies() {
         link.slow.add(1);
@@ -134,11 +134,11 @@ final class RepliesTest {
             replies.send(1, frame, 0, 1000);
         }
         assertEquals(List.of(), link.closed);
-        assertTrue(replies.hasPlaceFor(2, 2 * MIB), "others are not concerned");
+        assertTrue(replies.hasPlaceFor(2, 2 * MIB), "other connections are not affected");
     }
 
     @Test
-    void shouldCloseThoseWithTheMostWhenTooMuchWaitsForAll() {
+    void shouldCloseTheLargestQueuesWhenTheTotalLimitIsExceeded() {
         for (int round = 0; round < 14; round++) {
             for (long id = 1; id <= 100; id++) {
                 link.slow.add(id);

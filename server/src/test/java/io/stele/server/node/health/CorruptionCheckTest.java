@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members whose states differ: found, fenced, and given the state of the others. */
+/** A member whose state has diverged is detected, fenced and repaired from a snapshot. */
 final class CorruptionCheckTest {
     private static final int KEYS = 0;
     private static final int VERSION = 16;
@@ -42,12 +42,12 @@ final class CorruptionCheckTest {
             cluster.rounds(1000);
             long atRest = leader.node.nodeAgent().auditCount();
             cluster.rounds(1000);
-            assertEquals(atRest, leader.node.nodeAgent().auditCount(), "at rest there is nothing to compare");
+            assertEquals(atRest, leader.node.nodeAgent().auditCount(), "an idle cluster has nothing to compare");
         }
     }
 
     @Test
-    void shouldFenceAFollowerThatDiffersUntilItHasTheStateOfTheOthers() {
+    void shouldFenceADivergedFollowerUntilItHasInstalledASnapshot() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             SimCluster.Member leader = filled(cluster);
@@ -58,7 +58,7 @@ final class CorruptionCheckTest {
             cluster.until("fenced", odd.node::isFenced);
             assertFalse(odd.node.status().ready());
             assertEquals("etcdserver: unhealthy cluster", odd.getNow("k", true));
-            assertEquals("ok", leader.putNow("k", "3"), "the others go on");
+            assertEquals("ok", leader.putNow("k", "3"), "the other members keep serving");
             cluster.until("healed", () -> !odd.node.isFenced());
             assertConsistent(cluster, odd, leader);
             assertEquals("3", odd.getNow("k", false));
@@ -68,7 +68,7 @@ final class CorruptionCheckTest {
     }
 
     @Test
-    void shouldFenceALeaderThatDiffers() {
+    void shouldFenceADivergedLeader() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             SimCluster.Member odd = filled(cluster);
@@ -82,7 +82,7 @@ final class CorruptionCheckTest {
             }
             odd.putNow("k", "2");
             cluster.until("fenced", odd.node::isFenced);
-            cluster.until("somebody else leads", () -> cluster.leader() != odd);
+            cluster.until("another member leads", () -> cluster.leader() != odd);
             cluster.until("healed", () -> !odd.node.isFenced());
             SimCluster.Member next = cluster.leader();
             assertEquals("ok", next.putNow("k", "3"));
@@ -91,7 +91,7 @@ final class CorruptionCheckTest {
     }
 
     @Test
-    void shouldRememberThatItIsFenced() {
+    void shouldStayFencedAcrossARestart() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             SimCluster.Member leader = filled(cluster);
@@ -111,7 +111,7 @@ final class CorruptionCheckTest {
         }
     }
 
-    /** No two are alike after that. */
+    /** Afterwards all members' states differ. */
     private static List<SimCluster.Member> damageOthers(SimCluster cluster, SimCluster.Member leader) {
         List<SimCluster.Member> others =
                 cluster.members.stream().filter(m -> m != leader).toList();
@@ -133,7 +133,7 @@ final class CorruptionCheckTest {
             for (SimCluster.Member member : cluster.members) {
                 cluster.rounds(100);
                 while (member.receive() != null) {
-                    // what was under way
+                    // lets the requests in flight finish
                 }
                 assertEquals("etcdserver: corrupt cluster", member.getNow("k", true), member.name);
             }
@@ -145,10 +145,10 @@ final class CorruptionCheckTest {
         }
     }
 
-    /** A copy is no second opinion: only the operator knows who is right. */
+    /** A snapshot is only a copy, so it must not create a majority. Only the operator knows which state is correct. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldNotLetASnapshotDecideWhoIsRight(boolean oddLeads) {
+    void shouldNotLetASnapshotCreateAMajority(boolean oddLeads) {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             SimCluster.Member consistent = filled(cluster);
@@ -182,21 +182,22 @@ final class CorruptionCheckTest {
             }
             assertEquals("ok", consistent.change(MemberRequests.REMOVE, odd.id(), ""));
             cluster.until("serves", () -> !consistent.node.isClusterCorrupt());
-            cluster.until("has the state", () -> empty.node.machine().keyCount() == 22);
+            cluster.until(
+                    "the snapshot is installed", () -> empty.node.machine().keyCount() == 22);
             assertEquals("2", consistent.getNow("k", false));
         }
     }
 
-    /** What it says of its state is known to be wrong, and must not make the others doubt theirs. */
+    /** A fenced member's digest is known to be wrong, and must not count against the others. */
     @Test
-    void shouldNotListenToWhatAFencedMemberSaysOfItsState() {
+    void shouldIgnoreTheDigestOfAFencedMember() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             SimCluster.Member leader = filled(cluster);
             SimCluster.Member odd = cluster.follower();
             damage(odd, 1);
             cluster.until("led", () -> odd.node.status().ready());
-            odd.disk.quota(odd.disk.usedBytes()); // no room for another state: it stays as it is
+            odd.disk.quota(odd.disk.usedBytes()); // no space for a snapshot, so the member stays fenced
             assertEquals("ok", leader.putNow("k", "2"));
             cluster.until("fenced", odd.node::isFenced);
             SimCluster.Member third = cluster.beside(leader, odd);
@@ -207,9 +208,9 @@ final class CorruptionCheckTest {
         }
     }
 
-    /** Who holds them cannot renew them, for everything is refused. */
+    /** Clients cannot renew their leases while all requests are refused. */
     @Test
-    void shouldNotLetLeasesGrowOldWhileNobodyServes() {
+    void shouldNotExpireLeasesWhileTheClusterRefusesRequests() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.expectsFences = true;
             SimCluster.Member leader = filled(cluster);
@@ -223,7 +224,7 @@ final class CorruptionCheckTest {
                 cluster.rounds(500);
             }
             cluster.until("serves", () -> !leader.node.isClusterCorrupt());
-            cluster.rounds(1200); // what is overdue ends once the alarm is lifted
+            cluster.rounds(1200); // overdue leases expire once the alarm is disarmed
             assertEquals(1, leader.node.machine().leaseCount());
             cluster.rounds(3000);
             assertEquals(0, leader.node.machine().leaseCount());
@@ -240,7 +241,7 @@ final class CorruptionCheckTest {
         return leader;
     }
 
-    /** Changes how often the last key has been written, where no checksum sees it. */
+    /** Changes the last key's version in a way that no checksum detects. */
     private static void damage(SimCluster.Member member, int versions) {
         member.stop();
         FileStore files = member.disk.mount();

@@ -10,12 +10,12 @@ import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Leaders that cannot do their work hand over by themselves, and not again and again. */
+/** An unhealthy leader transfers its leadership, but leadership does not circle among unhealthy members. */
 final class LeaderHealthTest {
     private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(700);
 
     @Test
-    void shouldHandOverWhenForcesTakeTooLong() {
+    void shouldTransferLeadershipWhenFsyncsAreSlow() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member slow = cluster.leader();
             slow.fsyncNs = SLOW_NS;
@@ -29,7 +29,7 @@ final class LeaderHealthTest {
     }
 
     @Test
-    void shouldLeadOnAfterOneSlowForce() {
+    void shouldKeepLeadershipAfterOneSlowFsync() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             leader.fsyncNs = 2 * SLOW_NS;
@@ -42,7 +42,7 @@ final class LeaderHealthTest {
     }
 
     @Test
-    void shouldNotPassLeadershipRoundWhenAllDisksAreSlow() {
+    void shouldNotRotateLeadershipWhenAllDisksAreSlow() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.members.forEach(member -> member.fsyncNs = SLOW_NS);
             for (int i = 0; i < 6; i++) {
@@ -56,7 +56,7 @@ final class LeaderHealthTest {
     }
 
     @Test
-    void shouldHandOverWhenItStandsStillAgainAndAgain() {
+    void shouldTransferLeadershipAfterRepeatedPauses() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             while (cluster.nowNs < LeaderHealth.WARM_UP_NS) {
@@ -73,7 +73,7 @@ final class LeaderHealthTest {
     }
 
     @Test
-    void shouldLeadOnWhenItsCyclesAreLongBecauseItWorks() {
+    void shouldKeepLeadershipWhenLongCyclesAreCausedByWork() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             while (cluster.nowNs < LeaderHealth.WARM_UP_NS) {
@@ -96,7 +96,7 @@ final class LeaderHealthTest {
             SimCluster.Member slow = cluster.follower();
             slow.fsyncNs = SLOW_NS;
             write(cluster, leader, 6_000);
-            slow.fsyncNs = 0; // its vote is needed, and it does not know yet that it is fast again
+            slow.fsyncNs = 0; // its vote is needed, and it has not measured a fast fsync yet
             leader.kill();
             assertNotSame(slow, cluster.leader());
         }

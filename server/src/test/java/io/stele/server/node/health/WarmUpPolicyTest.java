@@ -24,7 +24,7 @@ final class WarmUpPolicyTest {
             assertEquals("ok", leader.putNow("a", "1"));
             cluster.rounds(2000);
             assertNull(cold.node.warmUp().need());
-            assertEquals("1", cold.getNow("a", true), "it replicates meanwhile");
+            assertEquals("1", cold.getNow("a", true), "the member replicates meanwhile");
 
             leader.node.transferLeadership();
             cluster.until("transferred", () -> !leader.isLeader());
@@ -34,7 +34,7 @@ final class WarmUpPolicyTest {
     }
 
     @Test
-    void shouldGoOnWhileItLeadsANewClusterUntilTheFirstWrite() {
+    void shouldContinueWhileLeadingANewClusterUntilTheFirstWrite() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.members.forEach(member -> member.node.warmUp().warmingUp(true));
             SimCluster.Member leader = cluster.leader();

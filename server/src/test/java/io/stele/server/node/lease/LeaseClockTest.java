@@ -12,7 +12,7 @@ class LeaseClockTest {
     private final LeaseClock clock = new LeaseClock(100 * MS, -5 * MS);
 
     @Test
-    void shouldGoOnWithTheTimeItIsTold() {
+    void shouldAdvanceWithTheGivenTime() {
         assertFalse(clock.advance(45 * MS));
         assertFalse(clock.advance(145 * MS));
         assertEquals(150, clock.nowMs());
@@ -20,7 +20,7 @@ class LeaseClockTest {
     }
 
     @Test
-    void shouldStandStillInAPause() {
+    void shouldStopDuringAPause() {
         assertTrue(clock.advance(60_000 * MS));
         assertEquals(0, clock.nowMs());
         assertFalse(clock.advance(60_050 * MS));
@@ -28,7 +28,7 @@ class LeaseClockTest {
     }
 
     @Test
-    void shouldNotCountWhatHasGoneByToWhatBeginsNow() {
+    void shouldNotChargeElapsedTimeToANewLease() {
         assertFalse(clock.advance(45 * MS));
         assertEquals(140, clock.nowMs(135 * MS));
         assertEquals(50, clock.nowMs());
@@ -36,7 +36,7 @@ class LeaseClockTest {
     }
 
     @Test
-    void shouldEndNothingAfterAPauseUntilConfirmedAndALittleLonger() {
+    void shouldExpireNothingAfterAPauseUntilConfirmationAndAGracePeriod() {
         assertTrue(clock.advance(60_000 * MS));
         assertFalse(clock.isConfirmed());
         clock.confirm(clock.pauseCount());
@@ -47,7 +47,7 @@ class LeaseClockTest {
     }
 
     @Test
-    void shouldNotTakeTheConfirmationOfAnEarlierPause() {
+    void shouldIgnoreTheConfirmationOfAnEarlierPause() {
         assertTrue(clock.advance(1000 * MS));
         long first = clock.pauseCount();
         assertTrue(clock.advance(2000 * MS));

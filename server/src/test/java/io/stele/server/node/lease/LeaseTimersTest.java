@@ -15,7 +15,7 @@ class LeaseTimersTest {
     private long nowMs;
 
     @Test
-    void shouldLetATimerGoOffInTheTickAfterItsTimeAndNotBefore() {
+    void shouldFireATimerInTheTickAfterItsDeadline() {
         for (long timeMs : new long[] {0, 1, 63, 64, 65, 16_384, 16_385, 5_000_000, 300_000_000}) {
             LeaseTimers one = new LeaseTimers();
             int slot = one.add(1, 1, timeMs, LeaseTimers.NEVER);
@@ -28,7 +28,7 @@ class LeaseTimersTest {
     }
 
     @Test
-    void shouldTakeTheLongestTimeThereIs() {
+    void shouldAcceptTheLongestTtl() {
         timers.add(1, 1, 9_000_000_000_000L, LeaseTimers.NEVER);
         timers.add(2, 1, Long.MAX_VALUE - 1, LeaseTimers.NEVER);
         timers.poll(600_000_000, Integer.MAX_VALUE, timers::makeDue);
@@ -37,13 +37,13 @@ class LeaseTimersTest {
     }
 
     @Test
-    void shouldAgreeWithAListThatIsSearchedFromEndToEnd() {
+    void shouldAgreeWithALinearScan() {
         for (long seed = 1; seed <= 20; seed++) {
             new Comparison(seed).run();
         }
     }
 
-    /** Random leases, renewals and ends; time goes on in steps of all lengths. */
+    /** Random grants, renewals and expiries, with time steps of all lengths. */
     private static final class Comparison {
         private final Random random;
         private final LeaseTimers timers = new LeaseTimers();
@@ -130,7 +130,7 @@ class LeaseTimersTest {
     }
 
     @Test
-    void shouldBeDueInOrderAndNotAnyMoreAfterARenewal() {
+    void shouldBecomeDueInOrderUnlessRenewed() {
         for (int i = 0; i < 5; i++) {
             timers.add(i, 1, 1000 + i * TICK_MS, LeaseTimers.NEVER);
         }

@@ -10,15 +10,18 @@ import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Who writes alone does not wait for the agent that forces the log; everybody else does, and is served meanwhile. */
+/**
+ * With a single member and a single client, the node thread fsyncs inline. Otherwise the sync agent does, so that other
+ * requests are served meanwhile.
+ */
 final class InlineFsyncTest {
-    private static final long AGENT_REST_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long AGENT_PAUSE_NS = TimeUnit.SECONDS.toNanos(5);
 
     @Test
-    void shouldForceTheLogItselfForOneWhoWritesAlone() {
+    void shouldFsyncInlineForASingleWriter() {
         try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member member = restart(cluster);
-            letAgentRest(member);
+            pauseSyncAgent(member);
             for (int i = 0; i < 3; i++) {
                 member.put(i, "a", "v" + i);
                 cluster.rounds(1);
@@ -32,10 +35,10 @@ final class InlineFsyncTest {
     }
 
     @Test
-    void shouldLeaveTheLogToTheAgentOnceOthersAskMeanwhile() {
+    void shouldUseTheSyncAgentOnceOtherRequestsArriveDuringAnFsync() {
         try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR)) {
             SimCluster.Member member = restart(cluster);
-            letAgentRest(member);
+            pauseSyncAgent(member);
             member.disk.plan((call, operation, name) -> {
                 if (operation == DiskOperation.SYNC) {
                     member.connect();
@@ -55,7 +58,7 @@ final class InlineFsyncTest {
     }
 
     @Test
-    void shouldNotForceItselfBesideOtherMembers() {
+    void shouldNotFsyncInlineInACluster() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             cluster.allowsInlineFsync = true;
             cluster.members.forEach(member -> {
@@ -63,7 +66,7 @@ final class InlineFsyncTest {
                 member.start();
             });
             SimCluster.Member leader = cluster.leader();
-            cluster.members.forEach(InlineFsyncTest::letAgentRest);
+            cluster.members.forEach(InlineFsyncTest::pauseSyncAgent);
             leader.put(1, "a", "1");
             cluster.rounds(10);
             assertNull(leader.receive());
@@ -76,12 +79,12 @@ final class InlineFsyncTest {
         member.kill();
         member.start();
         SimCluster.Member leader = cluster.leader();
-        cluster.rounds(100); // it makes its name known, which is a write as well
+        cluster.rounds(100); // the member publishes its name, which is also a write
         return leader;
     }
 
-    /** It has forced just now, and does not look again for long. */
-    private static void letAgentRest(SimCluster.Member member) {
-        member.pauseFsync(AGENT_REST_NS);
+    /** The sync agent has just run, and is paused for a long time. */
+    private static void pauseSyncAgent(SimCluster.Member member) {
+        member.pauseFsync(AGENT_PAUSE_NS);
     }
 }

@@ -11,9 +11,9 @@ import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import org.junit.jupiter.api.Test;
 
-/** A member that was away while another came listens to it, for those whom it knows speak for the newcomer. */
+/** A member that was down while another was added accepts the new member once its known peers announce it. */
 final class ProvisionalPeersTest {
-    /** Adds a fourth member and makes it the leader; says which one was away, and is down. */
+    /** Adds a fourth member and makes it the leader. Returns the member that was down meanwhile and still is. */
     private static SimCluster.Member fourthLeads(SimCluster cluster) {
         cluster.rules = new MemberRules(1, false); // the strict check adds no learner while a voter is down
         for (SimCluster.Member member : cluster.members) {
@@ -27,37 +27,39 @@ final class ProvisionalPeersTest {
         assertEquals("ok", leader.change(MemberRequests.ADD_LEARNER, 0, "http://m4:2380"));
         long id = leader.idOf("m4");
         SimCluster.Member fourth = cluster.join("m4", id);
-        cluster.until("it has got the state", () -> fourth.node.machine().keyCount() == 1);
+        cluster.until(
+                "the new member has installed a snapshot",
+                () -> fourth.node.machine().keyCount() == 1);
         cluster.until("promoted", () -> "ok".equals(cluster.leader().change(MemberRequests.PROMOTE, id, "")));
         cluster.until(
-                "it can campaign",
+                "the new member can campaign",
                 () -> fourth.node.raft().membership().isVoter(id)
                         && leader.node.raft().hasNormalPriority(id));
         assertEquals("ok", cluster.leader().moveLeader(id));
-        cluster.until("it leads", fourth::isLeader);
+        cluster.until("the new member leads", fourth::isLeader);
         assertEquals("ok", fourth.putNow("b", "2"));
         return away;
     }
 
     @Test
-    void shouldFollowALeaderThatCameWhileItWasAway() {
+    void shouldFollowALeaderThatJoinedWhileItWasDown() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member away = fourthLeads(cluster);
             SimCluster.Member fourth = cluster.leader();
             long term = fourth.node.raft().term();
             away.start();
             assertFalse(away.node.machine().members().membership().contains(fourth.id()));
-            cluster.until("it has caught up", () -> away.node.machine().keyCount() == 2);
+            cluster.until("the member has caught up", () -> away.node.machine().keyCount() == 2);
             assertTrue(away.node.machine().members().membership().contains(fourth.id()));
             assertTrue(fourth.isLeader());
-            assertEquals(term, fourth.node.raft().term(), "nobody was deposed for it");
+            assertEquals(term, fourth.node.raft().term(), "no election was needed");
             assertEquals("2", away.getNow("b", false));
         }
     }
 
-    /** It would answer to the old address, and never get the entry that says so. */
+    /** Otherwise it would reply to the old address, and never receive the entry with the new one. */
     @Test
-    void shouldLearnWhereAMemberLivesNowBeforeItHasAppliedThat() {
+    void shouldLearnANewPeerUrlBeforeApplyingTheChange() {
         long[] cutOff = new long[2];
         SimPeerFaults networkFaults = new SimPeerFaults() {
             @Override
@@ -75,7 +77,7 @@ final class ProvisionalPeersTest {
             cutOff[1] = id;
             away.start();
             PeerAddress moved = new PeerAddress("moved", 2380);
-            cluster.until("heard of", () -> moved.equals(away.addresses.get(leader.id())));
+            cluster.until("URL learned", () -> moved.equals(away.addresses.get(leader.id())));
             assertTrue(
                     away.node.machine().appliedIndex() < leader.node.machine().appliedIndex());
             cutOff[0] = 0;
@@ -85,12 +87,12 @@ final class ProvisionalPeersTest {
     }
 
     @Test
-    void shouldGoOnWithANewcomerForgottenOfWhomItKnowsByItself() {
+    void shouldDropAProvisionalPeerOnceItsEntryIsApplied() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member away = fourthLeads(cluster);
             SimCluster.Member fourth = cluster.leader();
             away.start();
-            cluster.until("it has caught up", () -> away.node.machine().keyCount() == 2);
+            cluster.until("the member has caught up", () -> away.node.machine().keyCount() == 2);
             cluster.rounds(5_000);
             assertEquals("ok", away.putNow("c", "3"));
             SimCluster.Member other = cluster.members.stream()

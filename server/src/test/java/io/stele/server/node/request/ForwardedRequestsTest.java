@@ -21,14 +21,14 @@ import java.util.Random;
 import org.agrona.ExpandableArrayBuffer;
 import org.junit.jupiter.api.Test;
 
-/** What clients ask of members that do not lead, over a network that repeats, delays and loses frames. */
+/** Followers forward their clients' requests over a network that repeats, delays and drops frames. */
 final class ForwardedRequestsTest {
     private static final int WRITES = 50;
 
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
 
     @Test
-    void shouldCarryOutARepeatedRequestOnce() {
+    void shouldApplyARepeatedRequestOnce() {
         SimPeerFaults echo = new SimPeerFaults() {
             @Override
             public boolean repeats(long from, long to, StreamKind streamKind, int length) {
@@ -39,7 +39,7 @@ final class ForwardedRequestsTest {
     }
 
     @Test
-    void shouldCarryOutARequestOnceWhoseRepetitionComesLate() {
+    void shouldApplyARequestOnceWhenItsDuplicateArrivesLate() {
         Random random = new Random(11);
         SimPeerFaults late = new SimPeerFaults() {
             @Override
@@ -69,17 +69,17 @@ final class ForwardedRequestsTest {
     }
 
     @Test
-    void shouldLetWritesWaitInOrderWhileThereIsNoRoomOnTheWayToTheLeader() {
-        Jam jam = new Jam();
-        try (SimCluster cluster = new SimCluster(3, jam)) {
+    void shouldQueueWritesInOrderWhileTheLinkToTheLeaderIsBackPressured() {
+        BackPressure backPressure = new BackPressure();
+        try (SimCluster cluster = new SimCluster(3, backPressure)) {
             SimCluster.Member follower = cluster.follower();
-            jam.isJammed = true;
+            backPressure.isJammed = true;
             for (int i = 1; i <= 5; i++) {
                 follower.put(i, "key", "value " + i);
             }
             cluster.rounds(5);
             assertEquals("none", follower.getNow("key", true), "others are served");
-            jam.isJammed = false;
+            backPressure.isJammed = false;
             for (int i = 1; i <= 5; i++) {
                 assertEquals("ok", follower.answer());
             }
@@ -88,11 +88,11 @@ final class ForwardedRequestsTest {
     }
 
     @Test
-    void shouldSlowDownAndNotRefuseWhoWritesMoreThanMayWait() {
-        Jam jam = new Jam();
-        try (SimCluster cluster = new SimCluster(3, jam)) {
+    void shouldApplyBackPressureInsteadOfRefusingWhenTheQueueIsFull() {
+        BackPressure backPressure = new BackPressure();
+        try (SimCluster cluster = new SimCluster(3, backPressure)) {
             SimCluster.Member follower = cluster.follower();
-            jam.isJammed = true;
+            backPressure.isJammed = true;
             String value = "v".repeat(50_000);
             int count = HeldRequests.BYTES_MAX / value.length() + 1;
             for (int i = 1; i <= count; i++) {
@@ -101,8 +101,8 @@ final class ForwardedRequestsTest {
             cluster.rounds(5);
             follower.get(count + 1, "key", true);
             cluster.rounds(5);
-            assertNull(follower.receive(), "nothing more is taken up");
-            jam.isJammed = false;
+            assertNull(follower.receive(), "no more requests are polled");
+            backPressure.isJammed = false;
             int written = 0;
             for (int i = 0; i <= count; i++) {
                 written += "ok".equals(follower.answer()) ? 1 : 0;
@@ -112,11 +112,11 @@ final class ForwardedRequestsTest {
     }
 
     @Test
-    void shouldGiveUpWhatFindsNoRoomOnTheWayToTheLeader() {
-        Jam jam = new Jam();
-        try (SimCluster cluster = new SimCluster(3, jam)) {
+    void shouldTimeOutWritesWhileTheLinkToTheLeaderIsBackPressured() {
+        BackPressure backPressure = new BackPressure();
+        try (SimCluster cluster = new SimCluster(3, backPressure)) {
             SimCluster.Member follower = cluster.follower();
-            jam.isJammed = true;
+            backPressure.isJammed = true;
             long beforeNs = cluster.nowNs;
             assertEquals("etcdserver: request timed out", follower.putNow("key", "value"));
             assertTrue(cluster.nowNs - beforeNs < 2 * Envelope.TIMEOUT_NS);
@@ -124,8 +124,8 @@ final class ForwardedRequestsTest {
         }
     }
 
-    /** At times nothing finds room but what elections and heartbeats say. */
-    private static final class Jam implements SimPeerFaults {
+    /** At times only election messages and heartbeats can be sent. */
+    private static final class BackPressure implements SimPeerFaults {
         private boolean isJammed;
 
         @Override
@@ -134,9 +134,9 @@ final class ForwardedRequestsTest {
         }
     }
 
-    /** A compaction that waits for the space is the member's own affair: a reader may hold back the leader's. */
+    /** Each member waits for its own physical compaction, because a reader may delay the leader's. */
     @Test
-    void shouldAnswerACompactionWhenTheMemberAskedHasMadeRoom() {
+    void shouldReplyToAPhysicalCompactionOnceTheForwardingMemberHasSwept() {
         try (SimCluster cluster = new SimCluster(3, SimPeerFaults.FAIR)) {
             SimCluster.Member leader = cluster.leader();
             SimCluster.Member follower = cluster.follower();
@@ -162,33 +162,33 @@ final class ForwardedRequestsTest {
     }
 
     @Test
-    void shouldTakeEachRequestOfALifeOnce() {
-        ForwardDeduplication once = new ForwardDeduplication();
-        assertTrue(once.isFirst(7, 1));
-        assertFalse(once.isFirst(7, 1));
-        assertTrue(once.isFirst(7, 3));
-        assertTrue(once.isFirst(7, 2), "one that was overtaken");
-        assertFalse(once.isFirst(7, 2));
-        assertFalse(once.isFirst(7, 3));
-        assertTrue(once.isFirst(8, 1), "another life");
-        assertFalse(once.isFirst(8, 1));
-        assertFalse(once.isFirst(7, 3), "late, of the life before");
-        assertTrue(once.isFirst(8, 2));
-        assertFalse(once.isFirst(8, 1));
+    void shouldAcceptEachRequestOfABootOnce() {
+        ForwardDeduplication deduplication = new ForwardDeduplication();
+        assertTrue(deduplication.isFirst(7, 1));
+        assertFalse(deduplication.isFirst(7, 1));
+        assertTrue(deduplication.isFirst(7, 3));
+        assertTrue(deduplication.isFirst(7, 2), "a request that was overtaken");
+        assertFalse(deduplication.isFirst(7, 2));
+        assertFalse(deduplication.isFirst(7, 3));
+        assertTrue(deduplication.isFirst(8, 1), "another boot ID");
+        assertFalse(deduplication.isFirst(8, 1));
+        assertFalse(deduplication.isFirst(7, 3), "a late request of the previous boot");
+        assertTrue(deduplication.isFirst(8, 2));
+        assertFalse(deduplication.isFirst(8, 1));
     }
 
     @Test
-    void shouldTakeNothingFromBehindTheWindow() {
-        ForwardDeduplication once = new ForwardDeduplication();
+    void shouldRejectRequestsOlderThanTheWindow() {
+        ForwardDeduplication deduplication = new ForwardDeduplication();
         long far = 10L * ForwardDeduplication.WINDOW;
-        assertTrue(once.isFirst(7, far));
-        assertFalse(once.isFirst(7, far - ForwardDeduplication.WINDOW), "nobody knows any more");
-        assertTrue(once.isFirst(7, far - ForwardDeduplication.WINDOW + 1));
-        assertFalse(once.isFirst(7, far - ForwardDeduplication.WINDOW + 1));
+        assertTrue(deduplication.isFirst(7, far));
+        assertFalse(deduplication.isFirst(7, far - ForwardDeduplication.WINDOW), "too old to be checked");
+        assertTrue(deduplication.isFirst(7, far - ForwardDeduplication.WINDOW + 1));
+        assertFalse(deduplication.isFirst(7, far - ForwardDeduplication.WINDOW + 1));
         for (long id = far + 1; id <= far + 3L * ForwardDeduplication.WINDOW; id++) {
-            assertTrue(once.isFirst(7, id));
-            assertFalse(once.isFirst(7, id));
+            assertTrue(deduplication.isFirst(7, id));
+            assertFalse(deduplication.isFirst(7, id));
         }
-        assertFalse(once.isFirst(7, far));
+        assertFalse(deduplication.isFirst(7, far));
     }
 }

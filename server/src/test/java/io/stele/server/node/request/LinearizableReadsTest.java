@@ -52,15 +52,15 @@ final class LinearizableReadsTest {
         assertEquals(0, reads.waitingCount());
     }
 
-    /** After an outage there may be any number of them. */
+    /** After an outage any number of reads may be waiting. */
     @Test
-    void shouldServeSomeAtATime() {
-        int count = LinearizableReads.SERVED_AT_ONCE + 7;
+    void shouldServeABoundedNumberPerCycle() {
+        int count = LinearizableReads.SERVED_PER_CYCLE + 7;
         for (int i = 0; i < count; i++) {
             add(i, "r");
         }
         reads.onConfirmed(reads.closeBatch(0), 7, 0);
-        assertEquals(LinearizableReads.SERVED_AT_ONCE, reads.serve(7, server));
+        assertEquals(LinearizableReads.SERVED_PER_CYCLE, reads.serve(7, server));
         assertEquals(7, reads.serve(7, server));
         assertEquals(count, events.stream().distinct().count());
     }
@@ -94,7 +94,7 @@ final class LinearizableReadsTest {
     }
 
     @Test
-    void shouldAnswerDroppedReadsInsteadOfForgettingThem() {
+    void shouldFailDroppedReads() {
         add(1, "x");
         long id = reads.closeBatch(0);
         reads.onDropped(id, server);
@@ -104,7 +104,7 @@ final class LinearizableReadsTest {
     }
 
     @Test
-    void shouldGiveUpReadsThatNobodyCanConfirm() {
+    void shouldTimeOutReadsThatAreNeverConfirmed() {
         add(1, "early");
         long early = reads.closeBatch(1000);
         add(2, "late");
@@ -118,7 +118,7 @@ final class LinearizableReadsTest {
     }
 
     @Test
-    void shouldNotServeWhatItsCallerHasGivenUp() {
+    void shouldNotServeACancelledRead() {
         addWithId(1, 7);
         addWithId(2, 7);
         addWithId(2, 8);
@@ -138,7 +138,7 @@ final class LinearizableReadsTest {
     }
 
     @Test
-    void shouldRefuseWhatIsTooMuchAndGiveBackWhatItTookUp() {
+    void shouldRefuseReadsBeyondTheLimitAndReleaseTheirMemory() {
         int count = 0;
         while (addWithId(1, count)) {
             reads.closeBatch(0);
@@ -162,7 +162,7 @@ final class LinearizableReadsTest {
     }
 
     @Test
-    void shouldDoOneAtATimeWhereEachTakesLong() {
+    void shouldServeSlowReadsOneAtATime() {
         cost = 1_000_000;
         add(1, "a");
         add(2, "b");

@@ -13,7 +13,7 @@ final class PendingProposalsTest {
         assertFalse(pending.isNext(1, 1));
         pending.add(5, 2, TestEnvelopes.envelope(10, 100, ""), 0);
         pending.add(6, 2, TestEnvelopes.envelope(11, 101, ""), 0);
-        assertFalse(pending.isNext(4, 2), "not ours");
+        assertFalse(pending.isNext(4, 2), "not proposed here");
         assertTrue(pending.isNext(5, 2));
         assertTrue(pending.removeOldest().is(10, 100));
         assertFalse(pending.isNext(6, 3), "another leader's entry");
@@ -26,7 +26,7 @@ final class PendingProposalsTest {
     }
 
     @Test
-    void shouldGiveUpTheNewestProposals() {
+    void shouldDropTheNewestProposals() {
         PendingProposals pending = new PendingProposals(4);
         for (int i = 5; i <= 7; i++) {
             pending.add(i, 2, TestEnvelopes.envelope(10 + i, 100 + i, ""), 0);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Long lists for clients that ask for many at once, and take their time to read them. */
+/** Long range reads for clients that request many at once and read the replies slowly. */
 final class RangeScansTest {
     private static final int PAIRS = 150;
     private static final int LISTS = 400;
@@ -56,7 +56,9 @@ final class RangeScansTest {
         cluster.close();
     }
 
-    /** Together they are far more than may wait for a connection: each slice is read only when there is room for it. */
+    /**
+     * Together the lists far exceed a connection's queue, so each slice is read only when the connection has capacity.
+     */
     @Test
     void shouldServeManyListsToAClientThatBeginsToReadLate() {
         for (int i = 1; i <= LISTS; i++) {
@@ -69,9 +71,9 @@ final class RangeScansTest {
         }
     }
 
-    /** Whoever does nothing else for an election timeout leads no more. */
+    /** A leader that only scanned for an election timeout would lose its leadership. */
     @Test
-    void shouldReadForAWhileAtATime() {
+    void shouldBoundTheScanTimePerCycle() {
         member.lookupNs = TimeUnit.MILLISECONDS.toNanos(1);
         for (int i = 1; i <= LISTS; i++) {
             member.get(i, "key 1", true);
@@ -85,9 +87,9 @@ final class RangeScansTest {
         }
     }
 
-    /** Whoever asks again at once does not come before those that have waited. */
+    /** A client that repeats its request at once does not overtake those that have waited. */
     @Test
-    void shouldServeEachOfThoseWhoAskAgainAndAgain() {
+    void shouldServeRepeatingClientsInTurn() {
         int count = 6;
         SimClient[] clients = new SimClient[count];
         int[] answers = new int[count];
@@ -114,9 +116,9 @@ final class RangeScansTest {
         client.send(buffer, 0, encodeRange(1, "key 1".getBytes(StandardCharsets.UTF_8), new byte[0]));
     }
 
-    /** Each holds back the removal of what is compacted. */
+    /** Each open scan delays the sweep of compacted versions. */
     @Test
-    void shouldGiveUpListsThatTheirClientDoesNotGoOnReading() {
+    void shouldAbortListsThatTheClientStopsReading() {
         for (int i = 1; i <= LISTS; i++) {
             sendList(i);
         }
@@ -130,11 +132,11 @@ final class RangeScansTest {
             givenUp += errors.get(i) == 1 ? 1 : 0;
             assertEquals(errors.get(i) == 0, pairs.get(i) == PAIRS, "list " + i);
         }
-        assertTrue(givenUp > 0, "none was given up");
+        assertTrue(givenUp > 0, "no list was aborted");
     }
 
     @Test
-    void shouldCancelAListThatIsNotBegunYet() {
+    void shouldCancelAListThatHasNotStarted() {
         for (int i = 1; i <= LISTS; i++) {
             sendList(i);
         }
@@ -146,9 +148,9 @@ final class RangeScansTest {
         assertEquals(0, pairs.get(LISTS));
     }
 
-    /** A follower has taken them up, and asks the leader for a read index. */
+    /** A follower has admitted the lists and is waiting for a read index. */
     @Test
-    void shouldNotBeginListsForAClientThatHasGoneMeanwhile() {
+    void shouldNotStartListsForADisconnectedClient() {
         takeUpListsAtAFollower();
         member.cut();
         for (int i = 0; i < 50; i++) {
@@ -158,7 +160,7 @@ final class RangeScansTest {
     }
 
     @Test
-    void shouldNotBeginAListThatWasCancelledMeanwhile() {
+    void shouldNotStartACancelledList() {
         takeUpListsAtAFollower();
         for (int i = 2; i <= LISTS; i++) {
             cancel(i);

@@ -13,34 +13,34 @@ class SnapshotSpaceCheckTest {
     private final SnapshotSpaceCheck room = new SnapshotSpaceCheck();
 
     @Test
-    void shouldNotTryAgainWhatDidNotFitUntilThereIsMoreSpace() {
+    void shouldNotRetryASnapshotUntilThereIsMoreSpace() {
         assertTrue(room.mayBegin(160 * MB, NOW_NS));
         room.onRefused(0, 160 * MB, NOW_NS);
         assertFalse(room.mayBegin(160 * MB, NOW_NS + 1));
-        assertFalse(room.mayBegin(169 * MB, NOW_NS + 2), "that little comes and goes by itself");
+        assertFalse(room.mayBegin(169 * MB, NOW_NS + 2), "such a small change is noise");
         assertTrue(room.mayBegin(171 * MB, NOW_NS + 3));
     }
 
     @Test
-    void shouldTryAgainOnceOthersGiveBackWhatTheyHaveTakenMeanwhile() {
+    void shouldRetryOnceSpaceTakenDuringTheTransferIsFreed() {
         assertTrue(room.mayBegin(160 * MB, NOW_NS));
         room.onRefused(0, 3 * MB, NOW_NS);
         assertFalse(room.mayBegin(3 * MB, NOW_NS + 1));
-        assertTrue(room.mayBegin(160 * MB, NOW_NS + 2), "as much as there was when it began");
+        assertTrue(room.mayBegin(160 * MB, NOW_NS + 2), "as much space as at the start of the transfer");
     }
 
     @Test
-    void shouldTryAgainNowAndThen() {
+    void shouldRetryOccasionally() {
         assertTrue(room.mayBegin(160 * MB, NOW_NS));
         room.onRefused(0, 160 * MB, NOW_NS);
         assertTrue(room.mayBegin(160 * MB, NOW_NS + TimeUnit.MINUTES.toNanos(5)));
         room.onComplete();
-        assertTrue(room.mayBegin(MB, NOW_NS), "after one that fitted");
+        assertTrue(room.mayBegin(MB, NOW_NS), "after a snapshot that fitted");
     }
 
-    /** Such as a quota's end: what is free says nothing of it. */
+    /** For example under a file system quota, which the free space does not reflect. */
     @Test
-    void shouldTryAgainSoonerWhereThereWasPlentyOfSpaceAndYetNone() {
+    void shouldRetrySoonerIfTheFreeSpaceLookedSufficient() {
         assertTrue(room.mayBegin(1_000_000 * MB, NOW_NS));
         room.onRefused(1_000_000 * MB, 1_000_000 * MB, NOW_NS);
         assertFalse(room.mayBegin(1_000_000 * MB, NOW_NS + 1));

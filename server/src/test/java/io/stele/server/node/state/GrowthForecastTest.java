@@ -18,7 +18,7 @@ final class GrowthForecastTest {
     }
 
     @Test
-    void shouldExpectWhatIsWrittenBetweenCompactionsUntilWritesStop() {
+    void shouldExpectTheGrowthBetweenCompactionsUntilWritesStop() {
         long cycleNs = 300;
         long nowNs = 0;
         for (; nowNs < 5 * cycleNs; nowNs++) {

@@ -14,13 +14,13 @@ class NodeIdentityTest {
     private static final ClusterConfig CLUSTER =
             new ClusterConfig("token", MEMBERS.get(0).peerUrls(), MEMBERS.get(0).peerUrls(), MEMBERS, false);
 
-    /** All are started with the same flags again, and one of the old cluster may come back with its old directory. */
+    /** The restored members have the same flags, and a member of the old cluster may return with its old directory. */
     @Test
     void shouldTellARestoredClusterFromTheOldOne() {
         NodeIdentity old = NodeIdentity.of(CLUSTER, "a", 1);
         NodeIdentity restored = NodeIdentity.of(CLUSTER, "a", 2).restoredFrom("one");
         assertNotEquals(old.clusterId(), restored.clusterId());
-        assertEquals(old.memberId(), restored.memberId(), "the flags name the members still");
+        assertEquals(old.memberId(), restored.memberId(), "the flags still name the members");
         assertEquals(
                 restored.clusterId(),
                 NodeIdentity.of(CLUSTER, "b", 3).restoredFrom("one").clusterId());

@@ -12,7 +12,7 @@ final class RoundTripsTest {
     private final RoundTrips trips = new RoundTrips();
 
     @Test
-    void shouldTakeTheTimeOfEachMembersReply() {
+    void shouldMeasureTheRoundTripOfEachMember() {
         trips.onSent(3, 1, 0);
         trips.onSent(3, 1, MS); // the second member's, in the same round
         trips.onReply(7, 3, 1, 2 * MS);
@@ -26,7 +26,7 @@ final class RoundTripsTest {
     }
 
     @Test
-    void shouldIgnoreRepliesOfRoundsThatAreForgottenOrAnotherTerms() {
+    void shouldIgnoreRepliesOfExpiredRoundsOrOtherTerms() {
         trips.onSent(3, 1, 0);
         for (int round = 2; round <= 65; round++) {
             trips.onSent(3, round, round * MS);
@@ -40,7 +40,7 @@ final class RoundTripsTest {
     }
 
     @Test
-    void shouldHaveTheBoundsOfEtcd() {
+    void shouldUseEtcdsBucketBounds() {
         trips.onSent(1, 1, 0);
         trips.onReply(7, 1, 1, MS / 5 + 1);
         var durations = trips.members().get(0).durations();

@@ -139,7 +139,8 @@ public final class ClusterReplyCheck {
                     "exactly once", call + " is entry " + logIndex + " and was entry " + call.logIndex + " before");
         }
         if (call.hasNoEffect) {
-            throw new Violation("unknown outcome", call + " was said to have no effect, but becomes entry " + logIndex);
+            throw new Violation(
+                    "unknown outcome", call + " was reported to have no effect, but became entry " + logIndex);
         }
         if (logIndex <= call.invokedAtIndex) {
             throw new Violation("real time", call + " became entry " + logIndex + " before it was sent");
@@ -182,7 +183,7 @@ public final class ClusterReplyCheck {
             onRead(call, answer, error);
         } else if (call.logIndex == 0) {
             throw new Violation(
-                    "durability", call + " was answered" + CanonicalReply.text(answer) + "\n  but is no entry");
+                    "durability", call + " was answered" + CanonicalReply.text(answer) + "\n  but is not in the log");
         } else {
             compare(call, answer, (byte[]) call.expected);
             nameSession(call);
@@ -194,7 +195,8 @@ public final class ClusterReplyCheck {
         if (call.templateId == OpenSessionRequestDecoder.TEMPLATE_ID && !call.isDenied) {
             long id = CanonicalReply.openedSession(call.frames.get(0));
             if (!model.nameSession(call.logIndex, id)) {
-                throw new Violation("exactly once", call + " has opened session " + id + ", which another one is");
+                throw new Violation(
+                        "exactly once", call + " has opened session " + id + ", whose ID is already in use");
             }
         }
     }
@@ -222,7 +224,7 @@ public final class ClusterReplyCheck {
         if (call.logIndex != 0) {
             throw new Violation(
                     "unknown outcome",
-                    call + " is entry " + call.logIndex + ", but was said to have no effect: " + error);
+                    call + " is entry " + call.logIndex + ", but was reported to have no effect: " + error);
         }
     }
 

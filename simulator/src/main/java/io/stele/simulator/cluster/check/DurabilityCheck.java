@@ -37,7 +37,7 @@ public final class DurabilityCheck {
         if (durableTerm < message.term()) {
             throw new Violation(
                     "term durable",
-                    member + " says " + text(message) + ", its disk knows term " + durableTerm + " only");
+                    member + " says " + text(message) + ", but its disk has term " + durableTerm + " only");
         }
         boolean isVote = message.type() == MessageType.VOTE_REPLY && !message.flag();
         boolean isCandidacy = message.type() == MessageType.VOTE;

@@ -54,14 +54,14 @@ public final class LeaseCheck {
         boolean isOver;
 
         /** The last successful grant or renewal: when it was sent, when its reply arrived, and the leader then. */
-        long promisedNs;
+        long guaranteedUntilNs;
 
         long heardNs;
 
         /** The leader as first seen after the reply. Its earlier pauses do not extend this renewal. */
-        Leader promisedUnder;
+        Leader guaranteedUnder;
 
-        boolean isPromiseNew;
+        boolean isGuaranteeNew;
 
         /** The latest time at which a renewal may have been executed. */
         long touchedNs;
@@ -101,14 +101,14 @@ public final class LeaseCheck {
 
     /** The lease may end at any time from now on. */
     public void onRevokeSent(long leaseId) {
-        leases.get(leaseId).promisedNs = Long.MIN_VALUE;
+        leases.get(leaseId).guaranteedUntilNs = Long.MIN_VALUE;
     }
 
     public void onRenewalSent(long leaseId) {
         touch(leaseId, time.nanoTime());
     }
 
-    public void onRenewalUnderWay(long leaseId) {
+    public void onRenewalInFlight(long leaseId) {
         touch(leaseId, time.nanoTime());
     }
 
@@ -149,16 +149,16 @@ public final class LeaseCheck {
         touch(d.leaseId(), time.nanoTime());
         if (d.ttl() > 0) {
             coverage.note(Sometimes.LEASE_KEPT_ALIVE);
-            promise(lease, sentNs);
+            guarantee(lease, sentNs);
         }
     }
 
-    private void promise(Lease lease, long sentNs) {
-        if (sentNs > lease.promisedNs && lease.promisedNs != Long.MIN_VALUE) {
-            lease.promisedNs = sentNs;
+    private void guarantee(Lease lease, long sentNs) {
+        if (sentNs > lease.guaranteedUntilNs && lease.guaranteedUntilNs != Long.MIN_VALUE) {
+            lease.guaranteedUntilNs = sentNs;
             lease.heardNs = time.nanoTime();
-            lease.promisedUnder = leader != null && leader.sinceNs < sentNs ? leader : null;
-            lease.isPromiseNew = true;
+            lease.guaranteedUnder = leader != null && leader.sinceNs < sentNs ? leader : null;
+            lease.isGuaranteeNew = true;
         }
     }
 
@@ -175,9 +175,10 @@ public final class LeaseCheck {
             return; // the model checks whether it still exists
         }
         long mostNs = lease.ttlNs + electionNs + GRAIN_NS;
-        long elapsedNs = lease.promisedNs == Long.MIN_VALUE ? lease.ttlNs : time.nanoTime() - lease.promisedNs;
-        boolean wasPromisedThen = lease.heardNs <= sentNs;
-        double leastNs = wasPromisedThen ? lease.ttlNs - elapsedNs * (1 + drift) - GRAIN_NS : 0;
+        long elapsedNs =
+                lease.guaranteedUntilNs == Long.MIN_VALUE ? lease.ttlNs : time.nanoTime() - lease.guaranteedUntilNs;
+        boolean wasGuaranteedThen = lease.heardNs <= sentNs;
+        double leastNs = wasGuaranteedThen ? lease.ttlNs - elapsedNs * (1 + drift) - GRAIN_NS : 0;
         if (d.ttl() * SECOND_NS > mostNs || (d.ttl() + 1) * SECOND_NS < leastNs) {
             throw violation(
                     "time left", d.leaseId(), lease, d.ttl() + " s, at least " + leastNs / 1e9 + " s were left");
@@ -227,7 +228,7 @@ public final class LeaseCheck {
             lease.isLive = true;
             lease.grantIndex = logIndex;
             lease.touchedNs = Math.max(lease.touchedNs, time.nanoTime() + SECOND_NS);
-            promise(lease, lease.grantSentNs);
+            guarantee(lease, lease.grantSentNs);
         }
     }
 
@@ -245,15 +246,15 @@ public final class LeaseCheck {
         }
         end(lease);
         coverage.note(Sometimes.LEASE_EXPIRED);
-        if (lease.promisedNs == Long.MIN_VALUE) {
+        if (lease.guaranteedUntilNs == Long.MIN_VALUE) {
             return;
         }
-        long livedNs = time.nanoTime() - lease.promisedNs;
-        if (isSame(lease.promisedUnder, leader)
+        long livedNs = time.nanoTime() - lease.guaranteedUntilNs;
+        if (isSame(lease.guaranteedUnder, leader)
                 && leader.term == term
-                && leader.sleptNs > lease.promisedUnder.sleptNs) {
+                && leader.sleptNs > lease.guaranteedUnder.sleptNs) {
             coverage.note(Sometimes.LEASE_SLEPT);
-            livedNs -= leader.sleptNs - lease.promisedUnder.sleptNs;
+            livedNs -= leader.sleptNs - lease.guaranteedUnder.sleptNs;
         }
         if (livedNs < lease.ttlNs * (1 - drift) - GRAIN_NS) {
             throw violation("never early", leaseId, lease, "expired after " + livedNs / 1e9 + " s");
@@ -275,9 +276,9 @@ public final class LeaseCheck {
                 // The TTL starts when the leader applies the grant. With a stalled disk that is after its followers.
                 lease.touchedNs = Math.max(lease.touchedNs, time.nanoTime());
             }
-            if (lease.isPromiseNew) {
-                lease.isPromiseNew = false;
-                lease.promisedUnder = isSame(lease.promisedUnder, leader) ? leader : null;
+            if (lease.isGuaranteeNew) {
+                lease.isGuaranteeNew = false;
+                lease.guaranteedUnder = isSame(lease.guaranteedUnder, leader) ? leader : null;
             }
         }
         if (isFree && hasHadTime()) {
@@ -307,7 +308,7 @@ public final class LeaseCheck {
         long beganNs = Math.max(leader.sinceNs + electionNs, lease.touchedNs);
         double lifetimeNs = lease.ttlNs * (1 + 2 * drift);
         if (nowNs > beganNs + lifetimeNs + leader.sleptNs + SLACK_NS + 2 * electionNs) {
-            throw violation("not too late", leaseId, lease, "still lives under " + leader);
+            throw violation("not too late", leaseId, lease, "has not expired under " + leader);
         }
     }
 
@@ -316,7 +317,8 @@ public final class LeaseCheck {
         return new Violation(
                 "lease " + check,
                 "lease " + leaseId + " of " + lease.ttlNs / SECOND_NS + " s, promised "
-                        + seconds(nowNs, lease.promisedNs) + " s ago, last touched " + seconds(nowNs, lease.touchedNs)
+                        + seconds(nowNs, lease.guaranteedUntilNs) + " s ago, last touched "
+                        + seconds(nowNs, lease.touchedNs)
                         + " s ago: " + message);
     }
 

@@ -67,7 +67,7 @@ public final class LevelCheck {
         if (hasRisen) {
             coverage.note(Sometimes.LEVEL_RAISED);
             for (MemberRecord each : machine.members().members()) {
-                // A member that was added in this same turn may come after the level in the log.
+                // A member that was added in this duty cycle may follow the level's entry in the log.
                 if ((membership == null || membership.contains(each.memberId()))
                         && !upgraded.contains(each.memberId())) {
                     throw violation("the level rose, but " + each.peerUrls() + " has never reported support for it");
@@ -114,13 +114,13 @@ public final class LevelCheck {
     }
 
     /** The running member met an entry, snapshot or peer of a higher level. */
-    public void onStopped(SimMember member, boolean isDiskHarmed, UnsupportedVersionException e) {
+    public void onStopped(SimMember member, boolean isDiskDamaged, UnsupportedVersionException e) {
         requireTooOld(member, e);
         check(member);
         try (FileStore files = member.disk.copy().mount()) {
             DirectoryVersions.check(files, member.build().supportedLevel);
         }
-        if (member.applied() > 0 && !isDiskHarmed && membership.contains(member.memberId())) {
+        if (member.applied() > 0 && !isDiskDamaged && membership.contains(member.memberId())) {
             // The real first release cannot stop itself, so it would now serve a cluster that it does not understand.
             throw violation(member + " was still a working member when the level rose: " + e.getMessage());
         }

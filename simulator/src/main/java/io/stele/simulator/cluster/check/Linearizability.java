@@ -125,7 +125,7 @@ public final class Linearizability {
     }
 
     private Result search() {
-        List<Node> lifted = new ArrayList<>();
+        List<Node> removedEvents = new ArrayList<>();
         List<Integer> valuesBefore = new ArrayList<>();
         Set<State> tried = new HashSet<>();
         BitSet done = new BitSet(events.size());
@@ -137,10 +137,10 @@ public final class Linearizability {
             }
             boolean isStuck = node == null || node.isReturn;
             if (isStuck) {
-                if (lifted.isEmpty()) {
+                if (removedEvents.isEmpty()) {
                     return Result.NOT_LINEARIZABLE;
                 }
-                Node back = lifted.remove(lifted.size() - 1);
+                Node back = removedEvents.remove(removedEvents.size() - 1);
                 value = valuesBefore.remove(valuesBefore.size() - 1);
                 done.clear(back.call);
                 putBack(back);
@@ -153,7 +153,7 @@ public final class Linearizability {
             if (fits) {
                 done.set(node.call);
                 if (tried.add(new State((BitSet) done.clone(), after))) {
-                    lifted.add(node);
+                    removedEvents.add(node);
                     valuesBefore.add(value);
                     value = after;
                     lift(node);

@@ -47,7 +47,7 @@ public final class RaftChecks {
     private long[] commitTerms = new long[256];
     private long committed;
 
-    /** A member that was elected in its present cycle, and what was committed by then. */
+    /** A member that was elected in its current cycle, and the commit index at that time. */
     private SimMember elected;
 
     private long committedAtElection;
@@ -129,7 +129,8 @@ public final class RaftChecks {
         if (!leads && logIndex > committed) {
             throw new Violation(
                     "commit",
-                    member + " takes entry " + logIndex + " for committed, leaders have committed up to " + committed);
+                    member + " considers entry " + logIndex + " committed, but leaders have committed only up to "
+                            + committed);
         }
         if (!leads || logIndex <= committed) {
             return;
@@ -285,7 +286,7 @@ public final class RaftChecks {
         coverage.note(Sometimes.ENTRY_OVERWRITTEN);
         for (long logIndex = lastKept + 1; logIndex <= Math.min(lastBefore, committed); logIndex++) {
             if (member.log.term(logIndex) == committedTerms[(int) logIndex]) {
-                throw new Violation("commit", member + " cuts entry " + logIndex + " from its log, which is committed");
+                throw new Violation("commit", member + " truncates entry " + logIndex + " , which is committed");
             }
         }
     }

@@ -87,7 +87,8 @@ public final class RegisterHistories {
             Result result = Linearizability.check(events, STEPS_MAX);
             if (result == Result.NOT_LINEARIZABLE) {
                 throw new Violation(
-                        "linearizability", "no order explains what " + events.size() + " calls have seen of one key");
+                        "linearizability",
+                        "no linearization explains the results of " + events.size() + " calls on one key");
             }
             decided += result == Result.LINEARIZABLE ? 1 : 0;
         }

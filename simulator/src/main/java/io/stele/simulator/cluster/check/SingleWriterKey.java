@@ -59,7 +59,7 @@ public final class SingleWriterKey {
         return new ExactlyOnceWrite(kind, key, newValue, version);
     }
 
-    /** A write was abandoned. It can be applied until the next one is. */
+    /** A write was abandoned. It can still be applied until the next one is. */
     public void onGivenUp() {
         knowledge = Knowledge.NOTHING;
     }

@@ -120,7 +120,7 @@ public final class WatchCheck {
         if (after != null && after.revision() <= frame.revision()) {
             throw violation(
                     "atomic",
-                    "revision " + frame.revision() + " is said to be complete, " + text(after) + " is missing");
+                    "revision " + frame.revision() + " is marked as complete, " + text(after) + " is missing");
         }
         next = frame.revision() + 1;
     }
@@ -152,11 +152,11 @@ public final class WatchCheck {
             throw violation(
                     "previous pair",
                     text(previous) + " with " + text(event) + ", was " + text(expected.previous())
-                            + (spec.previous() ? "" : ", and not asked for"));
+                            + (spec.previous() ? "" : ", and not requested"));
         }
     }
 
-    /** What is wrong with an event that is not the expected one. */
+    /** Describes how an event differs from the expected one. */
     private Violation difference(Change event, Change expected) {
         int at = history.find(event);
         String found = text(event) + ", expected " + text(expected);
@@ -189,7 +189,7 @@ public final class WatchCheck {
             throw violation("bookmark", "progress of revision " + revision + " within " + openRevision);
         }
         if (isSynced && spec.start() > revision + 1) {
-            throw violation("bookmark", "up to date at revision " + revision + ", before its start " + spec.start());
+            throw violation("bookmark", "synced at revision " + revision + ", before its start " + spec.start());
         }
         next = Math.max(next, revision + 1);
     }

@@ -45,13 +45,17 @@ class LinearizabilityTest {
         assertEquals(Result.NOT_LINEARIZABLE, check(read(1, 1, 2)));
         assertEquals(Result.NOT_LINEARIZABLE, check(write(1, 1, 2), read(0, 3, 4)), "stale");
         assertEquals(
-                Result.NOT_LINEARIZABLE, check(write(1, 1, 10), read(1, 2, 3), read(0, 4, 5)), "there and back again");
+                Result.NOT_LINEARIZABLE,
+                check(write(1, 1, 10), read(1, 2, 3), read(0, 4, 5)),
+                "a value returns after it was overwritten");
         assertEquals(
                 Result.NOT_LINEARIZABLE,
                 check(write(1, 1, 2), write(2, 3, 4), read(1, 5, 6), read(2, 7, 8)),
                 "in the wrong order");
         assertEquals(
-                Result.NOT_LINEARIZABLE, check(write(1, 5, Long.MAX_VALUE), read(1, 1, 2)), "before it was asked for");
+                Result.NOT_LINEARIZABLE,
+                check(write(1, 5, Long.MAX_VALUE), read(1, 1, 2)),
+                "read before it was written");
     }
 
     /** Compares the search with brute force, on valid histories and on histories with one changed reply. */

@@ -132,12 +132,12 @@ public final class SimDisk {
         image(name).wearOut((int) position);
     }
 
-    /** What a reader of the file would see now. */
+    /** The file's content as a reader sees it now. */
     public synchronized byte[] bytes(String name) {
         return image(name).bytes();
     }
 
-    /** What a power cut would leave of the file for certain: what was synced. */
+    /** The file's synced content, which survives any power cut. */
     public synchronized byte[] durableBytes(String name) {
         return image(name).durableBytes();
     }
@@ -177,7 +177,7 @@ public final class SimDisk {
         return copy;
     }
 
-    // What follows is called by SimFileStore, with this disk locked.
+    // SimFileStore calls the following methods with this disk locked.
 
     boolean holds(SimFileStore store) {
         return mounted == store;
@@ -264,7 +264,7 @@ public final class SimDisk {
         }
     }
 
-    /** Whether files say that the page cache is cold, which makes their users prefetch. */
+    /** Whether files report a cold page cache, which makes their callers prefetch. */
     public synchronized SimDisk cold(boolean value) {
         isCold = value;
         return this;

@@ -67,7 +67,7 @@ public final class SimFileStore implements FileStore {
         return !disk.holds(this);
     }
 
-    /** What a call does, and what it leaves behind if it goes wrong. */
+    /** A disk call's effect, and its partial effect under each fault. */
     @FunctionalInterface
     interface Effect<T> {
         T whole();
@@ -105,7 +105,7 @@ public final class SimFileStore implements FileStore {
     <T> T call(DiskOperation operation, String name, Effect<T> effect) {
         synchronized (disk) {
             if (isDead()) {
-                throw new SimCrash(operation + " " + name + " on a disk that has crashed or was given back");
+                throw new SimCrash(operation + " " + name + " on a disk that has crashed or was unmounted");
             }
             DiskFault fault = disk.nextFault(operation, name);
             return switch (fault) {

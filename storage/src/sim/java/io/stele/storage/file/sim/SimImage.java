@@ -32,7 +32,7 @@ final class SimImage {
     private final SimBytes durable;
     private final List<Mapping> mappings = new ArrayList<>();
     /** Sectors that cannot be read. */
-    private final BitSet wornOut = new BitSet();
+    private final BitSet unreadable = new BitSet();
 
     /** A file that holds these bytes durably; takes ownership of the array. */
     SimImage(byte[] bytes) {
@@ -45,11 +45,11 @@ final class SimImage {
         durable = new SimBytes(bytes);
     }
 
-    /** Another file that holds durably what readers of this one see. */
+    /** A copy whose durable content is this file's current content. */
     SimImage copy() {
         collect();
         SimImage copy = new SimImage(new SimBytes(cache));
-        copy.wornOut.or(wornOut);
+        copy.unreadable.or(unreadable);
         return copy;
     }
 
@@ -87,7 +87,7 @@ final class SimImage {
         return false;
     }
 
-    /** Zeros at the end, durable at once. */
+    /** Appends zeros, which are durable at once. */
     SimImage extend(int newLength) {
         int oldLength = cache.length();
         cache.resize(newLength);
@@ -103,7 +103,7 @@ final class SimImage {
         cache.resize(newLength);
         clean.resize(newLength);
         int cut = (newLength + SECTOR_LENGTH - 1) / SECTOR_LENGTH;
-        wornOut.clear(cut, Math.max(cut, wornOut.length()));
+        unreadable.clear(cut, Math.max(cut, unreadable.length()));
         fillMappings(newLength, CUT);
         return this;
     }
@@ -118,13 +118,13 @@ final class SimImage {
     }
 
     boolean isReadable(long position, int count) {
-        int bad = wornOut.nextSetBit((int) (position / SECTOR_LENGTH));
+        int bad = unreadable.nextSetBit((int) (position / SECTOR_LENGTH));
         return bad < 0 || (long) bad * SECTOR_LENGTH >= position + count;
     }
 
     /** Makes a sector unreadable. Code that accesses it without probing sees garbage, where a real disk would fault. */
     void wearOut(int position) {
-        wornOut.set(position / SECTOR_LENGTH);
+        unreadable.set(position / SECTOR_LENGTH);
         collect();
         int from = position / SECTOR_LENGTH * SECTOR_LENGTH;
         for (SimBytes bytes : List.of(durable, cache, clean)) {
@@ -148,8 +148,8 @@ final class SimImage {
     }
 
     SimImage write(int position, DirectBuffer buffer, int offset, int count) {
-        if (!wornOut.isEmpty()) {
-            writeWornOut(position, position + count);
+        if (!unreadable.isEmpty()) {
+            writeUnreadable(position, position + count);
         }
         if (position + count > cache.length()) {
             cache.resize(position + count);
@@ -175,11 +175,11 @@ final class SimImage {
     }
 
     /** The disk remaps a bad sector when it is overwritten in full. */
-    private void writeWornOut(int from, int to) {
+    private void writeUnreadable(int from, int to) {
         int first = (from + SECTOR_LENGTH - 1) / SECTOR_LENGTH;
         int end = to >= cache.length() ? (to + SECTOR_LENGTH - 1) / SECTOR_LENGTH : to / SECTOR_LENGTH;
         if (first < end) {
-            wornOut.clear(first, end);
+            unreadable.clear(first, end);
         }
         if (!isReadable(from, to - from)) { // a partial write has to read the sector first
             throw new StorageException(StorageException.Kind.IO, "Input/output error");
@@ -200,7 +200,7 @@ final class SimImage {
         }
     }
 
-    /** Reports success, keeps nothing. */
+    /** A lost sync: reports success and makes nothing durable. */
     SimImage loseSync(int from, int to) {
         collect(from / SECTOR_LENGTH * SECTOR_LENGTH, cache.length());
         clean(from, to);
@@ -273,7 +273,7 @@ final class SimImage {
         }
     }
 
-    /** The process is gone; the cache stays. */
+    /** The process has ended; the page cache survives. */
     void kill() {
         collect();
         mappings.clear();

@@ -4,7 +4,7 @@ import io.stele.storage.file.MappedRegion;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** A mapped range of a simulated file: plain memory, compared with the disk when it matters. */
+/** A mapped range of a simulated file: plain memory, compared with the disk at each sync or crash. */
 final class SimMappedRegion implements MappedRegion {
     private final SimStoredFile file;
     private final UnsafeBuffer buffer;

@@ -26,7 +26,7 @@ class BallastTest {
     }
 
     @Test
-    void shouldWaitUntilThereIsSpaceForOthersToo() {
+    void shouldNotTakeTheLastFreeSpace() {
         store.create("data", 8500).close();
         assertFalse(ballast.acquire());
         assertFalse(ballast.isHeld());

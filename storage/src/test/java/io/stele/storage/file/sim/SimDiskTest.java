@@ -110,7 +110,7 @@ class SimDiskTest {
     }
 
     @Test
-    void shouldCrashBeforeOrAfterOrEither() {
+    void shouldCrashBeforeDuringOrAfterACall() {
         assertEquals(Set.of(false), existsAfterCreate(DiskFault.CRASH_BEFORE));
         assertEquals(Set.of(true), existsAfterCreate(DiskFault.CRASH_AFTER));
         assertEquals(Set.of(true, false), existsAfterCreate(DiskFault.CRASH_INSIDE));
@@ -131,7 +131,7 @@ class SimDiskTest {
     }
 
     @Test
-    void shouldForgetWhatAFailedSyncDidNotWrite() {
+    void shouldLoseTheSectorsThatAFailedSyncDidNotWrite() {
         boolean lost = false;
         for (int seed = 0; seed < 20; seed++) {
             disk.lose("a");
@@ -150,7 +150,7 @@ class SimDiskTest {
     }
 
     @Test
-    void shouldWriteBackWhatIsAsItWasBeforeAnInterruptedSync() {
+    void shouldWriteBackRestoredBytesAfterAnInterruptedSync() {
         for (int seed = 0; seed < 50; seed++) {
             disk.lose("a");
             disk.seed(seed);
