@@ -48,7 +48,7 @@ public final class WarmUp implements AutoCloseable {
         this.node = node;
         this.timeoutNs = timeoutNs;
         this.openPorts = openPorts;
-        isJoining = node.machine().members().membership().isEmpty();
+        isJoining = node.state().machine().members().membership().isEmpty();
         deleteLeftovers();
         isStopped = timeoutNs == 0 || node.others().isEmpty() || !isAffordable();
         if (!isStopped) {

@@ -4,10 +4,12 @@ import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nam
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
@@ -15,6 +17,13 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.stele.consensus.Raft;
 import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.auth.TokenTable;
+import io.stele.server.machine.cluster.AlarmTable;
+import io.stele.server.machine.cluster.DowngradeTarget;
+import io.stele.server.machine.cluster.MemberTable;
+import io.stele.server.machine.index.IndexOperations;
+import io.stele.server.machine.index.Indexes;
+import io.stele.server.machine.kv.OperationCounts;
 import io.stele.server.node.Node;
 import io.stele.server.node.log.RaftSetup;
 import io.stele.server.node.metadata.MemberMetadata;
@@ -31,6 +40,19 @@ class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("io.stele.server");
+
+    private static final Set<Class<?>> MUTABLE_STATE = Set.of(
+            StateMachine.class,
+            AlarmTable.class,
+            DowngradeTarget.class,
+            TokenTable.class,
+            Indexes.class,
+            IndexOperations.class,
+            OperationCounts.class);
+
+    /** The state's owner and its parts, start-up code, and the code that builds a state from a snapshot. */
+    private static final String STATE_WRITERS =
+            "StateStore|BackgroundWork|StorageRecovery|ForceNewCluster|SnapshotInstall|SnapshotReceiver";
 
     @Test
     void shouldHaveNoCycles() {
@@ -86,6 +108,37 @@ class ArchitectureTest {
                 "(state|agent)\\..*|snapshot\\.Snapshot(Receiver|Entries)|snapshot\\..*(Restore|Source).*");
         onlyUsedBy(PeerLink.class, "member\\.PeerRegistry");
         onlyUsedBy(ClientLink.class, "envelope\\..*|request\\.RequestPipeline.*");
+    }
+
+    /** Offline tools, such as the check and the migration, open a state of their own. */
+    @Test
+    void shouldGiveReadersOfARunningNodeOnlyTheView() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.stele.server", "..server.node..", "..server.auth..", "..server.watch..")
+                .and()
+                .haveNameNotMatching(".*\\.(" + STATE_WRITERS + ")")
+                .should()
+                .accessTargetWhere(usesInstanceOf(MUTABLE_STATE))
+                .orShould()
+                .callMethod(Node.class, "machine")
+                .orShould()
+                .callMethodWhere(DescribedPredicate.describe(
+                        "the member table is changed",
+                        call -> call.getTargetOwner().isEquivalentTo(MemberTable.class)
+                                && call.getName().matches("begin|keepOnly|apply")))
+                .check(CLASSES);
+    }
+
+    @Test
+    void shouldReturnNoMutableStateFromAView() {
+        noMethods()
+                .that()
+                .areDeclaredInClassesThat(JavaClass.Predicates.INTERFACES.and(nameMatching(".*View")))
+                .should()
+                .haveRawReturnType(DescribedPredicate.<JavaClass>describe(
+                        "mutable state", type -> MUTABLE_STATE.stream().anyMatch(type::isEquivalentTo)))
+                .check(CLASSES);
     }
 
     @Test

@@ -1,12 +1,12 @@
 package io.stele.server.auth;
 
-import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.MachineView;
 import org.agrona.DirectBuffer;
 
 /** What authentication needs from the node. Called on the node thread. */
 public interface AuthHost {
     /** The current state machine; a snapshot install replaces it. */
-    StateMachine machine();
+    MachineView machine();
 
     boolean isLeader();
 

@@ -2,9 +2,9 @@ package io.stele.server.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.MachineView;
 import io.stele.server.machine.auth.Principal;
-import io.stele.server.machine.auth.TokenTable;
+import io.stele.server.machine.auth.TokensView;
 import io.stele.server.machine.record.AuthRecord;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.TokenAction;
@@ -39,7 +39,7 @@ final class SimpleTokens implements TokenProvider {
     private final IndexAges expiry;
     private final LruCache<String, Known> known = new LruCache<>(CACHED_MAX);
     private final ArrayDeque<Known> toRenew = new ArrayDeque<>();
-    private StateMachine machine;
+    private MachineView machine;
     private boolean isExpiring;
     private long expiryCheckedNs;
 
@@ -102,7 +102,7 @@ final class SimpleTokens implements TokenProvider {
     /** A failed renewal is repeated at the token's next use, and a failed expiry at a later tick. */
     @Override
     public void onTick(long nowNs) {
-        StateMachine current = host.machine();
+        MachineView current = host.machine();
         if (!current.auth().isEnabled()) {
             toRenew.clear();
             return;
@@ -141,7 +141,7 @@ final class SimpleTokens implements TokenProvider {
             machine = host.machine();
             known.clear();
         }
-        TokenTable table = machine.tokens();
+        TokensView table = machine.tokens();
         Known entry = known.get(token);
         if (entry != null && entry.changeCount == table.changeCount()) {
             return entry;

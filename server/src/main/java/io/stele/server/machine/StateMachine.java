@@ -70,7 +70,7 @@ import org.agrona.DirectBuffer;
  * <p>Called by one thread. An entry that cannot be applied as asked is answered with etcd's error and changes nothing
  * but the applied index. An exception out of {@link #apply} means that this member's data can no longer be trusted.
  */
-public final class StateMachine {
+public final class StateMachine implements MachineView {
     /** Type of the log entries that are requests without a principal; see also {@link PrincipalEntry}. */
     public static final byte COMMAND = 1;
 
@@ -170,59 +170,67 @@ public final class StateMachine {
         }
     }
 
-    /** The cluster's feature level as of the applied index. */
+    @Override
     public int featureLevel() {
         return metadata.featureLevel();
     }
 
+    @Override
     public AuthTable auth() {
         return authTable;
     }
 
+    @Override
     public Indexes indexes() {
         return indexes;
     }
 
+    @Override
     public TokenTable tokens() {
         return tokens;
     }
 
+    @Override
     public Authorizer authorizer() {
         return authorizer;
     }
 
+    @Override
     public long appliedIndex() {
         return metadata.appliedIndex();
     }
 
+    @Override
     public OperationCounts counts() {
         return counts;
     }
 
+    @Override
     public long appliedTerm() {
         return metadata.appliedTerm();
     }
 
-    /** The newest revision; 1 when nothing was ever written. */
+    @Override
     public long revision() {
         return metadata.revision();
     }
 
-    /** The oldest readable revision; -1 before the first compaction. */
+    @Override
     public long compactRevision() {
         return metadata.compactRevision();
     }
 
-    /** Whether a physical compaction at this revision has finished removing its versions. */
+    @Override
     public boolean isPhysicallyCompacted(long revision) {
         return compactor.isSwept(revision);
     }
 
+    @Override
     public RecentCompactions recentCompactions() {
         return compactor.recent();
     }
 
-    /** Sets the listener that is called for every change as it is applied. */
+    @Override
     public void listener(ChangeListener listener) {
         space.listener(listener);
     }
@@ -235,20 +243,22 @@ public final class StateMachine {
         tokens.yieldHook(value);
     }
 
-    /** Creates a reader of past changes. */
+    @Override
     public HistoryReader history() {
         return new HistoryReader(space);
     }
 
+    @Override
     public long keyCount() {
         return space.keys.countedEntries();
     }
 
-    /** Low half of a digest of live keys, leases, indexes, members and alarms: equal at equal applied indexes. */
+    @Override
     public long digestLow() {
         return metadata.digestLow() + systemDigestLow();
     }
 
+    @Override
     public long digestHigh() {
         return metadata.digestHigh() + systemDigestHigh();
     }
@@ -262,35 +272,37 @@ public final class StateMachine {
         return members.digestHigh() + alarms.digestHigh() + downgrade.digest();
     }
 
+    @Override
     public long leaseCount() {
         return leases.count();
     }
 
-    /** Client sessions that writes may name to be done exactly once. */
+    @Override
     public long sessionCount() {
         return sessions.count();
     }
 
-    /** Seconds that a lease was granted for, or -1. */
+    @Override
     public long leaseTtl(long leaseId) {
         return leases.ttl(leaseId);
     }
 
+    @Override
     public void forEachLease(LeaseVisitor visitor) {
         leases.visit(0, Integer.MAX_VALUE, visitor);
     }
 
-    /** Visits leases in unsigned ID order, from an id on, at most {@code limit}; returns how many. */
+    @Override
     public int visitLeases(long fromId, int limit, LeaseVisitor visitor) {
         return leases.visit(fromId, limit, visitor);
     }
 
-    /** False if there is no such lease. */
+    @Override
     public boolean findLease(long leaseId, LeaseRecord into) {
         return leases.find(leaseId, into);
     }
 
-    /** Sets the observer of lease changes. */
+    @Override
     public void leaseObserver(LeaseObserver observer) {
         leaseOperations.observer(observer);
     }
@@ -305,46 +317,48 @@ public final class StateMachine {
         return metadata.installedIndex();
     }
 
+    @Override
     public MemberTable members() {
         return members;
     }
 
+    @Override
     public AlarmTable alarms() {
         return alarms;
     }
 
-    /** The announced downgrade target. */
+    @Override
     public DowngradeTarget downgrade() {
         return downgrade;
     }
 
-    /** Validates a request before it is proposed or read, in etcd's order. Returns the error, or null. */
+    @Override
     public ApiError validate(DirectBuffer request, int offset, int length) {
         RequestType type = RequestType.of(request, offset);
         return type == null ? ApiError.UNIMPLEMENTED : requestCheck.check(type.validator(), request, offset, length);
     }
 
-    /** Why a request would be refused for an alarm, were it applied now; null if it would not. */
+    @Override
     public ApiError alarmRefusal(DirectBuffer request, int offset, int length) {
         return alarmRules.refusal(request, offset, length);
     }
 
-    /** Keys that a request removes at most, in the current state; -1 for one that may add data. */
+    @Override
     public long removalCount(DirectBuffer request, int offset, int length) {
         return removals.of(request, offset, length);
     }
 
-    /** Keys that a transaction may look at, in the current state. */
+    @Override
     public long lookupCount(DirectBuffer request, int offset, int length) {
         return lookups.of(request, offset, length);
     }
 
-    /** How many of the next {@code count} entries are worth a {@link #prefetch}. */
+    @Override
     public int readAhead(int count) {
         return store.pageCache().readAhead(count);
     }
 
-    /** Starts reading pages that a committed entry will need when it is applied. */
+    @Override
     public void prefetch(byte entryType, DirectBuffer buffer, int offset, int length) {
         EntryLevel.require(entryType, buffer, offset, length, limits.featureLevelMax());
         if (entryType == COMMAND || entryType == PrincipalEntry.TYPE) {
@@ -352,7 +366,7 @@ public final class StateMachine {
         }
     }
 
-    /** Whether a change of this entry's bytes would be found in the checksum of the value that it stores. */
+    @Override
     public boolean carriesChecksum(byte entryType, DirectBuffer buffer, int offset, int length) {
         return length >= Crc32cAlgebra.WORTHWHILE_LENGTH
                 && entryType == COMMAND
@@ -400,14 +414,12 @@ public final class StateMachine {
         metadata.applied(logIndex, term);
     }
 
-    /**
-     * Answers a read. If the reply holds only the first slice, returns the continuation, which the caller must close.
-     */
+    @Override
     public SlicedRead read(DirectBuffer buffer, int offset, int length, int sliceBytes, ReplyEncoder reply) {
         return read(Principal.ANONYMOUS, buffer, offset, length, sliceBytes, reply);
     }
 
-    /** The same for a principal that the {@link #authorizer} has accepted. */
+    @Override
     public SlicedRead read(
             Principal principal, DirectBuffer buffer, int offset, int length, int sliceBytes, ReplyEncoder reply) {
         sequence.wrap(buffer, offset, length);
@@ -438,7 +450,7 @@ public final class StateMachine {
         return null;
     }
 
-    /** Answers a lease TTL request with {@code secondsLeft}, if the lease exists. Returns the number of keys. */
+    @Override
     public int readTimeToLive(DirectBuffer buffer, int offset, int length, long secondsLeft, ReplyEncoder reply) {
         sequence.wrap(buffer, offset, length);
         sequence.next();
@@ -761,12 +773,12 @@ public final class StateMachine {
         return sequence.buffer().getLong(sequence.bodyOffset(), PutRequestDecoder.BYTE_ORDER);
     }
 
-    /** Retains compacted history from the revision that the supplier returns. */
+    @Override
     public void historyHold(LongSupplier oldestWanted) {
         historyHold = oldestWanted;
     }
 
-    /** From this revision on every event is still there; it may be before the compacted one. */
+    @Override
     public long historyBegin() {
         return space.historyBegin();
     }

@@ -24,6 +24,7 @@ import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.NodeCounters;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.state.StateStore;
+import io.stele.server.node.state.StateView;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageStore;
@@ -146,9 +147,14 @@ public final class Node implements AutoCloseable {
         return counters;
     }
 
-    /** The state machine; for the thread that runs the agents. */
+    /** The applied state; for the thread that runs the agents. */
+    public StateView state() {
+        return state;
+    }
+
+    /** The state machine itself; for the simulator and tests. */
     public StateMachine machine() {
-        return state.machine();
+        return state.inspectMachine();
     }
 
     /** The page store; for the thread that runs the agents. */

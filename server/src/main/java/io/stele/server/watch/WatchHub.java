@@ -1,6 +1,6 @@
 package io.stele.server.watch;
 
-import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.MachineView;
 import io.stele.server.machine.auth.Principal;
 import io.stele.server.machine.index.Index;
 import io.stele.server.machine.index.IndexCatalog;
@@ -55,7 +55,7 @@ public final class WatchHub {
     private final WatchReplies replies;
     private final Long2ObjectHashMap<WatchSession> sessions = new Long2ObjectHashMap<>();
     private final ArrayDeque<Watcher> awaitingProgress = new ArrayDeque<>();
-    private StateMachine machine;
+    private MachineView machine;
     private HistoryReader history;
     private int watchCount;
     private int selectorWatchCount;
@@ -75,7 +75,7 @@ public final class WatchHub {
     private long restNs;
 
     /** The seed keeps clients from choosing keys that collide in the watcher tables. */
-    public WatchHub(StateMachine machine, WatchLimits limits, WatchOutput output, long seed) {
+    public WatchHub(MachineView machine, WatchLimits limits, WatchOutput output, long seed) {
         this.limits = limits;
         this.output = output;
         this.seed = seed;
@@ -89,7 +89,7 @@ public final class WatchHub {
     }
 
     /** Switches to the state of a snapshot. The events between the two states are read from its history. */
-    public void machine(StateMachine value) {
+    public void machine(MachineView value) {
         machine = value;
         authorizedAt = -1;
         indexedAt = -1;

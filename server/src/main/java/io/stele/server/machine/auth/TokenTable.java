@@ -20,7 +20,7 @@ import org.agrona.MutableDirectBuffer;
  * nothing that a client could present. A token is identified by the log index that issued it. Its age is a log index
  * too: members propose renewals of tokens in use, and the leader proposes the expiry of the others.
  */
-public final class TokenTable {
+public final class TokenTable implements TokensView {
     /** From this feature level on, a full table of tokens or sessions evicts only those of the user with the most. */
     public static final int FAIR_EVICTION_LEVEL = 3;
 
@@ -43,22 +43,23 @@ public final class TokenTable {
         yieldHook = newYieldHook;
     }
 
-    /** Rises whenever a token is renewed or removed. Not replicated. */
+    @Override
     public long changeCount() {
         return changeCount;
     }
 
+    @Override
     public long count() {
         return table.tokenCount();
     }
 
-    /** Null if there is no such token. */
+    @Override
     public AuthRecord.Token find(long issuedIndex) {
         Slice found = table.get(AuthDescriptor.TOKEN, name(issuedIndex));
         return found == null ? null : AuthRecord.Token.decode(found);
     }
 
-    /** The lowest renewal index of any token; {@link Long#MAX_VALUE} if there is no token. */
+    @Override
     public long oldestRenewedIndex() {
         byte[] oldest = table.nameAfter(AuthDescriptor.TOKEN_BY_AGE, null);
         return oldest == null ? Long.MAX_VALUE : logIndex(oldest);

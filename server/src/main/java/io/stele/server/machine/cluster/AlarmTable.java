@@ -20,7 +20,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   'a' alarm (1) member id (8, BE)      cause (1): decides what may clear it
  * </pre>
  */
-public final class AlarmTable {
+public final class AlarmTable implements AlarmsView {
     /** The quota is exceeded or the disk is full: writes that add data are rejected. */
     public static final int NO_SPACE = 1;
 
@@ -54,17 +54,17 @@ public final class AlarmTable {
         load();
     }
 
-    /** All alarms, by kind and then by member. */
+    @Override
     public List<Alarm> alarms() {
         return alarms;
     }
 
-    /** Whether any member has raised it. */
+    @Override
     public boolean isRaised(int alarm) {
         return alarm == NO_SPACE ? isNoSpace : isCorrupt;
     }
 
-    /** The alarm, or null. */
+    @Override
     public Alarm find(int alarm, long memberId) {
         for (Alarm raised : alarms) {
             if (raised.alarm == alarm && raised.memberId == memberId) {

@@ -16,7 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  *   'd'      major (1) minor (1)
  * </pre>
  */
-public final class DowngradeTarget {
+public final class DowngradeTarget implements DowngradeView {
     private static final byte TARGET = 'd';
     private static final int NONE = 0;
     private static final Pattern VERSION = Pattern.compile("(\\d{1,2})\\.(\\d{1,2})(\\.\\d+)?(-[0-9A-Za-z.-]+)?");
@@ -45,16 +45,17 @@ public final class DowngradeTarget {
         return major << Byte.SIZE | minor;
     }
 
-    /** Whether one is announced. */
+    @Override
     public boolean isSet() {
         return target != NONE;
     }
 
-    /** 0: none. */
+    @Override
     public int major() {
         return target >>> Byte.SIZE;
     }
 
+    @Override
     public int minor() {
         return target & 0xFF;
     }

@@ -13,7 +13,7 @@ import java.util.function.BiConsumer;
 import org.agrona.DirectBuffer;
 
 /** The label indexes of one state machine. See {@code docs/decisions/indexes.md}. */
-public final class Indexes {
+public final class Indexes implements IndexesView {
     private final KeySpace space;
     private final MachineMetadata metadata;
     private final MachineLimits limits;
@@ -38,6 +38,7 @@ public final class Indexes {
         removalCost = new IndexRemovalCost(catalog, tree, new LeaseTable(store, metadata, digest));
     }
 
+    @Override
     public IndexCatalog catalog() {
         return catalog;
     }
@@ -47,23 +48,24 @@ public final class Indexes {
         return operations;
     }
 
+    @Override
     public IndexQueries queries() {
         return queries;
     }
 
-    /** Entries that a leader puts into one slice of a build or a purge. */
+    @Override
     public int sliceEntries() {
         return limits.indexSliceEntries();
     }
 
-    /** Whether an index covers the range of the SelectRequest or SelectWatchRequest at {@code offset}. */
+    @Override
     public boolean covers(DirectBuffer request, int offset) {
         int blockLength = new MessageHeaderDecoder().wrap(request, offset).blockLength();
         int partsOffset = offset + MessageHeaderDecoder.ENCODED_LENGTH + blockLength;
         return catalog.covering(new KeyRange().wrapParts(request, partsOffset)) != null;
     }
 
-    /** Bytes of index pages that a request may copy if it removes {@code keyCount} keys. */
+    @Override
     public long removalBytes(DirectBuffer request, int offset, int length, long keyCount) {
         return removalCost.bytes(request, offset, length, keyCount);
     }

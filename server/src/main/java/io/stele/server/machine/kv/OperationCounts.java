@@ -1,7 +1,7 @@
 package io.stele.server.machine.kv;
 
 /** Counts the operations applied since this state was loaded. Not replicated. */
-public final class OperationCounts {
+public final class OperationCounts implements CountsView {
     long puts;
     long putBytes;
     long deletes;
@@ -10,32 +10,37 @@ public final class OperationCounts {
     public long leasesRevoked;
     public long leasesExpired;
 
+    @Override
     public long puts() {
         return puts;
     }
 
-    /** Bytes of the keys and values that were put. */
+    @Override
     public long putBytes() {
         return putBytes;
     }
 
-    /** The number of keys deleted. */
+    @Override
     public long deletes() {
         return deletes;
     }
 
+    @Override
     public long txns() {
         return txns;
     }
 
+    @Override
     public long leasesGranted() {
         return leasesGranted;
     }
 
+    @Override
     public long leasesRevoked() {
         return leasesRevoked;
     }
 
+    @Override
     public long leasesExpired() {
         return leasesExpired;
     }

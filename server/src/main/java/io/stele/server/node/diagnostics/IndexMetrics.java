@@ -2,7 +2,7 @@ package io.stele.server.node.diagnostics;
 
 import io.stele.server.machine.index.Index;
 import io.stele.server.machine.index.IndexCatalog;
-import io.stele.server.machine.index.Indexes;
+import io.stele.server.machine.index.IndexesView;
 import io.stele.server.watch.WatchHub;
 import io.stele.transport.metrics.MetricType;
 import io.stele.transport.metrics.MetricsWriter;
@@ -21,7 +21,7 @@ final class IndexMetrics {
         all = catalog.all();
     }
 
-    static void write(MetricsWriter page, Indexes indexes, WatchHub watches) {
+    static void write(MetricsWriter page, IndexesView indexes, WatchHub watches) {
         new IndexMetrics(page, indexes.catalog()).perIndex();
         page.gauge(
                 "stele_index_bytes",

@@ -3,7 +3,7 @@ package io.stele.server.node.diagnostics;
 import io.stele.consensus.RaftStatus;
 import io.stele.consensus.membership.Membership;
 import io.stele.server.machine.cluster.AlarmTable;
-import io.stele.server.machine.kv.OperationCounts;
+import io.stele.server.machine.kv.CountsView;
 import io.stele.server.node.agent.Durations;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.Peers;
@@ -141,7 +141,7 @@ final class MetricsPage {
     }
 
     private void requests() {
-        OperationCounts counts = state.machine().counts();
+        CountsView counts = state.machine().counts();
         page.counter("etcd_mvcc_put_total", "Puts applied.", counts.puts());
         page.counter("etcd_mvcc_delete_total", "Keys deleted.", counts.deletes());
         page.counter("etcd_mvcc_range_total", "Ranges served by this member.", counters.rangeCount());
@@ -156,7 +156,7 @@ final class MetricsPage {
     }
 
     private void leases() {
-        OperationCounts counts = state.machine().counts();
+        CountsView counts = state.machine().counts();
         page.counter("etcd_debugging_lease_granted_total", "Leases granted.", counts.leasesGranted());
         page.counter("etcd_debugging_lease_revoked_total", "Leases that ended.", counts.leasesRevoked());
         page.counter("etcd_debugging_lease_renewed_total", "Renewals here.", counters.leaseRenewalCount());

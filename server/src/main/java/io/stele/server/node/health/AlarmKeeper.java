@@ -2,6 +2,7 @@ package io.stele.server.node.health;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.server.machine.cluster.AlarmTable;
+import io.stele.server.machine.cluster.AlarmsView;
 import io.stele.server.node.envelope.InternalRequests;
 import io.stele.server.node.request.QuotaGuard;
 import io.stele.server.node.state.StateIntegrity;
@@ -93,7 +94,7 @@ public final class AlarmKeeper {
             leadsInTerm = raft.term();
             agreementsBefore = integrity.agreementCount();
         }
-        AlarmTable alarms = state.machine().alarms();
+        AlarmsView alarms = state.machine().alarms();
         if (state.isClusterCorrupt()) {
             long memberId = raft.memberId();
             return alarms.find(AlarmTable.CORRUPT, memberId) == null

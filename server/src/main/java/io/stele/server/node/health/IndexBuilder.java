@@ -3,7 +3,7 @@ package io.stele.server.node.health;
 import io.stele.consensus.RaftStatus;
 import io.stele.server.machine.index.Index;
 import io.stele.server.machine.index.IndexCatalog;
-import io.stele.server.machine.index.Indexes;
+import io.stele.server.machine.index.IndexesView;
 import io.stele.server.node.envelope.InternalRequests;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.codec.IndexBuildRequestEncoder;
@@ -50,7 +50,7 @@ public final class IndexBuilder {
     }
 
     public int doWork(long nowNs) {
-        Indexes indexes = state.machine().indexes();
+        IndexesView indexes = state.machine().indexes();
         IndexCatalog catalog = indexes.catalog();
         report(catalog.building());
         boolean hasWork = catalog.building() != null || catalog.dropped() != null;

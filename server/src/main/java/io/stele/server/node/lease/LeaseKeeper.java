@@ -1,7 +1,7 @@
 package io.stele.server.node.lease;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.MachineView;
 import io.stele.server.machine.lease.LeaseObserver;
 import io.stele.server.machine.record.LeaseRecord;
 import io.stele.server.node.envelope.InternalRequests;
@@ -53,7 +53,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
     private final LeaseExpireRequestEncoder expire = new LeaseExpireRequestEncoder();
     private LeaseTimers timers;
     private LeaseClock clock;
-    private StateMachine machine;
+    private MachineView machine;
     private long term;
     private long graceMs;
     private long nextToLoad;

@@ -1,5 +1,6 @@
 package io.stele.server.node.log;
 
+import io.stele.server.machine.MachineView;
 import io.stele.server.machine.StateMachine;
 import io.stele.server.machine.auth.PrincipalEntry;
 import io.stele.server.machine.request.RequestType;
@@ -49,7 +50,7 @@ public final class AuthFloor {
     }
 
     /** An applied entry of a later term shows that the floor's entry was applied too, or overwritten. */
-    public boolean isReachedBy(StateMachine machine) {
+    public boolean isReachedBy(MachineView machine) {
         return logIndex == 0 || machine.appliedIndex() >= logIndex || machine.appliedTerm() > term;
     }
 

@@ -3,7 +3,7 @@ package io.stele.server.node.request;
 import io.stele.consensus.RaftStatus;
 import io.stele.server.auth.AuthHost;
 import io.stele.server.auth.TokenResult;
-import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.MachineView;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.ReplyListener;
@@ -37,7 +37,7 @@ final class AuthCalls implements AuthHost {
     }
 
     @Override
-    public StateMachine machine() {
+    public MachineView machine() {
         return state.machine();
     }
 

@@ -1,6 +1,6 @@
 package io.stele.server.node.request;
 
-import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.MachineView;
 import io.stele.server.machine.request.RequestType;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
@@ -23,7 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * the space is free there, and an auth change until that member enforces it.
  */
 final class DelayedReplies {
-    private record Held(Envelope request, Predicate<StateMachine> isDue, DirectBuffer reply) {}
+    private record Held(Envelope request, Predicate<MachineView> isDue, DirectBuffer reply) {}
 
     private final StateView state;
     private final Responder responder;
@@ -42,7 +42,7 @@ final class DelayedReplies {
         if (request.origin() == Origin.FORWARDED) {
             return false;
         }
-        Predicate<StateMachine> isDue = null;
+        Predicate<MachineView> isDue = null;
         int templateId = RequestFrame.templateId(reply, offset);
         if (request.type() == RequestType.COMPACT && templateId == CompactReplyDecoder.TEMPLATE_ID) {
             isDue = compacted(request);
@@ -60,14 +60,14 @@ final class DelayedReplies {
         return true;
     }
 
-    private Predicate<StateMachine> compacted(Envelope request) {
+    private Predicate<MachineView> compacted(Envelope request) {
         long revision = compact.wrapAndApplyHeader(request.buffer(), request.offset(), header)
                 .revision();
         return compact.flags().physical() && revision > 0 ? machine -> machine.isPhysicallyCompacted(revision) : null;
     }
 
     /** Every change raises the auth revision, except for enabling. */
-    private static Predicate<StateMachine> enforced(AuthReplyDecoder reply) {
+    private static Predicate<MachineView> enforced(AuthReplyDecoder reply) {
         long revision = reply.authRevision();
         boolean isEnabled = reply.enabled() != 0;
         return machine -> machine.auth().revision() > revision

@@ -4,8 +4,8 @@ import io.stele.consensus.ProposeResult;
 import io.stele.consensus.Proposer;
 import io.stele.consensus.log.Entry;
 import io.stele.server.machine.FeatureLevel;
+import io.stele.server.machine.MachineView;
 import io.stele.server.machine.RequestLevel;
-import io.stele.server.machine.StateMachine;
 import io.stele.server.machine.auth.PrincipalEntry;
 import io.stele.server.machine.record.MachineLimits;
 import io.stele.server.machine.request.Permission;
@@ -128,7 +128,7 @@ final class Proposals {
         DirectBuffer buffer = request.buffer();
         int offset = request.offset();
         int length = request.length();
-        StateMachine machine = state.machine();
+        MachineView machine = state.machine();
         if (request.type() == RequestType.TXN
                 && length / LOOKUP_LENGTH_MIN * machine.keyCount() > LOOKUPS_MAX
                 && machine.lookupCount(buffer, offset, length) > LOOKUPS_MAX) {
@@ -182,7 +182,7 @@ final class Proposals {
      * internal request type implies its principal.
      */
     private boolean needsPrincipal(Envelope request) {
-        StateMachine machine = state.machine();
+        MachineView machine = state.machine();
         return request.principal().isUser()
                 ? machine.featureLevel() >= FeatureLevel.AUTH
                 : machine.auth().isEnabled() && request.type().permission() != Permission.INTERNAL;

@@ -1,5 +1,6 @@
 package io.stele.server.node.state;
 
+import io.stele.server.machine.MachineView;
 import io.stele.server.machine.StateMachine;
 import io.stele.server.machine.kv.HistoryHash;
 import io.stele.server.machine.kv.ReplyEncoder;
@@ -71,7 +72,7 @@ public final class StateStore implements StateView, AutoCloseable {
     }
 
     @Override
-    public StateMachine machine() {
+    public MachineView machine() {
         return machine;
     }
 
@@ -168,6 +169,11 @@ public final class StateStore implements StateView, AutoCloseable {
 
     public DigestHistory digests() {
         return digests;
+    }
+
+    /** For the simulator's and the tests' checks. */
+    public StateMachine inspectMachine() {
+        return machine;
     }
 
     /** For the simulator's and the tests' checks. */

@@ -1,14 +1,14 @@
 package io.stele.server.node.state;
 
-import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.MachineView;
 import io.stele.server.machine.kv.HistoryHash;
 import io.stele.server.node.agent.Durations;
 import io.stele.storage.page.ReadView;
 
 /** The read side of the {@link StateStore}. */
 public interface StateView {
-    /** The state machine, for reads. A snapshot install replaces it, so callers do not keep it. */
-    StateMachine machine();
+    /** The replicated state. A snapshot install replaces it, so callers do not keep it. */
+    MachineView machine();
 
     /** Whether the state has diverged or is unreadable, and waits for a snapshot; any thread. */
     boolean isFenced();
