@@ -25,7 +25,6 @@ import io.stele.server.machine.index.IndexOperations;
 import io.stele.server.machine.index.Indexes;
 import io.stele.server.machine.kv.OperationCounts;
 import io.stele.server.node.Node;
-import io.stele.server.node.log.RaftSetup;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.wal.Superblock;
@@ -158,12 +157,12 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
-    /** Other classes may use the static methods that only read the file. Raft starts from its hard state. */
+    /** Other classes may use the static methods that only read the file. */
     @Test
     void shouldOpenTheSuperblockOnlyInItsOwner() {
         noClasses()
                 .that()
-                .doNotBelongToAnyOf(MemberMetadata.class, RaftSetup.class)
+                .doNotBelongToAnyOf(MemberMetadata.class)
                 .should()
                 .accessTargetWhere(usesInstanceOf(Set.of(Superblock.class)))
                 .orShould()

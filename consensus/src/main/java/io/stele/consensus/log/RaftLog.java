@@ -13,7 +13,7 @@ import org.agrona.collections.LongArrayList;
  *                                        ^ durable
  * </pre>
  *
- * <p>Invariants: {@code applied <= handed <= min(committed, durable)} and {@code committed <= last}. {@code committed}
+ * <p>Invariants: {@code applied <= applying <= min(committed, durable)} and {@code committed <= last}. {@code committed}
  * may pass {@code durable} on a follower: a quorum of others has the entry. Nothing is applied before it is durable
  * here, so a restart never finds a state machine ahead of its log.
  *

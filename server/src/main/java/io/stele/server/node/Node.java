@@ -83,7 +83,7 @@ public final class Node implements AutoCloseable {
                 metadata,
                 storage.state());
         Membership membership = state.machine().members().membership();
-        raft = RaftSetup.start(config, metadata.inspect(), wal, storage.appliedIndex(), membership, context.trace);
+        raft = RaftSetup.start(config, metadata, wal, storage.appliedIndex(), membership, context.trace);
         MemberLevel level =
                 new MemberLevel(metadata, context.featureLevel, config.server().featureLevelMax());
         level.adopt("the state", state.machine().featureLevel());

@@ -7,8 +7,8 @@ import io.stele.consensus.RaftConfig;
 import io.stele.consensus.RaftTrace;
 import io.stele.consensus.membership.Membership;
 import io.stele.server.config.ServerConfig;
+import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.NodeConfig;
-import io.stele.storage.wal.Superblock;
 import io.stele.storage.wal.Wal;
 
 /** The limits of the replicated log, and the Raft instance that follows from them and the recovered storage. */
@@ -34,7 +34,7 @@ public final class RaftSetup {
 
     public static Raft start(
             NodeConfig config,
-            Superblock superblock,
+            MemberMetadata metadata,
             Wal wal,
             long appliedIndex,
             Membership membership,
@@ -52,10 +52,10 @@ public final class RaftSetup {
                 .uncommittedEntriesMax(PENDING_MAX)
                 .unstableBytesMax(Math.max(cycleBytes, ENTRY_BYTES_MAX + APPEND_BYTES_MAX))
                 .uncommittedBytesMax(UNCOMMITTED_BYTES_MAX + cycleBytes);
-        HardState hardState = new HardState(superblock.term(), superblock.vote(), appliedIndex);
+        HardState hardState = new HardState(metadata.term(), metadata.vote(), appliedIndex);
         Raft raft = new Raft(raftConfig, new WalLogReader(wal), new WalStagingArea(wal), hardState, membership, trace);
-        raft.raiseVoteFloor(superblock.voteFloorIndex(), superblock.voteFloorTerm());
-        if (superblock.isStateLost()) {
+        raft.raiseVoteFloor(metadata.voteFloorIndex(), metadata.voteFloorTerm());
+        if (metadata.isFenced()) {
             raft.electionPriority(ElectionPriority.INELIGIBLE);
         }
         return raft;

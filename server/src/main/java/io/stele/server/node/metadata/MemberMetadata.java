@@ -174,7 +174,7 @@ public final class MemberMetadata implements AutoCloseable {
         return superblock.takeNotes();
     }
 
-    /** For reads at start-up, and for the simulator's and the tests' checks. */
+    /** For the simulator's and the tests' checks. */
     public Superblock inspect() {
         return superblock;
     }
