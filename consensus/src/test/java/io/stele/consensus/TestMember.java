@@ -16,7 +16,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /** A node around a core: log and hard state in memory, a state machine that remembers what it has applied. */
 final class TestMember {
-    /** The state machine at some index. */
+    /** The state machine's content at some index. */
     record Snapshot(long logIndex, long term, Membership membership, List<Stored> state) {}
 
     /** Simulates a process crash. */
@@ -29,7 +29,7 @@ final class TestMember {
 
     private final long id;
     private final MemoryLog log = new MemoryLog();
-    private final List<Stored> state = new ArrayList<>(); // place i holds the entry with index i + 1
+    private final List<Stored> state = new ArrayList<>(); // element i holds the entry with index i + 1
     private final ArrayDeque<Sync> syncs = new ArrayDeque<>();
     private final List<Read> reads = new ArrayList<>();
     private final List<Long> droppedReads = new ArrayList<>();

@@ -13,9 +13,9 @@ import org.agrona.collections.LongArrayList;
  *                                        ^ durable
  * </pre>
  *
- * <p>Invariants: {@code applied <= applying <= min(committed, durable)} and {@code committed <= last}. {@code committed}
- * may pass {@code durable} on a follower: a quorum of others has the entry. Nothing is applied before it is durable
- * here, so a restart never finds a state machine ahead of its log.
+ * <p>Invariants: {@code applied <= applying <= min(committed, durable)} and {@code committed <= last}.
+ * {@code committed} may pass {@code durable} on a follower: a quorum of others has the entry. Nothing is applied before
+ * it is durable here, so a restart never finds a state machine ahead of its log.
  *
  * <p>Durability reports carry an <em>epoch</em>, which changes whenever entries in the WAL are truncated. A sync that
  * began before the truncation may report an index whose entry has been replaced meanwhile, even by one with the same

@@ -20,7 +20,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Verifies a snapshot from another member against its metadata (the stamp). The digest is accumulated as entries
+ * Verifies a snapshot from another member against its metadata. The digest is accumulated as entries
  * arrive, so nothing has to be read again at the end.
  *
  * <p>The digest covers the hashes of values, not the values. Trees arrive in ID order, keys before versions, so each
@@ -71,7 +71,7 @@ public final class ReceivedState {
                     authKey.wrap(buffer, keyAt, keyLength);
                     digest.addEntry(AuthTable.DIGEST_KIND, authKey, keyLength, buffer, valueAt, valueLength);
                 }
-                default -> {} // not in the digest of the stamp
+                default -> {} // not in the digest of the metadata
             }
         } catch (IllegalStateException e) {
             malformed = e.getMessage(); // reported at the end
@@ -129,7 +129,7 @@ public final class ReceivedState {
         }
     }
 
-    /** Called after the last entry and the stamp. Returns why this is not the state at the given index, or null. */
+    /** Called after the last entry and the metadata. Returns why this is not the state at the given index, or null. */
     public String problem(long logIndex, long logTerm) {
 
         MachineMetadata metadata;

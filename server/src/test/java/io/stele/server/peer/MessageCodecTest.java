@@ -142,7 +142,7 @@ final class MessageCodecTest {
     }
 
     @Test
-    void shouldRefuseWhateverIsNoMessage() {
+    void shouldRejectMalformedMessages() {
         Log log = new Log(4);
         log.payloads.add(new byte[30]);
         log.payloads.add(new byte[300]);

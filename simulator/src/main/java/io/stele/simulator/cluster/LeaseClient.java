@@ -142,7 +142,7 @@ final class LeaseClient {
             case 1 -> timeToLive();
             case 2 -> lock();
             default -> {
-                // no other request in this turn
+                // no other request in this step
             }
         }
         if (options.revokeOneIn > 0 && random.nextInt(options.revokeOneIn) == 0) {

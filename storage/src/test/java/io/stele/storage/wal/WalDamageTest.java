@@ -58,7 +58,7 @@ class WalDamageTest {
         return payload;
     }
 
-    /** Opens the log, and returns its last index; -1 if it refuses. Whatever it shows must be right. */
+    /** Opens the log, checks every entry and returns the last index; -1 if the log is refused. */
     private long open(SimDisk disk, String what) {
         Wal wal;
         try {
@@ -103,7 +103,7 @@ class WalDamageTest {
                 refused += last == -1 ? 1 : 0;
             }
         }
-        // All bytes of all records, and the segment headers; what is left is unused space.
+        // All bytes of the records and segment headers; the rest is unused space.
         int recordBytes = 0;
         for (long index = 1; index <= ENTRY_COUNT; index++) {
             recordBytes += WalDescriptor.RECORD_HEADER_LENGTH + payload(index).length;
@@ -328,7 +328,7 @@ class WalDamageTest {
         assertEquals(ENTRY_COUNT, open(disk, "bad ring"));
     }
 
-    /** The same entry again, at the same place, must not bring back those that once followed it. */
+    /** Appending the same entry at the same position must not revive the entries that once followed it. */
     @Test
     void shouldNotResurrectDroppedEntries() {
         SimDisk disk = new SimDisk();
@@ -349,9 +349,9 @@ class WalDamageTest {
         assertEquals(1, open(disk, "second life"));
     }
 
-    /** A client stores the bytes of a record of this very log at the place where its payload will come to lie. */
+    /** A client stores a value that looks like a record of this log, at exactly the position that the record names. */
     @Test
-    void shouldNotTakeAValueForARecord() {
+    void shouldNotMistakeAValueForARecord() {
         SimDisk victim = new SimDisk();
         Wal wal = Wal.open(victim.mount(), CONTEXT);
         int at = WalDescriptor.offset(wal.appendedPosition()) + WalDescriptor.RECORD_HEADER_LENGTH;
@@ -386,7 +386,7 @@ class WalDamageTest {
     }
 
     @Test
-    void shouldReportWhatACheckHasSeen() {
+    void shouldReportTheFindingsOfACheck() {
         SimDisk disk = log(true);
         WalCheck.Report report = WalCheck.run(disk.mount());
         assertTrue(report.isIntact());

@@ -18,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * match the state after some operation between the last acknowledged one and the last one begun.
  */
 final class WalModel {
-    /** Entries by index: term and payload, as one string; and where the log ends if it has none. */
+    /** Entries by index, each with term and payload as one string, and the log's end if it has no entries. */
     private record State(TreeMap<Long, String> entries, long lastIndex, long lastTerm) {
         State copy() {
             return new State(new TreeMap<>(entries), lastIndex, lastTerm);
@@ -51,7 +51,7 @@ final class WalModel {
         return disk;
     }
 
-    /** Opens the log and checks what it holds; whatever that is counts as acknowledged from now on. */
+    /** Opens the log and checks its content, which counts as acknowledged from now on. */
     void open() {
         store = disk.mount();
         wal = Wal.open(store, context);
@@ -62,7 +62,7 @@ final class WalModel {
         acknowledged = 0;
     }
 
-    /** Finds the operation after which the log was as it is now. */
+    /** Finds the operation after which the model had the log's current content. */
     private int verify() {
         assertTrue(wal.firstIndex() <= released + 1, "first is " + wal.firstIndex() + ", released " + released);
         for (int i = states.size() - 1; i >= acknowledged; i--) {
@@ -145,7 +145,7 @@ final class WalModel {
         step(new State(new TreeMap<>(), index, term), () -> wal.reset(index, term));
     }
 
-    /** The operation may be durable from its beginning on; if it is refused it has not happened. */
+    /** The operation may be durable from its start. If it is refused, it has no effect. */
     private void step(State after, Runnable operation) {
         states.add(after);
         try {

@@ -39,7 +39,7 @@ public final class LevelCheck {
     private final LongHashSet upgraded = new LongHashSet();
     private final EntryView view = new EntryView();
 
-    /** The members as of the newest entry applied before the current turn, until the level has risen. */
+    /** The members as of the newest entry applied before the current duty cycle, until the level has risen. */
     private Membership membership;
 
     private boolean hasRisen;
