@@ -68,6 +68,7 @@ final class CommandTable {
                                                 .withDefault("10"))
                                 .does(TopCommand::run),
                         txn(),
+                        UndeleteCommand.command(),
                         new Command("usage [prefix]", "Shows which keys take the space")
                                 .flags(
                                         Flag.number("depth", "segments after the prefix by which keys are grouped")
