@@ -113,6 +113,14 @@ groups:
           summary: "{{ $labels.instance }} is close to its quota or a full disk. Compact, or add space."
           runbook_url: "file:///opt/stele/docs/runbook.md#stelelowspace"
 
+      - alert: SteleBackupFailing
+        expr: stele_backup_failing{job=~".*stele.*"} == 1 or stele_backup_lag_seconds{job=~".*stele.*"} > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its backup, or is over a minute behind. Its log gives the reason."
+          runbook_url: "file:///opt/stele/docs/runbook.md#stelebackupfailing"
+
       - alert: SteleCertificateExpiring
         expr: stele_certificate_expiry_timestamp_seconds{job=~".*stele.*"} - time() < 14 * 86400
         for: 10m

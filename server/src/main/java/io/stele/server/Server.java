@@ -4,6 +4,8 @@ import io.stele.index.AbsentKeyIndex;
 import io.stele.index.ChronicleKeyIndex;
 import io.stele.index.IndexContext;
 import io.stele.index.KeyIndex;
+import io.stele.server.backup.DirectoryStore;
+import io.stele.server.config.BackupConfig;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
@@ -13,6 +15,8 @@ import io.stele.server.node.NodeStatus;
 import io.stele.server.node.NodeThreads;
 import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.agent.ParkingIdleStrategy;
+import io.stele.server.node.backup.BackupContext;
+import io.stele.server.node.backup.BackupLimits;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.watch.WatchLimits;
 import io.stele.storage.file.FileStore;
@@ -28,6 +32,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
+import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.SystemNanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -183,6 +188,7 @@ public final class Server implements AutoCloseable {
         warmUp.close();
         listeners.close();
         drainClients();
+        threads.finishBackup();
         threads.close();
         node.closeCleanly();
         node.close();
@@ -253,9 +259,21 @@ public final class Server implements AutoCloseable {
                             .heapBytesMax(Runtime.getRuntime().maxMemory() / WATCH_HEAP_SHARE)
                             .progressIntervalNs(TimeUnit.MILLISECONDS.toNanos(config.watchProgressNotifyMs())))
                     .spaceListener(Launch::onSpaceChanged)
+                    .backup(backupContext())
                     .clock(SystemNanoClock.INSTANCE)
                     .cpuClock(cpuClock())
                     .seed(new SecureRandom().nextLong());
+        }
+
+        private BackupContext backupContext() {
+            BackupConfig backup = config.optional().backup();
+            return backup.isEnabled()
+                    ? new BackupContext(
+                            backup,
+                            DirectoryStore.forMember(backup.directory(), config.dataDirectory()),
+                            SystemEpochClock.INSTANCE,
+                            BackupLimits.DEFAULT)
+                    : null;
         }
 
         /** Only a leader with followers needs it, and loading the management classes would delay a single member. */

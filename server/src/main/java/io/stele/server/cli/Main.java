@@ -61,6 +61,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
             LocalCommand.class,
             CheckCommand.class,
             SnapshotCommand.class,
+            BackupCommand.class,
             ImportCommand.class,
             CdsTrainingCommand.class
         },

@@ -1,18 +1,15 @@
 package io.stele.server.cli;
 
-import io.stele.server.WalDirectory;
-import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.ConfigException;
-import io.stele.server.config.InitialMember;
-import io.stele.server.config.ListenUrl;
 import io.stele.server.migration.EtcdSnapshot;
-import io.stele.server.node.snapshot.SnapshotRestore;
+import io.stele.server.node.snapshot.RestoreSource;
+import io.stele.server.node.snapshot.SteleSnapshotSource;
 import io.stele.transport.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -30,34 +27,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The snapshot.")
     private Path file;
 
-    @Option(
-            names = "--data-dir",
-            defaultValue = "stele.data",
-            description = "Data directory to create; must be empty or absent (default: ${DEFAULT-VALUE}).")
-    private Path dataDirectory;
-
-    @Option(
-            names = "--name",
-            defaultValue = "default",
-            description = "Name of this member (default: ${DEFAULT-VALUE}).")
-    private String name;
-
-    @Option(
-            names = "--initial-cluster",
-            description = "All members of the new cluster, as name=URL,name=URL (default: only this member).")
-    private String initialCluster;
-
-    @Option(
-            names = "--initial-cluster-token",
-            defaultValue = "stele-cluster",
-            description = "Token that makes the new cluster ID unique (default: ${DEFAULT-VALUE}).")
-    private String token;
-
-    @Option(
-            names = "--initial-advertise-peer-urls",
-            defaultValue = "http://127.0.0.1:2380",
-            description = "Peer URLs that other members use to reach this one (default: ${DEFAULT-VALUE}).")
-    private String advertisePeerUrls;
+    @Mixin
+    private RestoreOptions member;
 
     @Option(
             names = "--skip-hash-check",
@@ -76,13 +47,6 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                     "Compact at the increased revision, so that watchers must list again." + " Needs --bump-revision.")
     private boolean markCompacted;
 
-    @Option(names = "--wal-dir", description = "Directory for the WAL (default: --data-dir).")
-    private Path walDirectory;
-
-    @Option(names = "--initial-memory-map-size", hidden = true)
-    @SuppressWarnings("UnusedVariable") // tunes etcd's bbolt
-    private String memoryMapSize;
-
     @Spec
     private CommandSpec spec;
 
@@ -91,39 +55,21 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
         if (bumpRevision < 0 || (bumpRevision > 0) != markCompacted) {
             throw new ConfigException("--mark-compacted and a positive --bump-revision must be used together");
         }
-        List<ListenUrl> urls = ListenUrl.parseList("--initial-advertise-peer-urls", advertisePeerUrls);
-        List<InitialMember> members = initialCluster == null
-                ? List.of(new InitialMember(name, urls))
-                : InitialMember.parseList("--initial-cluster", initialCluster);
-        ClusterConfig cluster = new ClusterConfig(token, urls, urls, members, false);
-        cluster.checkFor(name);
-        if (hasWalDirectory()) {
-            WalDirectory.requireUnused(walDirectory);
-        }
+        member.check();
         if (EtcdSnapshot.recognizes(file)) {
             try (EtcdSnapshot snapshot = EtcdSnapshot.open(file, !skipHashCheck, this::print)) {
-                run(new SnapshotRestore(snapshot, cluster, name, bumpRevision, markCompacted));
+                run(snapshot);
             }
         } else {
             try (SnapshotReader snapshot = SnapshotReader.open(file, !skipHashCheck)) {
-                run(new SnapshotRestore(snapshot, cluster, name, bumpRevision, markCompacted));
+                run(new SteleSnapshotSource(snapshot));
             }
         }
         return 0;
     }
 
-    private void run(SnapshotRestore restore) throws IOException {
-        SnapshotRestore.Result result = restore.into(dataDirectory);
-        if (hasWalDirectory()) {
-            WalDirectory.moveTo(walDirectory, dataDirectory);
-        }
-        print("restored " + result.keyCount() + " keys as of revision " + result.revision() + " into " + dataDirectory
-                + ": member " + Long.toHexString(result.identity().memberId())
-                + " of cluster " + Long.toHexString(result.identity().clusterId()));
-    }
-
-    private boolean hasWalDirectory() {
-        return walDirectory != null && !walDirectory.toString().isEmpty();
+    private void run(RestoreSource source) throws IOException {
+        print(member.restore(source, revision -> bumpRevision, markCompacted));
     }
 
     private void print(String line) {

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
  * @param warningUnaryRequestDurationNs a request that takes longer than this in total logs a warning
  * @param keyIndexBytes the memory budget of the key index; 0 disables it
  * @param walDirectory where the WAL is kept; null for the data directory
+ * @param backup continuous backup
  */
 public record OptionalSettings(
         TlsSettings clientTls,
@@ -26,7 +27,8 @@ public record OptionalSettings(
         long warningApplyDurationNs,
         long warningUnaryRequestDurationNs,
         long keyIndexBytes,
-        Path walDirectory) {
+        Path walDirectory,
+        BackupConfig backup) {
     public static final int FEATURE_LEVEL_UNCAPPED = Integer.MAX_VALUE;
     public static final OptionalSettings DEFAULT = new OptionalSettings(
             TlsSettings.NONE,
@@ -44,6 +46,28 @@ public record OptionalSettings(
         if (keyIndexBytes != 0 && keyIndexBytes < IndexContext.BYTES_MIN) {
             throw new ConfigException("--key-index-bytes must be 0 or at least 1048576 (1 MiB), got " + keyIndexBytes);
         }
+    }
+
+    /** Without continuous backup. */
+    public OptionalSettings(
+            TlsSettings clientTls,
+            TlsSettings peerTls,
+            AuthConfig auth,
+            int featureLevelMax,
+            long warningApplyDurationNs,
+            long warningUnaryRequestDurationNs,
+            long keyIndexBytes,
+            Path walDirectory) {
+        this(
+                clientTls,
+                peerTls,
+                auth,
+                featureLevelMax,
+                warningApplyDurationNs,
+                warningUnaryRequestDurationNs,
+                keyIndexBytes,
+                walDirectory,
+                BackupConfig.OFF);
     }
 
     /** With the WAL in the data directory. */
@@ -80,6 +104,7 @@ public record OptionalSettings(
         private long warningUnaryRequestDurationNs;
         private long keyIndexBytes;
         private Path walDirectory;
+        private BackupConfig backup;
 
         private Builder(OptionalSettings from) {
             clientTls = from.clientTls();
@@ -90,6 +115,7 @@ public record OptionalSettings(
             warningUnaryRequestDurationNs = from.warningUnaryRequestDurationNs();
             keyIndexBytes = from.keyIndexBytes();
             walDirectory = from.walDirectory();
+            backup = from.backup();
         }
 
         public Builder clientTls(TlsSettings value) {
@@ -132,6 +158,11 @@ public record OptionalSettings(
             return this;
         }
 
+        public Builder backup(BackupConfig value) {
+            backup = value;
+            return this;
+        }
+
         public OptionalSettings build() {
             return new OptionalSettings(
                     clientTls,
@@ -141,7 +172,8 @@ public record OptionalSettings(
                     warningApplyDurationNs,
                     warningUnaryRequestDurationNs,
                     keyIndexBytes,
-                    walDirectory);
+                    walDirectory,
+                    backup);
         }
     }
 }

@@ -81,6 +81,9 @@ public final class ServerOptions {
     @Mixin
     private final AuthOptions auth = new AuthOptions();
 
+    @Mixin
+    private final BackupOptions backup = new BackupOptions();
+
     @Option(
             names = "--max-request-bytes",
             defaultValue = "1572864",
@@ -304,6 +307,7 @@ public final class ServerOptions {
                 .clientTls(tls.client())
                 .peerTls(tls.peer())
                 .auth(auth.toConfig())
+                .backup(backup.toConfig(dataDirectory()))
                 .keyIndexBytes(keyIndexBytes)
                 .walDirectory(isSet(walDirectory) ? walDirectory : null)
                 .featureLevelMax(featureLevelMax == null ? defaults.featureLevelMax() : featureLevelMax)

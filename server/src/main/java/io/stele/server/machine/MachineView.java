@@ -33,6 +33,9 @@ public interface MachineView {
 
     long appliedTerm();
 
+    /** The applied index at which this state was installed from a snapshot; 0 if it never was. */
+    long installedIndex();
+
     /** The newest revision; 1 when nothing was ever written. */
     long revision();
 

@@ -312,7 +312,7 @@ public final class StateMachine implements MachineView {
         new MachineMetadata(received.userMetadata()).installed();
     }
 
-    /** The applied index at which this state was installed from a snapshot; 0 if it never was. */
+    @Override
     public long installedIndex() {
         return metadata.installedIndex();
     }

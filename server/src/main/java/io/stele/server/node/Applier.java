@@ -2,6 +2,7 @@ package io.stele.server.node;
 
 import io.stele.server.machine.kv.ReplyEncoder;
 import io.stele.server.node.agent.CycleTime;
+import io.stele.server.node.backup.BackupHooks;
 import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.request.Completions;
@@ -29,6 +30,7 @@ final class Applier {
     private final Completions completions;
     private final CycleTime time;
     private final Diagnostics diagnostics;
+    private final BackupHooks backup;
     private final Runnable betweenLongSteps;
     private final Crc32c crc = new Crc32c();
     private final EntryView entry = new EntryView();
@@ -42,7 +44,9 @@ final class Applier {
             Completions completions,
             CycleTime time,
             Diagnostics diagnostics,
+            BackupHooks backup,
             Runnable betweenLongSteps) {
+        this.backup = backup;
         this.betweenLongSteps = betweenLongSteps;
         this.log = log;
         this.state = state;
@@ -110,6 +114,7 @@ final class Applier {
         verify(logIndex);
         ReplyEncoder reply = completions.beforeApply(logIndex, entry.term());
         state.apply(logIndex, entry, reply);
+        backup.onApplied(state.machine());
         isLong |= reply != null && reply.length() > LongBuffer.HEAP_LENGTH_MAX;
         if (reply != null) {
             if (isLong) {

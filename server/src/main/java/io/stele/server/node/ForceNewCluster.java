@@ -59,6 +59,7 @@ final class ForceNewCluster {
         }
         if (membership.memberIds().length > 1) {
             machine.members().keepOnly(memberId);
+            StateMachine.markInstalled(store); // the log does not lead to this state, so a backup must not continue
             LOG.warn(
                     "--force-new-cluster removed members {}; delete their data directories and never"
                             + " start them again",

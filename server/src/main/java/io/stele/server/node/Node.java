@@ -10,6 +10,10 @@ import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.agent.SpaceAgent;
 import io.stele.server.node.agent.SyncAgent;
 import io.stele.server.node.agent.Wakeable;
+import io.stele.server.node.backup.BackupAgent;
+import io.stele.server.node.backup.BackupContext;
+import io.stele.server.node.backup.BackupFeed;
+import io.stele.server.node.backup.BackupHooks;
 import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.health.WarmUpPolicy;
 import io.stele.server.node.log.RaftSetup;
@@ -55,6 +59,8 @@ public final class Node implements AutoCloseable {
     private final CheckpointAgent checkpointAgent;
     private final SpaceAgent spaceAgent;
     private final BackgroundBudget backgroundBudget;
+    private final BackupFeed backupFeed;
+    private final BackupAgent backupAgent;
     private boolean clean;
 
     private Node(
@@ -89,11 +95,19 @@ public final class Node implements AutoCloseable {
         level.adopt("the state", state.machine().featureLevel());
         ReplicatedLog log = new ReplicatedLog(raft, wal, metadata, syncAgent, spaceAgent::wake, level, config);
         peers = new PeerRegistry(identity.memberId(), peerLink, state, storage.seedMembers(), time.nanoTime());
-        Diagnostics diagnostics = new Diagnostics(config, log, state, peers, time.nanoTime());
+        BackupContext backupContext = context.backup;
+        backupFeed = backupContext == null
+                ? null
+                : new BackupFeed(backupContext, identity, log, state, backgroundBudget, context.clock);
+        backupAgent = backupContext == null
+                ? null
+                : new BackupAgent(backupContext, backupFeed, identity, context.clock, config.bootId());
+        BackupHooks backup = backupFeed == null ? BackupHooks.NONE : backupFeed;
+        Diagnostics diagnostics = new Diagnostics(config, log, state, peers, backup::status, time.nanoTime());
         counters = diagnostics.counters();
         pipeline = new RequestPipeline(clientLink, state, time, config, log, peers, diagnostics);
         nodeAgent = new NodeAgent(
-                new Owners(config, time, log, state, peers, pipeline, diagnostics),
+                new Owners(config, time, log, state, peers, pipeline, diagnostics, backup),
                 metadata,
                 new SnapshotReceiver(
                         log, state, peers, checkpointAgent, spaceAgent, storage.exchange(), counters.snapshots()),
@@ -133,6 +147,16 @@ public final class Node implements AutoCloseable {
 
     public SpaceAgent spaceAgent() {
         return spaceAgent;
+    }
+
+    /** Null without continuous backup. */
+    public BackupAgent backupAgent() {
+        return backupAgent;
+    }
+
+    /** Null without continuous backup; for the thread that runs the node's agent. */
+    public BackupFeed backupFeed() {
+        return backupFeed;
     }
 
     BackgroundBudget backgroundBudget() {

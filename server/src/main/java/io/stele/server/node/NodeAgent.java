@@ -6,6 +6,7 @@ import io.stele.consensus.RaftStatus;
 import io.stele.consensus.membership.Membership;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.agent.Wakeable;
+import io.stele.server.node.backup.BackupHooks;
 import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.health.AlarmKeeper;
 import io.stele.server.node.health.AutoCompactor;
@@ -40,7 +41,7 @@ import org.agrona.concurrent.NanoClock;
  *   receive     peer frames, client requests, completed fsyncs
  *   replicate   tick Raft, append to the WAL, send to peers
  *   apply       committed entries, their replies and their watch events
- *   supervise   membership, alarms, corruption check, leadership transfer, index builds
+ *   supervise   membership, alarms, corruption check, leadership transfer, index builds, backup
  *   respond     reads and long replies; on a tick, timeouts; flush both links
  *   maintain    checkpoints, compaction, page reclamation
  * </pre>
@@ -70,6 +71,7 @@ public final class NodeAgent implements Agent {
     private final IndexBuilder indexBuilder;
     private final FeatureLevelUpgrade upgrade;
     private final Checkpoints checkpoints;
+    private final BackupHooks backup;
     private final LogListener logOutput = new LogOutput();
     private Wakeable waker = Wakeable.NEVER_ASLEEP;
     private long nextTickNs;
@@ -88,13 +90,15 @@ public final class NodeAgent implements Agent {
         peers = owners.peers();
         pipeline = owners.pipeline();
         diagnostics = owners.diagnostics();
+        backup = owners.backup();
 
         long nowNs = time.advance();
         SnapshotSenders snapshots = new SnapshotSenders(
                 config, log, state, peers, diagnostics.counters().snapshots(), nowNs);
         sender = new RaftSender(
                 log, state, peers, snapshots, diagnostics.counters().roundTrips());
-        applier = new Applier(log, state, pipeline.completions(), time, diagnostics, this::yieldBetweenLongSteps);
+        applier =
+                new Applier(log, state, pipeline.completions(), time, diagnostics, backup, this::yieldBetweenLongSteps);
         provisionalPeers = new ProvisionalPeers(raft, state, peers);
         handshake = new IncarnationHandshake(config, metadata, log, state, peers, provisionalPeers, nowNs);
         corruptionCheck = new CorruptionCheck(
@@ -111,7 +115,7 @@ public final class NodeAgent implements Agent {
         alarms = new AlarmKeeper(raft, state, state.integrity(), pipeline.quota(), pipeline);
         indexBuilder = new IndexBuilder(raft, state, pipeline, nowNs);
         upgrade = new FeatureLevelUpgrade(raft, log.level(), state, peers, pipeline, nowNs);
-        checkpoints = new Checkpoints(config, log, state, diagnostics.counters(), snapshots);
+        checkpoints = new Checkpoints(config, log, state, diagnostics.counters(), snapshots, backup);
         state.callbacks(this::yieldDuringApply, pipeline::afterSnapshotInstall);
     }
 
@@ -170,7 +174,8 @@ public final class NodeAgent implements Agent {
                 + peers.doWork(nowNs)
                 + corruptionCheck.doWork(nowNs)
                 + recovery.doWork(nowNs)
-                + transfer.doWork(nowNs);
+                + transfer.doWork(nowNs)
+                + backup.doWork(nowNs);
     }
 
     private int respond(boolean isBusy, long nowNs) {
@@ -188,6 +193,7 @@ public final class NodeAgent implements Agent {
     private int maintain(boolean isBusy, long nowNs) {
         int workCount = checkpoints.doWork(nowNs);
         workCount += state.doBackgroundWork(isBusy || workCount > 0, nowNs);
+        workCount += backup.doBackgroundWork(nowNs);
         if (state.backgroundDelayNs() > 0) {
             waker.sleepAtMost(state.backgroundDelayNs());
         }
@@ -336,6 +342,7 @@ public final class NodeAgent implements Agent {
     @Override
     public void onClose() {
         traffic.close();
+        backup.unpin();
         CloseHelper.closeAll(pipeline, peers);
     }
 
@@ -353,6 +360,7 @@ public final class NodeAgent implements Agent {
         @Override
         public void installSnapshot() {
             pipeline.beforeSnapshotInstall();
+            backup.unpin();
             state.installSnapshot();
         }
 

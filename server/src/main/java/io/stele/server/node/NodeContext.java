@@ -6,6 +6,7 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.machine.FeatureLevel;
 import io.stele.server.machine.record.MachineLimits;
 import io.stele.server.node.agent.SpaceListener;
+import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.watch.WatchLimits;
@@ -47,6 +48,7 @@ public final class NodeContext {
     long reserveBytes = -1;
     long ballastBytes = -1;
     WatchLimits watchLimits = new WatchLimits();
+    BackupContext backup;
     SpaceListener spaceListener = (outOfSpace, freeBytes) -> {};
 
     public NodeContext config(ServerConfig value) {
@@ -185,6 +187,12 @@ public final class NodeContext {
     /** Free bytes on the disk below which writes are refused; negative for what follows from the configuration. */
     public NodeContext reserveBytes(long value) {
         reserveBytes = value;
+        return this;
+    }
+
+    /** Continuous backup; null for none. */
+    public NodeContext backup(BackupContext value) {
+        backup = value;
         return this;
     }
 

@@ -4,6 +4,7 @@ import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.agent.PacedIdleStrategy;
 import io.stele.server.node.agent.ParkingIdleStrategy;
 import io.stele.server.node.agent.Wakeable;
+import io.stele.server.node.backup.BackupThread;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.agrona.CloseHelper;
@@ -72,6 +73,9 @@ public final class NodeThreads implements AutoCloseable {
 
     private final FailStop failStop;
 
+    /** Null without continuous backup. */
+    private final BackupThread backup;
+
     /**
      * Starts the threads.
      *
@@ -87,10 +91,23 @@ public final class NodeThreads implements AutoCloseable {
         ParkingIdleStrategy spaceIdle = new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX);
         Wakeable syncWaker = dedicated ? Wakeable.NEVER_ASLEEP : syncIdle;
         node.wakers(nodeIdle, syncWaker, checkpointIdle, spaceIdle);
+        backup = node.backupAgent() == null ? null : new BackupThread(node.backupAgent());
+        if (backup != null) {
+            node.backupFeed().wakers(nodeIdle, backup.waker());
+            ends.addFirst(backup);
+            backup.start();
+        }
         start(node.syncAgent(), dedicated ? new BusySpinIdleStrategy() : syncIdle, syncWaker);
         start(node.checkpointAgent(), checkpointIdle, checkpointIdle);
         start(node.spaceAgent(), spaceIdle, spaceIdle);
         start(node.nodeAgent(), nodeIdle, nodeIdle);
+    }
+
+    /** Gives continuous backup a few seconds to write the last entries; call it before {@link #close}. */
+    public void finishBackup() {
+        if (backup != null) {
+            backup.finish();
+        }
     }
 
     private void start(Agent agent, IdleStrategy idle, Wakeable waker) {

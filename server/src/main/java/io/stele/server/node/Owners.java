@@ -1,6 +1,7 @@
 package io.stele.server.node;
 
 import io.stele.server.node.agent.CycleTime;
+import io.stele.server.node.backup.BackupHooks;
 import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.PeerRegistry;
@@ -16,4 +17,5 @@ record Owners(
         StateStore state,
         PeerRegistry peers,
         RequestPipeline pipeline,
-        Diagnostics diagnostics) {}
+        Diagnostics diagnostics,
+        BackupHooks backup) {}

@@ -105,7 +105,8 @@ final class StorageRecovery implements AutoCloseable {
             new ForceNewCluster(metadata, wal, state).begin();
         }
         bootstrap();
-        wal.releaseTo(appliedIndex(), context.walRetainedBytes);
+        long backupBytes = context.backup == null ? 0 : context.backup.config().walBytesMax();
+        wal.releaseTo(appliedIndex(), Math.max(context.walRetainedBytes, backupBytes));
         SpaceGuard space = new SpaceGuard(files, reserveBytes(), ballastBytes() > 0, context.spaceListener);
         return new Recovered(identity, metadata, wal, exchange, state, space, seedMembers, appliedIndex());
     }

@@ -17,6 +17,7 @@ import io.stele.server.machine.model.ReplyCodec;
 import io.stele.server.machine.model.Request;
 import io.stele.server.machine.model.RequestCodec;
 import io.stele.server.machine.record.MemberRecord;
+import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.transport.client.sim.SimClient;
@@ -44,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -97,6 +99,9 @@ public final class SimCluster implements AutoCloseable {
         /** How much of the WAL's end is read without verification. */
         int walFreshBytes = 1024;
 
+        /** Its backup directory does not answer. */
+        public boolean isBackupHanging;
+
         Member(String name) {
             this.name = name;
         }
@@ -109,6 +114,7 @@ public final class SimCluster implements AutoCloseable {
                     .config(config(name, joining != null).with(builder -> builder.featureLevelMax(featureLevelMax)))
                     .featureLevel(featureLevel)
                     .trace(trace)
+                    .backup(backups.apply(name))
                     .joining(() -> Optional.ofNullable(joining)
                             .orElseThrow(() -> new IllegalStateException("nobody is there to be asked")))
                     .files(disk.mount())
@@ -139,6 +145,9 @@ public final class SimCluster implements AutoCloseable {
                     nextFsyncNs = nowNs + fsyncNs;
                 }
                 node.spaceAgent().doWork();
+                if (node.backupAgent() != null && !isBackupHanging) {
+                    node.backupAgent().doWork();
+                }
                 if (nowNs >= nextCheckpointStepNs && node.checkpointAgent().doWork() > 0) {
                     boolean isWriting = node.checkpointAgent().progress() < 1;
                     nextCheckpointStepNs = nowNs + (isWriting ? checkpointStepNs : 0);
@@ -322,6 +331,7 @@ public final class SimCluster implements AutoCloseable {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final PutRequestEncoder put = new PutRequestEncoder();
     private final RangeRequestEncoder range = new RangeRequestEncoder();
+    private final Function<String, BackupContext> backups;
     private long lastCorrelationId = 1_000_000;
     private long falseAlarms;
 
@@ -376,6 +386,17 @@ public final class SimCluster implements AutoCloseable {
 
     /** {@code setUp} configures each member before its first start. */
     public SimCluster(int count, SimPeerFaults networkFaults, long quotaBytes, Consumer<Member> setUp) {
+        this(count, networkFaults, quotaBytes, setUp, name -> null);
+    }
+
+    /** {@code backups} gives the continuous backup of a member, by its name, at each of its starts. */
+    public SimCluster(
+            int count,
+            SimPeerFaults networkFaults,
+            long quotaBytes,
+            Consumer<Member> setUp,
+            Function<String, BackupContext> backups) {
+        this.backups = backups;
         this.quotaBytes = quotaBytes;
         network = new SimPeerNetwork(() -> nowNs, networkFaults);
         for (int i = 1; i <= count; i++) {

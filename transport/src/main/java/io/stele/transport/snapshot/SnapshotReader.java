@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -20,17 +21,23 @@ public final class SnapshotReader implements AutoCloseable {
     private static final int BBOLT_MAGIC_OFFSET = 16;
     private static final int COPY_LENGTH = 256 * 1024;
 
-    private final Path file;
+    private final String file;
     private final DataInputStream in;
     private final SnapshotHeader header;
     private final byte[] hash;
+
+    /** Of what has been read; null unless the hash is checked at the end. */
+    private final MessageDigest running;
+
+    private long position = SnapshotDescriptor.HEADER_LENGTH;
     private UnsafeBuffer chunk = new UnsafeBuffer(new byte[0]);
     private int chunkType;
     private int chunkLength;
 
-    private SnapshotReader(Path file, DataInputStream in, SnapshotHeader header, byte[] hash) {
+    private SnapshotReader(String file, InputStream in, SnapshotHeader header, byte[] hash, MessageDigest running) {
+        this.running = running;
         this.file = file;
-        this.in = in;
+        this.in = new DataInputStream(in);
         this.header = header;
         this.hash = hash;
     }
@@ -42,31 +49,48 @@ public final class SnapshotReader implements AutoCloseable {
     public static SnapshotReader open(Path file, boolean checksHash) {
         try {
             byte[] begin = begin(file);
-            checkKind(file, begin);
+            checkKind(file.toString(), begin);
             byte[] hash = hash(file, checksHash);
-            UnsafeBuffer buffer = new UnsafeBuffer(begin);
-            if (begin.length < SnapshotDescriptor.HEADER_LENGTH) {
-                throw new SnapshotException(file + " is truncated");
-            }
-            long format =
-                    Integer.toUnsignedLong(buffer.getInt(SnapshotDescriptor.FORMAT_OFFSET, ByteOrder.LITTLE_ENDIAN));
-            if (format < 1 || format > SnapshotDescriptor.FORMAT_MAX) {
-                throw new SnapshotException("the format version of snapshot " + file + " is " + format
-                        + ", but this release supports at most " + SnapshotDescriptor.FORMAT_MAX
-                        + "; run a newer release of Stele");
-            }
-            if (buffer.getInt(SnapshotDescriptor.HEADER_CRC_OFFSET, ByteOrder.LITTLE_ENDIAN)
-                    != SnapshotDescriptor.headerCrc(buffer, 0)) {
-                throw new SnapshotException(file + " is damaged: its header does not match its checksum");
-            }
+            SnapshotHeader header = readHeader(file.toString(), begin);
             InputStream in = new BufferedInputStream(Files.newInputStream(file), COPY_LENGTH);
             in.skipNBytes(SnapshotDescriptor.HEADER_LENGTH);
-            return new SnapshotReader(file, new DataInputStream(in), SnapshotDescriptor.header(buffer, 0), hash);
+            return new SnapshotReader(file.toString(), in, header, hash, null);
         } catch (NoSuchFileException e) {
             throw new SnapshotException(file + " does not exist", e);
         } catch (IOException e) {
+            throw unreadable(file.toString(), e);
+        }
+    }
+
+    /** Reads a stream in one pass, and checks its hash after the last chunk. {@code file} names it in messages. */
+    public static SnapshotReader stream(String file, InputStream source) {
+        MessageDigest digest = SnapshotWriter.sha256();
+        InputStream in = new DigestInputStream(new BufferedInputStream(source), digest);
+        try {
+            byte[] begin = in.readNBytes(SnapshotDescriptor.HEADER_LENGTH);
+            checkKind(file, begin);
+            return new SnapshotReader(file, in, readHeader(file, begin), null, digest);
+        } catch (IOException e) {
             throw unreadable(file, e);
         }
+    }
+
+    private static SnapshotHeader readHeader(String file, byte[] begin) {
+        UnsafeBuffer buffer = new UnsafeBuffer(begin);
+        if (begin.length < SnapshotDescriptor.HEADER_LENGTH) {
+            throw new SnapshotException(file + " is truncated");
+        }
+        long format = Integer.toUnsignedLong(buffer.getInt(SnapshotDescriptor.FORMAT_OFFSET, ByteOrder.LITTLE_ENDIAN));
+        if (format < 1 || format > SnapshotDescriptor.FORMAT_MAX) {
+            throw new SnapshotException("the format version of snapshot " + file + " is " + format
+                    + ", but this release supports at most " + SnapshotDescriptor.FORMAT_MAX
+                    + "; run a newer release of Stele");
+        }
+        if (buffer.getInt(SnapshotDescriptor.HEADER_CRC_OFFSET, ByteOrder.LITTLE_ENDIAN)
+                != SnapshotDescriptor.headerCrc(buffer, 0)) {
+            throw new SnapshotException(file + " is damaged: its header does not match its checksum");
+        }
+        return SnapshotDescriptor.header(buffer, 0);
     }
 
     /** The hash of the whole content; where the file has none, what its header says. */
@@ -87,7 +111,7 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
-    private static void checkKind(Path file, byte[] begin) {
+    private static void checkKind(String file, byte[] begin) {
         UnsafeBuffer buffer = new UnsafeBuffer(begin);
         if (begin.length >= Long.BYTES && buffer.getLong(0, ByteOrder.LITTLE_ENDIAN) == SnapshotDescriptor.MAGIC) {
             return;
@@ -133,7 +157,7 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
-    private static SnapshotException unreadable(Path file, IOException e) {
+    private static SnapshotException unreadable(String file, IOException e) {
         return new SnapshotException(
                 file + (e instanceof EOFException ? " is truncated" : " cannot be read: " + e.getMessage()), e);
     }
@@ -175,7 +199,25 @@ public final class SnapshotReader implements AutoCloseable {
         if (!SnapshotDescriptor.isChunkWhole(chunk, 0, chunkLength)) {
             throw damaged();
         }
+        position += SnapshotDescriptor.CHUNK_HEADER_LENGTH + chunkLength;
+        if (chunkType == SnapshotDescriptor.END && running != null) {
+            checkRunningHash();
+        }
         return chunkType != SnapshotDescriptor.END;
+    }
+
+    private void checkRunningHash() {
+        try {
+            in.readFully(new byte[(int) (-position & (SnapshotDescriptor.BLOCK_LENGTH - 1))]);
+            byte[] found = running.digest();
+            byte[] expected = new byte[SnapshotDescriptor.HASH_LENGTH];
+            in.readFully(expected);
+            if (!Arrays.equals(expected, found) || in.read() >= 0) {
+                throw new SnapshotException(file + " is damaged: it does not end with its SHA-256");
+            }
+        } catch (IOException e) {
+            throw unreadable(file, e);
+        }
     }
 
     /** After the last chunk: whether so many entries were to come as have come. */

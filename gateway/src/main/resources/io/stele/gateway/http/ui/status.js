@@ -6,6 +6,7 @@ import {age, bytes, clock, count, duration} from './format.js';
 const POLL_MS = 1000;
 const TIMEOUT_MS = 10000;
 const TOP_ROWS = 5;
+const BACKUP_LAG_MS_MAX = 10_000;
 const NO_LEADER = '0';
 const ALARM_ADVICE = {
   NOSPACE: 'writes are refused. Free space or compact, then run "stelectl alarm disarm".',
@@ -68,15 +69,28 @@ function explain(data, error) {
     : error;
 }
 
+function backupProblems({backup}) {
+  if (backup?.problem) return [`The backup is failing: ${backup.problem}.`];
+  return backup?.lagMs > BACKUP_LAG_MS_MAX ? [`The backup is ${age(backup.lagMs)} behind.`] : [];
+}
+
+function backupTile({backup}) {
+  if (!backup) return ['Off', 'see --backup-dir'];
+  const state = backup.lagMs > BACKUP_LAG_MS_MAX ? `${age(backup.lagMs)} behind` : 'Up to date';
+  const detail = backup.revision ? `to revision ${count(backup.revision)}` : 'no snapshot yet';
+  return [backup.problem ? 'Failing' : backup.revision ? state : 'Starting', detail];
+}
+
 function renderHealth(data) {
   const unreachable = data.members.filter(member => !member.active && member.id !== data.memberId);
   const problems = [
     ...data.errors.map(error => explain(data, error)),
     ...unreachable.map(member => `${member.name || member.id} is unreachable from this member.`),
+    ...backupProblems(data),
   ];
   if (data.leaderId === NO_LEADER) showHealth('bad', 'No leader', problems);
   else if (data.errors.length > 0) showHealth('bad', 'Unhealthy', problems);
-  else if (unreachable.length > 0) showHealth('warn', 'Degraded', problems);
+  else if (problems.length > 0) showHealth('warn', 'Degraded', problems);
   else showHealth('good', 'Healthy', problems);
 }
 
@@ -94,6 +108,7 @@ function renderTiles(data) {
       `quota ${bytes(metrics.etcd_server_quota_backend_bytes)}`),
     tile('Disk free', bytes(metrics.stele_disk_free_bytes),
       `page file ${bytes(metrics.etcd_mvcc_db_total_size_in_bytes)}`),
+    tile('Backup', ...backupTile(data)),
     tile('Resident memory', bytes(metrics.process_resident_memory_bytes),
       `heap ${bytes(metrics.stele_heap_used_bytes)}`));
 }

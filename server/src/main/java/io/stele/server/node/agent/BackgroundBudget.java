@@ -26,6 +26,8 @@ public final class BackgroundBudget {
         RELOCATION(5, 100, 0, 1_000),
         /** Verifies unused data. The shortest rest limits what it reads from the disk. */
         SCRUB(1, 1, 25, 10_000),
+        /** Copies the state for a backup's snapshot. The log is backed up meanwhile, so it can take its time. */
+        BACKUP(3, 100, 0, 1_000),
         /** Syncs the page file, on its own thread. It leaves half of the disk's time to the WAL. */
         CHECKPOINT(50, 50, 0, 20);
 

@@ -2,6 +2,7 @@ package io.stele.server.node.diagnostics;
 
 import io.stele.consensus.log.Entry;
 import io.stele.server.machine.request.RequestType;
+import io.stele.server.node.backup.BackupStatus;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.PeerConnections;
@@ -19,6 +20,7 @@ import io.stele.transport.metrics.GrpcCodes;
 import io.stele.transport.metrics.MetricsWriter;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import java.util.function.LongFunction;
 
 /** Observes the node for logs, metrics and the status page. It never changes what the node does. */
 public final class Diagnostics {
@@ -28,6 +30,7 @@ public final class Diagnostics {
     private final ReplicatedLog log;
     private final StateView state;
     private final Peers peers;
+    private final LongFunction<BackupStatus> backup;
     private final NodeCounters counters = new NodeCounters();
     private final RequestStats stats = new RequestStats();
     private final LeadershipLog leadership;
@@ -36,8 +39,17 @@ public final class Diagnostics {
     private final PeerMonitor peerMonitor;
     private final QuorumMonitor quorum;
     private long nextPeerCheckNs;
+    private long lastTickNs;
 
-    public Diagnostics(NodeConfig config, ReplicatedLog log, StateView state, Peers peers, long nowNs) {
+    public Diagnostics(
+            NodeConfig config,
+            ReplicatedLog log,
+            StateView state,
+            Peers peers,
+            LongFunction<BackupStatus> backup,
+            long nowNs) {
+        this.backup = backup;
+        lastTickNs = nowNs;
         this.config = config;
         this.log = log;
         this.state = state;
@@ -91,6 +103,7 @@ public final class Diagnostics {
     }
 
     public void onTick(long nowNs) {
+        lastTickNs = nowNs;
         stalls.onTick(nowNs);
         quorum.onTick(nowNs);
         stats.window().onTick(nowNs);
@@ -139,11 +152,12 @@ public final class Diagnostics {
         slowRequests.write(page);
         stalls.write(page);
         SnapshotReport.write(page, counters.snapshots());
+        BackupReport.write(page, backup.apply(lastTickNs));
         page.gauge("stele_commit_stalled", "1 while writes cannot be committed.", quorum.problem() == null ? 0 : 1);
     }
 
     private String statusPageJson(long nowNs) {
         return new StatusPageData(log, state, peers, peerMonitor, stats, leadership, slowRequests)
-                .json(counters.snapshots(), nowNs);
+                .json(counters.snapshots(), backup.apply(nowNs), nowNs);
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.stele.server.config.Version;
 import io.stele.server.machine.record.MemberRecord;
+import io.stele.server.node.backup.BackupStatus;
 import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.PeerVersion;
@@ -44,13 +45,14 @@ final class StatusPageData {
         this.slowRequests = slowRequests;
     }
 
-    String json(SnapshotTransfers snapshots, long nowNs) {
+    String json(SnapshotTransfers snapshots, BackupStatus backup, long nowNs) {
         StringWriter text = new StringWriter();
         try (JsonGenerator out = JSON.createGenerator(text)) {
             out.writeStartObject();
             members(out, nowNs);
             traffic(out, nowNs);
             SnapshotReport.write(out, snapshots, peers, nowNs);
+            BackupReport.write(out, backup);
             leaderChanges(out, nowNs);
             slowRequests(out, nowNs);
             out.writeEndObject();

@@ -218,6 +218,11 @@ public final class ReplicatedLog {
         return appendedBytes > appendedBytesLimit;
     }
 
+    /** Bytes that the WAL takes on the disk. */
+    public long walBytes() {
+        return wal.lengthInBytes();
+    }
+
     public boolean canAppend(int length) {
         return wal.canAppend(length);
     }

@@ -34,6 +34,7 @@ public final class Checkpoints {
     private final NodeCounters counters;
     private final RaftStatus raft;
     private final SnapshotSenders snapshots;
+    private final WalHold backup;
     private final long lastIndexAtStart;
     private long appendedBytesCovered;
     private long appliedIndexCovered;
@@ -42,7 +43,13 @@ public final class Checkpoints {
     private long lastBeginNs;
 
     public Checkpoints(
-            NodeConfig config, ReplicatedLog log, StateStore state, NodeCounters counters, SnapshotSenders snapshots) {
+            NodeConfig config,
+            ReplicatedLog log,
+            StateStore state,
+            NodeCounters counters,
+            SnapshotSenders snapshots,
+            WalHold backup) {
+        this.backup = backup;
         this.config = config;
         this.log = log;
         this.state = state;
@@ -77,7 +84,7 @@ public final class Checkpoints {
             appliedIndexCovered = appliedIndexUnderWay;
             appendedBytesCovered = appendedBytesUnderWay;
             long wantedIndex = snapshots.oldestIndex(appliedIndexCovered, nowNs);
-            log.releaseTo(Math.min(appliedIndexCovered, wantedIndex), retainedBytes());
+            release(Math.min(appliedIndexCovered, wantedIndex));
             return 1;
         }
         if (state.isFenced()) {
@@ -88,6 +95,14 @@ public final class Checkpoints {
         }
         begin(nowNs);
         return 1;
+    }
+
+    private void release(long logIndex) {
+        log.releaseTo(Math.min(logIndex, backup.releasableIndex()), retainedBytes());
+        long heldBytesMax = backup.walBytesMax();
+        if (backup.releasableIndex() < logIndex && log.walBytes() > heldBytesMax) {
+            log.releaseTo(logIndex, Math.max(retainedBytes(), heldBytesMax));
+        }
     }
 
     /**

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -28,7 +29,7 @@ public final class SnapshotRestore {
     private final RestoreSource snapshot;
     private final ClusterConfig cluster;
     private final String name;
-    private final long revisionBump;
+    private final LongUnaryOperator revisionBump;
     private final boolean marksCompacted;
 
     /**
@@ -39,6 +40,16 @@ public final class SnapshotRestore {
      */
     public SnapshotRestore(
             RestoreSource snapshot, ClusterConfig cluster, String name, long revisionBump, boolean marksCompacted) {
+        this(snapshot, cluster, name, revision -> revisionBump, marksCompacted);
+    }
+
+    /** Likewise, with a bump that depends on the restored revision. */
+    public SnapshotRestore(
+            RestoreSource snapshot,
+            ClusterConfig cluster,
+            String name,
+            LongUnaryOperator revisionBump,
+            boolean marksCompacted) {
         this.snapshot = snapshot;
         this.cluster = cluster;
         this.name = name;
@@ -82,11 +93,12 @@ public final class SnapshotRestore {
     }
 
     private Result fill(DiskFileStore files) {
-        NodeIdentity identity =
-                NodeIdentity.of(cluster, name, new SecureRandom().nextLong()).restoredFrom(snapshot.fingerprint());
         try (PageStore store = PageStore.open(files, new PageStoreContext())) {
             snapshot.load(store);
-            MachineRestore.begin(store, identity.initialMembers(cluster), revisionBump, marksCompacted);
+            NodeIdentity identity = NodeIdentity.of(cluster, name, new SecureRandom().nextLong())
+                    .restoredFrom(snapshot.fingerprint());
+            long bump = revisionBump.applyAsLong(MachineRestore.revision(store));
+            MachineRestore.begin(store, identity.initialMembers(cluster), bump, marksCompacted);
             store.checkpoint();
             MachineMetadata metadata = new MachineMetadata(store.userMetadata());
             MemberDirectory.complete(

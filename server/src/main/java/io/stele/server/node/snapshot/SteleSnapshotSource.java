@@ -9,9 +9,10 @@ import io.stele.transport.snapshot.SnapshotDescriptor;
 import io.stele.transport.snapshot.SnapshotException;
 import io.stele.transport.snapshot.SnapshotHeader;
 import io.stele.transport.snapshot.SnapshotReader;
+import java.util.function.LongConsumer;
 
 /** Restores a snapshot in Stele's own format, and checks the state against the digest in the file. */
-record SteleSnapshotSource(SnapshotReader snapshot) implements RestoreSource {
+public record SteleSnapshotSource(SnapshotReader snapshot) implements RestoreSource {
     @Override
     public String fingerprint() {
         return snapshot.fingerprint();
@@ -19,6 +20,11 @@ record SteleSnapshotSource(SnapshotReader snapshot) implements RestoreSource {
 
     @Override
     public void load(PageStore store) {
+        load(store, entryCount -> {});
+    }
+
+    /** Likewise, and reports the number of entries loaded so far after each chunk. */
+    public void load(PageStore store, LongConsumer progress) {
         long found = 0;
         boolean hasState = false;
         StateMachine.useFormatOf(snapshot.header().featureLevel(), store);
@@ -30,6 +36,7 @@ record SteleSnapshotSource(SnapshotReader snapshot) implements RestoreSource {
                 store.userMetadata().putBytes(0, snapshot.buffer(), snapshot.offset(), snapshot.length());
                 hasState = true;
             }
+            progress.accept(found);
             while (store.wantsBackgroundWork()) {
                 store.doBackgroundWork();
             }

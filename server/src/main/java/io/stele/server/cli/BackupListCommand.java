@@ -1,0 +1,109 @@
+package io.stele.server.cli;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.stele.server.backup.BackupFile;
+import io.stele.server.backup.restore.Gap;
+import io.stele.server.backup.restore.History;
+import io.stele.server.backup.restore.SeriesContent;
+import io.stele.server.backup.restore.Times;
+import io.stele.server.config.ConfigException;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code stele backup list}: what can be restored, judged by the names of the files. */
+@Command(
+        name = "list",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = "Show the revisions and times that can be restored, and the gaps between them.")
+final class BackupListCommand implements Callable<Integer> {
+    @Mixin
+    private BackupSelection backup;
+
+    @Option(
+            names = {"-w", "--write-out"},
+            defaultValue = "simple",
+            paramLabel = "FORMAT",
+            description = "Output format: simple or json (default: ${DEFAULT-VALUE}).")
+    private String format;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException {
+        if (!format.matches("simple|json")) {
+            throw new ConfigException("--write-out must be simple or json, got '" + format + "'");
+        }
+        try (LongTask task = new LongTask(spec.commandLine())) {
+            List<History> histories = backup.all(backup.read(task::warn));
+            if (format.equals("json")) {
+                task.print(json(histories));
+            } else {
+                histories.forEach(history -> print(history, task));
+            }
+        }
+        return 0;
+    }
+
+    private static void print(History history, LongTask task) {
+        task.print("history " + history.name() + " of cluster " + Long.toHexString(history.clusterId()));
+        List<History.Range> ranges = history.ranges();
+        List<Gap> gaps = history.gaps();
+        for (int i = 0; i < ranges.size(); i++) {
+            History.Range range = ranges.get(i);
+            task.print("  restorable: revisions " + range.first().revision() + " to "
+                    + range.last().revision() + ", "
+                    + Times.format(range.first().timeMs()) + " to "
+                    + Times.format(range.endTimeMs()));
+            if (i < gaps.size()) {
+                task.print("  gap: " + gaps.get(i).describe());
+            }
+        }
+        if (ranges.isEmpty()) {
+            task.print("  nothing is restorable: there is no snapshot yet");
+        }
+        for (SeriesContent content : history.series()) {
+            task.print("  series " + content.series().name() + ": snapshots " + content.snapshotCount()
+                    + ", log segments " + content.segmentCount() + ", " + content.byteCount() + " bytes");
+        }
+    }
+
+    private static String json(List<History> histories) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = new JsonFactory().createGenerator(text)) {
+            out.writeStartArray();
+            for (History history : histories) {
+                out.writeStartObject();
+                out.writeStringField("history", history.name());
+                out.writeStringField("clusterId", Long.toHexString(history.clusterId()));
+                out.writeNumberField("gaps", history.gaps().size());
+                out.writeArrayFieldStart("restorable");
+                for (History.Range range : history.ranges()) {
+                    out.writeStartObject();
+                    write(out, "from", range.first(), range.first().timeMs());
+                    write(out, "to", range.last(), range.endTimeMs());
+                    out.writeEndObject();
+                }
+                out.writeEndArray();
+                out.writeEndObject();
+            }
+            out.writeEndArray();
+        }
+        return text.toString();
+    }
+
+    private static void write(JsonGenerator out, String end, BackupFile file, long timeMs) throws IOException {
+        out.writeNumberField(end + "Revision", file.revision());
+        out.writeNumberField(end + "Index", file.index());
+        out.writeStringField(end + "Time", Times.format(timeMs));
+    }
+}

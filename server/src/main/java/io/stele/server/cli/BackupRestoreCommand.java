@@ -1,0 +1,131 @@
+package io.stele.server.cli;
+
+import io.stele.server.backup.restore.Catalog;
+import io.stele.server.backup.restore.History;
+import io.stele.server.backup.restore.Replay;
+import io.stele.server.backup.restore.Target;
+import io.stele.server.backup.restore.Times;
+import io.stele.server.config.ConfigException;
+import io.stele.server.node.snapshot.RestoreSource;
+import io.stele.storage.page.PageStore;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.function.LongUnaryOperator;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code stele backup restore}: the data directory of one member of a new cluster, as of any point in a backup. */
+@Command(
+        name = "restore",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = "Create a data directory for a new cluster with the state at a revision or a time; by default"
+                + " the newest. Run it once for each member, with the same point, --initial-cluster and"
+                + " --initial-cluster-token.")
+final class BackupRestoreCommand implements Callable<Integer> {
+    /** The default revision is a round number, so that copies of a backup that end a little apart yield the same. */
+    private static final long REVISION_STEP = 1_000_000_000;
+
+    @Mixin
+    private BackupSelection backup;
+
+    @Option(
+            names = "--to-revision",
+            paramLabel = "REVISION",
+            description = "Restore the state just before the next revision.")
+    private Long toRevision;
+
+    @Option(
+            names = "--to-time",
+            paramLabel = "TIME",
+            description = "Restore the state at this time, such as 2026-03-01T14:05:00Z, '2026-03-01 14:05' or 14:05."
+                    + " Without an offset it is in this host's time zone.")
+    private String toTime;
+
+    @Option(names = "--to-index", paramLabel = "INDEX", description = "Restore the state after this log entry.")
+    private Long toIndex;
+
+    @Mixin
+    private RestoreOptions member;
+
+    @Option(
+            names = "--bump-revision",
+            paramLabel = "COUNT",
+            description = "Add this to the restored revision. 0 keeps the revision and the history, so that clients"
+                    + " see the revision go back (default: continue at least 1000000000 after the backup's newest"
+                    + " revision).")
+    private Long bumpRevision;
+
+    @Option(
+            names = "--mark-compacted",
+            description = "Compact at the increased revision, so that watchers must list again. Implied unless"
+                    + " --bump-revision is 0.")
+    private boolean markCompacted;
+
+    @Option(names = "--skip-hash-check", hidden = true)
+    @SuppressWarnings("UnusedVariable") // a flag of 'snapshot restore'; a backup is always verified
+    private boolean skipHashCheck;
+
+    @Spec
+    private CommandSpec spec;
+
+    /** Members that were restored with different revisions must not form a cluster. */
+    private record Bumped(Replay replay, LongUnaryOperator bump) implements RestoreSource {
+        @Override
+        public String fingerprint() {
+            return replay.fingerprint() + "/" + amount();
+        }
+
+        @Override
+        public void load(PageStore store) {
+            replay.load(store);
+        }
+
+        long amount() {
+            return bump.applyAsLong(replay.result().revision());
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (Stream.of(toRevision, toTime, toIndex).filter(Objects::nonNull).count() > 1) {
+            throw new ConfigException("use only one of --to-revision, --to-time and --to-index");
+        }
+        boolean bumps = bumpRevision == null || bumpRevision > 0;
+        if (!bumps && (bumpRevision < 0 || markCompacted)) {
+            throw new ConfigException("--bump-revision must not be negative, and --mark-compacted needs it positive");
+        }
+        Long timeMs = toTime == null ? null : BackupSelection.timeMs("--to-time", toTime);
+        member.check();
+        try (LongTask task = new LongTask(spec.commandLine())) {
+            Catalog catalog = backup.read(task::warn);
+            History history = backup.one(catalog);
+            Replay replay = new Replay(target(history, timeMs), task);
+            long nextRevision = (catalog.revisionMax() / REVISION_STEP + 2) * REVISION_STEP;
+            Bumped source =
+                    new Bumped(replay, revision -> bumpRevision == null ? nextRevision - revision : bumpRevision);
+            String summary = member.restore(source, source.bump, bumps);
+            Replay.Result reached = replay.result();
+            task.print("replayed to revision " + reached.revision() + ", applied at " + Times.format(reached.timeMs()));
+            task.print(summary);
+            task.print("to restore other members to the same state: --history " + history.name() + " --to-index "
+                    + reached.index() + " --bump-revision " + source.amount());
+        }
+        return 0;
+    }
+
+    private Target target(History history, Long timeMs) throws IOException {
+        if (toRevision != null) {
+            return Target.atRevision(history, toRevision);
+        }
+        if (timeMs != null) {
+            return Target.atTime(history, timeMs);
+        }
+        return toIndex != null ? Target.atIndex(history, toIndex) : Target.latest(history);
+    }
+}

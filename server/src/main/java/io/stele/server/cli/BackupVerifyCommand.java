@@ -1,0 +1,54 @@
+package io.stele.server.cli;
+
+import io.stele.server.backup.restore.History;
+import io.stele.server.backup.restore.Verification;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code stele backup verify}: replays a whole backup and compares the digests. */
+@Command(
+        name = "verify",
+        mixinStandardHelpOptions = true,
+        sortOptions = false,
+        description = "Read every file, replay the log from each snapshot, and compare the state with the recorded"
+                + " digests. Names each gap and each damaged file, and then exits with 1.")
+final class BackupVerifyCommand implements Callable<Integer> {
+    @Mixin
+    private BackupSelection backup;
+
+    @Option(
+            names = "--work-dir",
+            defaultValue = "${sys:java.io.tmpdir}",
+            paramLabel = "DIR",
+            description = "Directory with room for one copy of the data (default: ${DEFAULT-VALUE}).")
+    private Path workDirectory;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException {
+        int exitCode = 0;
+        try (LongTask task = new LongTask(spec.commandLine())) {
+            Verification verification = new Verification(task, replay -> LongTask.replayIn(workDirectory, replay));
+            for (History history : backup.all(backup.read(task::warn))) {
+                List<String> problems = verification.problemsOf(history);
+                problems.forEach(task::warn);
+                if (problems.isEmpty()) {
+                    task.print("verified " + history.name() + ": " + history.summary());
+                } else {
+                    task.warn(history.name() + " failed verification");
+                    exitCode = Main.FAILED;
+                }
+            }
+        }
+        return exitCode;
+    }
+}

@@ -1,0 +1,84 @@
+package io.stele.server.cli;
+
+import io.stele.server.WalDirectory;
+import io.stele.server.config.ClusterConfig;
+import io.stele.server.config.InitialMember;
+import io.stele.server.config.ListenUrl;
+import io.stele.server.node.snapshot.RestoreSource;
+import io.stele.server.node.snapshot.SnapshotRestore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+import picocli.CommandLine.Option;
+
+/** The flags that describe the member which a restore creates. etcdutl's flags. */
+final class RestoreOptions {
+    @Option(
+            names = "--data-dir",
+            defaultValue = "stele.data",
+            description = "Data directory to create; must be empty or absent (default: ${DEFAULT-VALUE}).")
+    private Path dataDirectory;
+
+    @Option(
+            names = "--name",
+            defaultValue = "default",
+            description = "Name of this member (default: ${DEFAULT-VALUE}).")
+    private String name;
+
+    @Option(
+            names = "--initial-cluster",
+            description = "All members of the new cluster, as name=URL,name=URL (default: only this member).")
+    private String initialCluster;
+
+    @Option(
+            names = "--initial-cluster-token",
+            defaultValue = "stele-cluster",
+            description = "Token that makes the new cluster ID unique (default: ${DEFAULT-VALUE}).")
+    private String token;
+
+    @Option(
+            names = "--initial-advertise-peer-urls",
+            defaultValue = "http://127.0.0.1:2380",
+            description = "Peer URLs that other members use to reach this one (default: ${DEFAULT-VALUE}).")
+    private String advertisePeerUrls;
+
+    @Option(names = "--wal-dir", description = "Directory for the WAL (default: --data-dir).")
+    private Path walDirectory;
+
+    @Option(names = "--initial-memory-map-size", hidden = true)
+    @SuppressWarnings("UnusedVariable") // tunes etcd's bbolt
+    private String memoryMapSize;
+
+    /** Throws if the flags are invalid; call it before the long work. */
+    void check() throws IOException {
+        cluster().checkFor(name);
+        if (hasWalDirectory()) {
+            WalDirectory.requireUnused(walDirectory);
+        }
+    }
+
+    /** Creates the data directory, and returns a line that describes it. See {@link SnapshotRestore}. */
+    String restore(RestoreSource source, LongUnaryOperator revisionBump, boolean marksCompacted) throws IOException {
+        SnapshotRestore.Result result =
+                new SnapshotRestore(source, cluster(), name, revisionBump, marksCompacted).into(dataDirectory);
+        if (hasWalDirectory()) {
+            WalDirectory.moveTo(walDirectory, dataDirectory);
+        }
+        return "restored " + result.keyCount() + " keys as of revision " + result.revision() + " into " + dataDirectory
+                + ": member " + Long.toHexString(result.identity().memberId())
+                + " of cluster " + Long.toHexString(result.identity().clusterId());
+    }
+
+    private ClusterConfig cluster() {
+        List<ListenUrl> urls = ListenUrl.parseList("--initial-advertise-peer-urls", advertisePeerUrls);
+        List<InitialMember> members = initialCluster == null
+                ? List.of(new InitialMember(name, urls))
+                : InitialMember.parseList("--initial-cluster", initialCluster);
+        return new ClusterConfig(token, urls, urls, members, false);
+    }
+
+    private boolean hasWalDirectory() {
+        return walDirectory != null && !walDirectory.toString().isEmpty();
+    }
+}

@@ -1,0 +1,358 @@
+package io.stele.server.node.backup;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.server.backup.Point;
+import io.stele.server.backup.SegmentDescriptor;
+import io.stele.server.machine.MachineView;
+import io.stele.server.node.agent.BackgroundBudget;
+import io.stele.server.node.agent.Wakeable;
+import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.node.snapshot.PinnedState;
+import io.stele.server.node.state.NodeIdentity;
+import io.stele.server.node.state.StateView;
+import io.stele.storage.file.Checksum;
+import io.stele.storage.wal.EntryView;
+import io.stele.transport.LongBuffer;
+import io.stele.transport.snapshot.SnapshotHeader;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * The node thread's side of continuous backup. It notes when entries were applied, and serves the {@link BackupAgent}'s
+ * calls for applied entries and pinned state. Applied entries are committed, so nothing else can reach a backup.
+ */
+public final class BackupFeed implements BackupHooks {
+    /** A pinned state that the agent does not read for this long is released. */
+    private static final long UNREAD_NS_MAX = TimeUnit.SECONDS.toNanos(30);
+
+    /** An agent that completes no step for this long counts as failing. */
+    private static final long STUCK_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long RESTING_SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /** The WAL that is kept for a backup takes at most a quarter of the space that it could use. */
+    private static final int DISK_SHARE = 4;
+
+    /**
+     * The entries after the requested index, up to {@code lastIndex}, behind room for a chunk's header.
+     *
+     * @param end where the segment ends
+     */
+    record LogChunk(MutableDirectBuffer buffer, int limit, long lastIndex, Point end) {}
+
+    /** The state that a snapshot is being read from. */
+    record Pinned(SnapshotHeader header, Point point) {}
+
+    final NodeCall logCall = new NodeCall();
+    final NodeCall snapshotCall = new NodeCall();
+    final BackupProgress progress;
+
+    private final BackupContext context;
+    private final NodeIdentity identity;
+    private final ReplicatedLog log;
+    private final RaftStatus raft;
+    private final StateView state;
+    private final BackgroundBudget budget;
+    private final NanoClock clock;
+    private final RecentStates recent;
+    private final TimeMarks marks;
+    private final EntryView entry = new EntryView();
+    private final Checksum checksum = new Checksum();
+    private Wakeable waker = Wakeable.NEVER_ASLEEP;
+    private MachineView machine;
+    private long markedIndex;
+    private long restorableNs;
+    private PinnedState pinned;
+    private Point pinnedPoint;
+    private boolean isPinnedInUse;
+    private long pinnedReadNs;
+
+    /** Pins the state at once: if a new series is needed, it then covers even the first writes. */
+    public BackupFeed(
+            BackupContext context,
+            NodeIdentity identity,
+            ReplicatedLog log,
+            StateView state,
+            BackgroundBudget budget,
+            NanoClock clock) {
+        this.context = context;
+        this.identity = identity;
+        this.log = log;
+        this.state = state;
+        this.budget = budget;
+        this.clock = clock;
+        raft = log.status();
+        recent = new RecentStates(context.limits().recentStates());
+        marks = new TimeMarks(context.limits().timeMarks());
+        restorableNs = clock.nanoTime();
+        progress = new BackupProgress(restorableNs);
+        mark();
+        if (hasState()) {
+            pin();
+        }
+    }
+
+    /** Sets how the two threads are woken; call it before they start. */
+    public void wakers(Wakeable node, Wakeable agent) {
+        waker = node;
+        logCall.wakers(node, agent);
+        snapshotCall.wakers(node, agent);
+    }
+
+    @Override
+    public void onApplied(MachineView applying) {
+        if (applying != machine) {
+            adopt(applying);
+        }
+        recent.add(machine.appliedIndex(), machine.revision(), machine.digestLow());
+    }
+
+    @Override
+    public int doWork(long nowNs) {
+        mark();
+        if (progress.isTipRestorable) {
+            restorableNs = nowNs;
+        }
+        if (pinned != null) {
+            unpinIfInTheWay(nowNs);
+        }
+        if (!logCall.isRequested()) {
+            return 0;
+        }
+        logCall.serve();
+        return 1;
+    }
+
+    @Override
+    public int doBackgroundWork(long nowNs) {
+        if (!snapshotCall.isRequested()) {
+            return 0;
+        }
+        if (!budget.allows(BackgroundBudget.Task.BACKUP, nowNs)) {
+            waker.sleepAtMost(RESTING_SLEEP_NS);
+            return 0;
+        }
+        mark();
+        long beginNs = clock.nanoTime();
+        snapshotCall.serve();
+        budget.charge(BackgroundBudget.Task.BACKUP, beginNs, clock.nanoTime());
+        return 1;
+    }
+
+    @Override
+    public void unpin() {
+        if (pinned != null) {
+            pinned.close();
+            pinned = null;
+        }
+    }
+
+    /** The last backed-up entry stays, so that a restarted member can recognize its series by it. */
+    @Override
+    public long releasableIndex() {
+        long tipIndex = progress.tipIndex;
+        long releasedIndex = log.reader().firstIndex() - 1;
+        if (tipIndex == BackupProgress.UNKNOWN) {
+            return releasedIndex;
+        }
+        return tipIndex < releasedIndex ? Long.MAX_VALUE : Math.max(releasedIndex, tipIndex - 1);
+    }
+
+    @Override
+    public long walBytesMax() {
+        long share = state.diskFreeBytes() / DISK_SHARE + log.walBytes() / DISK_SHARE;
+        return state.isDiskFull() ? 0 : Math.min(context.config().walBytesMax(), share);
+    }
+
+    @Override
+    public BackupStatus status(long nowNs) {
+        int oldest = marks.covering(progress.tipIndex + 1);
+        boolean isBehind = oldest < marks.count();
+        long logLagMs = isBehind ? context.wallClock().time() - marks.timeMs(oldest) : 0;
+        boolean isRestorable = progress.isTipRestorable;
+        long snapshotLagMs = isRestorable ? 0 : TimeUnit.NANOSECONDS.toMillis(nowNs - restorableNs);
+        long silentNs = nowNs - progress.aliveNs;
+        return new BackupStatus(
+                true,
+                silentNs < STUCK_NS
+                        ? progress.problem
+                        : context.store().describe("") + " has not responded for "
+                                + TimeUnit.NANOSECONDS.toSeconds(silentNs) + " s",
+                isRestorable && !isBehind ? 0 : Math.max(1, Math.max(logLagMs, snapshotLagMs)),
+                progress.restorableRevision,
+                progress.snapshotTimeMs,
+                progress.writtenBytes.get(),
+                progress.errorCount.get(),
+                progress.gapCount.get());
+    }
+
+    // The agent's calls. Each returns null if this member has no state that may be backed up.
+
+    /** The node's state, and its relation to the end of each series. */
+    NodeView view(List<Point> tips) {
+        if (!hasState()) {
+            return null;
+        }
+        marks.dropThrough(progress.tipIndex);
+        boolean isCurrent = raft.isLed() && machine.appliedTerm() == raft.term();
+        long walAfterIndex = log.reader().firstIndex() - 1;
+        Point applied = point(marks.count() - 1);
+        boolean startsAtPin = pinned != null && !isPinnedInUse && pinnedPoint.index() >= walAfterIndex;
+        return new NodeView(
+                tips.stream().map(this::relation).toList(),
+                raft.isLeader(),
+                isCurrent,
+                isCurrent && applied.index() >= raft.commitIndex(),
+                applied,
+                startsAtPin ? pinnedPoint : applied,
+                walAfterIndex,
+                context.wallClock().time());
+    }
+
+    /**
+     * Copies entries after an index; also null if the WAL has released them.
+     *
+     * @param isSegmentFull whether to end the segment before {@code wantedEnd}, at the next mark
+     */
+    LogChunk readLog(long afterIndex, Point wantedEnd, boolean isSegmentFull, MutableDirectBuffer reused) {
+        if (!hasState() || afterIndex + 1 < log.reader().firstIndex() || wantedEnd.index() > markedIndex) {
+            return null;
+        }
+        int mark = marks.covering(afterIndex + 1);
+        Point end = isSegmentFull && marks.index(mark) < wantedEnd.index() ? point(mark) : wantedEnd;
+        MutableDirectBuffer buffer = reused;
+        int limit = SegmentDescriptor.CHUNK_HEADER_LENGTH;
+        long index = afterIndex + 1;
+        for (; index <= end.index(); index++) {
+            log.read(index, entry);
+            int needed = limit + SegmentDescriptor.ENTRY_HEADER_LENGTH + entry.length();
+            if (needed > buffer.capacity()) {
+                if (index > afterIndex + 1) {
+                    break;
+                }
+                buffer = LongBuffer.allocate(needed);
+            }
+            while (marks.index(mark) < index) {
+                mark++;
+            }
+            boolean isEnd = index == end.index();
+            limit = SegmentDescriptor.putEntry(
+                    buffer,
+                    limit,
+                    entry,
+                    isEnd ? end.revision() : recent.revision(index),
+                    isEnd ? end.digest() : recent.digest(index),
+                    marks.index(mark) < end.index() ? marks.timeMs(mark) : end.timeMs());
+        }
+        return new LogChunk(buffer, limit, index - 1, end);
+    }
+
+    /** Pins the current state, unless the state at {@code preferredIndex} is still pinned from the start. */
+    Pinned beginSnapshot(long preferredIndex) {
+        if (!hasState()) {
+            return null;
+        }
+        if (pinned == null || isPinnedInUse || pinnedPoint.index() != preferredIndex) {
+            unpin();
+            pin();
+        }
+        isPinnedInUse = true;
+        pinnedReadNs = clock.nanoTime();
+        return new Pinned(pinned.header(), pinnedPoint);
+    }
+
+    /** The next chunk of the pinned state; also null if it had to be released. */
+    PinnedState.Chunk readSnapshot(MutableDirectBuffer reused) {
+        if (pinned == null || !hasState()) {
+            return null;
+        }
+        pinnedReadNs = clock.nanoTime();
+        PinnedState.Chunk chunk = pinned.next(reused, context.limits().snapshotChunkBytes());
+        if (chunk.isLast()) {
+            unpin();
+        }
+        return chunk;
+    }
+
+    private void pin() {
+        pinned = new PinnedState(identity, state);
+        pinnedPoint = point(marks.count() - 1);
+        isPinnedInUse = false;
+        pinnedReadNs = clock.nanoTime();
+    }
+
+    /** The pin from the start waits for as long as nothing is applied, for example for a first leader. */
+    private void unpinIfInTheWay(long nowNs) {
+        if (!isPinnedInUse && pinnedPoint.index() == markedIndex) {
+            pinnedReadNs = nowNs;
+        }
+        boolean isUnneeded = !isPinnedInUse && progress.isTipRestorable;
+        if (isUnneeded || nowNs - pinnedReadNs >= UNREAD_NS_MAX || !state.serves() || state.arePinnedPagesNeeded()) {
+            unpin();
+        }
+    }
+
+    private boolean hasState() {
+        return state.serves() && !state.machine().members().membership().isEmpty();
+    }
+
+    private void mark() {
+        if (state.machine() != machine) {
+            onApplied(state.machine());
+        }
+        if (marks.count() == 0 || machine.appliedIndex() != markedIndex) {
+            markedIndex = machine.appliedIndex();
+            marks.add(
+                    markedIndex,
+                    machine.revision(),
+                    machine.digestLow(),
+                    context.wallClock().time());
+        }
+    }
+
+    /** A snapshot has replaced the state. What is remembered of the old one may be wrong, if it had diverged. */
+    private void adopt(MachineView installed) {
+        unpin();
+        machine = installed;
+        recent.clear();
+        marks.clear();
+    }
+
+    private Point point(int mark) {
+        long index = marks.index(mark);
+        long term = index == machine.appliedIndex() ? machine.appliedTerm() : log.termAt(index);
+        return new Point(index, term, marks.revision(mark), marks.digest(mark), marks.timeMs(mark), checksumAt(index));
+    }
+
+    /** 0 if the WAL does not hold the entry. */
+    private int checksumAt(long index) {
+        if (index < log.reader().firstIndex() || index > log.appendedIndex()) {
+            return 0;
+        }
+        log.read(index, entry);
+        return checksum.compute(entry.buffer(), entry.offset(), entry.length()) | 1;
+    }
+
+    private Relation relation(Point tip) {
+        long index = tip.index();
+        if (index > machine.appliedIndex()) {
+            return Relation.AHEAD;
+        }
+        long term = log.termAt(index);
+        if (term >= 0 && term != tip.term()) {
+            return Relation.DIFFERENT;
+        }
+        if (recent.contains(index)) {
+            boolean isSame = recent.digest(index) == tip.digest() && recent.revision(index) == tip.revision();
+            return isSame ? Relation.SAME : Relation.DIFFERENT;
+        }
+        // The state at the installed index did not come from the log: --force-new-cluster changes it, for example.
+        int own = index > machine.installedIndex() && tip.entryChecksum() != 0 ? checksumAt(index) : 0;
+        if (own == 0) {
+            return Relation.FORGOTTEN;
+        }
+        return own == tip.entryChecksum() ? Relation.SAME_ENTRY : Relation.DIFFERENT;
+    }
+}

@@ -1,0 +1,30 @@
+package io.stele.server.node.backup;
+
+import io.stele.server.machine.MachineView;
+import io.stele.server.node.snapshot.WalHold;
+
+/** What the node's thread does for continuous backup. No method waits for the destination. */
+public interface BackupHooks extends WalHold {
+    /** For a member without {@code --backup-dir}. */
+    BackupHooks NONE = new BackupHooks() {};
+
+    /** An entry has been applied. */
+    default void onApplied(MachineView machine) {}
+
+    /** Call it between applying entries and sending their replies. */
+    default int doWork(long nowNs) {
+        return 0;
+    }
+
+    /** Copies part of a snapshot, within the background budget. */
+    default int doBackgroundWork(long nowNs) {
+        return 0;
+    }
+
+    /** Releases the pinned state, because the page store is about to be closed. */
+    default void unpin() {}
+
+    default BackupStatus status(long nowNs) {
+        return BackupStatus.OFF;
+    }
+}

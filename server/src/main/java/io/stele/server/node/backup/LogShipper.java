@@ -1,0 +1,100 @@
+package io.stele.server.node.backup;
+
+import io.stele.server.backup.BackupFile;
+import io.stele.server.backup.Point;
+import io.stele.server.backup.SegmentDescriptor;
+import io.stele.server.backup.Series;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Writes log segments and idle marks, on the backup's thread. */
+final class LogShipper {
+    /** Told when a segment has been published. */
+    @FunctionalInterface
+    interface Listener {
+        /** {@code hasMore}: whether it ended early because it was full. */
+        void onPublished(boolean hasMore);
+    }
+
+    private final BackupContext context;
+    private final BackupFeed feed;
+    private final long memberId;
+    private final Listener listener;
+    private final UnsafeBuffer buffer;
+    private Series series;
+    private PartialFile file;
+    private long group;
+    private long afterIndex;
+    private long wantedIndex;
+
+    LogShipper(BackupContext context, BackupFeed feed, long memberId, Listener listener) {
+        this.context = context;
+        this.feed = feed;
+        this.memberId = memberId;
+        this.listener = listener;
+        buffer = new UnsafeBuffer(ByteBuffer.allocateDirect(context.limits().logChunkBytes()));
+    }
+
+    /** Begins a segment of the entries between two points. An empty one marks where the log begins or resumes. */
+    void begin(SeriesTail tail, Point before, Point end) throws IOException {
+        series = tail.series;
+        afterIndex = before.index();
+        wantedIndex = end.index();
+        group = tail.groupFor(afterIndex, context.limits().groupFiles());
+        open("log", before);
+        continueAfter(afterIndex, end);
+    }
+
+    /** Records that no entry had followed a point by its time. */
+    void writeIdleMark(Series idle, Point point) throws IOException {
+        series = idle;
+        open("idle", point);
+        file.publish(series.idlePath(memberId));
+        file = null;
+    }
+
+    void abort() {
+        if (file != null) {
+            file.discard();
+            file = null;
+        }
+    }
+
+    private void open(String kind, Point first) throws IOException {
+        String path = series.partialPath(memberId, kind, context.wallClock().time());
+        file = new PartialFile(series.store(), path, feed.progress);
+        file.append(SegmentDescriptor.encode(series.clusterId(), first));
+    }
+
+    private void continueAfter(long index, Point end) throws IOException {
+        if (index == end.index()) {
+            publish(end);
+            return;
+        }
+        boolean isFull = file.length() >= context.limits().segmentBytes();
+        feed.logCall.send(() -> feed.readLog(index, end, isFull, buffer), chunk -> {
+            if (chunk == null) {
+                abort(); // the next view of the node shows why
+                return;
+            }
+            SegmentDescriptor.seal(chunk.buffer(), chunk.limit(), index + 1);
+            file.append(chunk.buffer(), chunk.limit());
+            continueAfter(chunk.lastIndex(), chunk.end());
+        });
+    }
+
+    private void publish(Point end) throws IOException {
+        file.append(SegmentDescriptor.encode(series.clusterId(), end));
+        String directory = series.groupPath(group);
+        series.store().createDirectory(directory);
+        file.publish(BackupFile.segment(directory, afterIndex, end, memberId, file.length())
+                .path());
+        file = null;
+        feed.progress.tipIndex = end.index();
+        if (feed.progress.isTipRestorable) {
+            feed.progress.restorableRevision = end.revision();
+        }
+        listener.onPublished(end.index() < wantedIndex);
+    }
+}

@@ -1,0 +1,170 @@
+package io.stele.server.node.backup;
+
+import io.stele.server.backup.BackupStore;
+import io.stele.server.backup.Series;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which series this member continues. The cluster ID is not enough: a cluster keeps it through
+ * {@code --force-new-cluster}, and gets it again when it is bootstrapped or restored again with the same flags. A
+ * member therefore continues a series only if it has itself been in the state at which that series ends.
+ */
+final class SeriesChoice {
+    private static final Logger LOG = LoggerFactory.getLogger(SeriesChoice.class);
+
+    /** Polls after which a member that has a series looks at the others again. */
+    private static final int POLLS_PER_SEARCH = 30;
+
+    private final BackupStore store;
+    private final long clusterId;
+    private final long patienceNs;
+    private final Map<String, SeriesTail> known = new TreeMap<>();
+    private final Wait wait = new Wait();
+    private SeriesTail chosen;
+    private boolean isProven;
+    private long pollCount;
+    private long aheadIndex;
+
+    /** {@code patienceNs}: how long to wait for the leader's series, or to catch up with one. */
+    SeriesChoice(BackupStore store, long clusterId, long patienceNs) {
+        this.store = store;
+        this.clusterId = clusterId;
+        this.patienceNs = patienceNs;
+    }
+
+    /** Null if this member has no series. */
+    SeriesTail chosen() {
+        return chosen;
+    }
+
+    /** Whether a digest, and not only a log entry, has shown that the series is of this member's history. */
+    boolean isProven() {
+        return isProven;
+    }
+
+    /** Reads the ends of the series that matter now, in the order of their names. */
+    List<SeriesTail> refresh() throws IOException {
+        if (chosen != null && ++pollCount % POLLS_PER_SEARCH != 0 && hasLog(chosen)) {
+            return List.of(chosen);
+        }
+        List<String> names = store.list("");
+        known.keySet().retainAll(names);
+        List<SeriesTail> tails = new ArrayList<>();
+        for (String name : names) {
+            Series series = Series.parse(store, name);
+            if (series != null && series.clusterId() == clusterId) {
+                SeriesTail tail = known.computeIfAbsent(name, absent -> new SeriesTail(series));
+                if (hasLog(tail)) {
+                    tails.add(tail);
+                }
+            }
+        }
+        if (chosen != null && !tails.contains(chosen)) {
+            leave("its log is gone");
+        }
+        return tails;
+    }
+
+    /** Compares the series with the node. Returns whether a new series has to be started. */
+    boolean update(List<SeriesTail> tails, NodeView view, long nowNs) {
+        if (chosen != null) {
+            review(tails, view, nowNs);
+        }
+        if (chosen != null) {
+            return false;
+        }
+        if (!view.isCurrent()) {
+            wait.reset();
+            return false;
+        }
+        int best = -1;
+        long furthestAhead = -1;
+        for (int i = 0; i < tails.size(); i++) {
+            Relation relation = view.relations().get(i);
+            long index = tails.get(i).tip().index();
+            if (relation == Relation.AHEAD) {
+                furthestAhead = Math.max(furthestAhead, index);
+            } else if ((relation == Relation.SAME || relation == Relation.SAME_ENTRY)
+                    && (best < 0 || index > tails.get(best).tip().index())) {
+                best = i;
+            }
+        }
+        if (!view.isLeader() && furthestAhead != aheadIndex) {
+            wait.reset(); // the leader is probably writing that series
+        }
+        aheadIndex = furthestAhead;
+        boolean mustWait = furthestAhead >= 0 ? !view.isLeader() || best < 0 : best < 0 && !view.isLeader();
+        if (mustWait && !wait.hasLasted(patienceNs, nowNs)) {
+            return false;
+        }
+        if (best >= 0) {
+            choose(tails.get(best), view.relations().get(best) == Relation.SAME);
+        }
+        return best < 0;
+    }
+
+    /** This member has started a series. */
+    void onStarted(SeriesTail tail) {
+        known.put(tail.series.name(), tail);
+        choose(tail, true);
+    }
+
+    /** The time during which the destination was unavailable does not count as waiting. */
+    void onFailure() {
+        wait.reset();
+    }
+
+    private void review(List<SeriesTail> tails, NodeView view, long nowNs) {
+        int position = tails.indexOf(chosen);
+        Relation relation = view.relations().get(position);
+        isProven = relation == Relation.SAME || (isProven && relation != Relation.FORGOTTEN);
+        if (relation != Relation.AHEAD || !view.isLeader() || !view.isCurrent()) {
+            wait.reset();
+        } else if (wait.hasLasted(patienceNs, nowNs)) {
+            relation = Relation.DIFFERENT; // a leader has all committed entries
+        }
+        if (relation == Relation.DIFFERENT) {
+            leave("it continues with another history of this cluster");
+            return;
+        }
+        // Members that started a series each in one directory agree on the oldest.
+        for (int i = 0; i < position; i++) {
+            SeriesTail older = tails.get(i);
+            if (view.relations().get(i) == Relation.SAME
+                    && older.isRestorable()
+                    && older.tip().index() >= view.walAfterIndex()) {
+                choose(older, true);
+                return;
+            }
+        }
+    }
+
+    private void choose(SeriesTail tail, boolean proven) {
+        chosen = tail;
+        isProven = proven;
+        wait.reset();
+        LOG.info("backup: backing up to {}", store.describe(tail.series.name()));
+    }
+
+    private void leave(String why) {
+        LOG.warn("backup: cannot continue {}: {}", store.describe(chosen.series.name()), why);
+        chosen = null;
+        wait.reset();
+    }
+
+    private static boolean hasLog(SeriesTail tail) throws IOException {
+        try {
+            tail.refresh();
+            return tail.tip() != null;
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+}

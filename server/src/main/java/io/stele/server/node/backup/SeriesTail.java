@@ -1,0 +1,148 @@
+package io.stele.server.node.backup;
+
+import io.stele.server.backup.BackupException;
+import io.stele.server.backup.BackupFile;
+import io.stele.server.backup.Point;
+import io.stele.server.backup.SegmentReader;
+import io.stele.server.backup.Series;
+import io.stele.storage.file.UnsupportedVersionException;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The newest part of a series, as last seen in the destination. Members coordinate only through what they see there.
+ */
+final class SeriesTail {
+    private static final Logger LOG = LoggerFactory.getLogger(SeriesTail.class);
+
+    /** Refreshes after which all segments since the snapshot are listed again, to notice a deleted one. */
+    private static final int REFRESHES_PER_SCAN = 300;
+
+    private static final int DAMAGED_FILES_MAX = 16;
+
+    final Series series;
+
+    private final Set<BackupFile> damaged = new HashSet<>();
+    private Series.Listing listing;
+    private BackupFile snapshot;
+    private BackupFile tipFile;
+    private Point tip;
+    private long tipGroup;
+    private int tipGroupFiles;
+    private BackupFile reached;
+    private long replayBytes;
+    private long scannedGroup;
+    private int refreshCount;
+
+    SeriesTail(Series series) {
+        this.series = series;
+    }
+
+    /** Lists the series again. A last segment that is damaged is passed over, so that its entries are written again. */
+    void refresh() throws IOException {
+        listing = series.list();
+        List<BackupFile> snapshots = listing.snapshots();
+        BackupFile newest = snapshots.isEmpty() ? null : snapshots.get(snapshots.size() - 1);
+        if (refreshCount++ % REFRESHES_PER_SCAN == 0 || newest == null || !newest.equals(snapshot)) {
+            restartScan(newest);
+        }
+        BackupFile last = scan();
+        while (last != null && !last.equals(tipFile) && !readTip(last)) {
+            restartScan(newest);
+            last = damaged.size() < DAMAGED_FILES_MAX ? scan() : null;
+        }
+        tipFile = last;
+        tip = last == null ? null : tip;
+    }
+
+    private void restartScan(BackupFile newest) {
+        snapshot = newest;
+        reached = newest;
+        replayBytes = 0;
+        int position = Math.max(0, listing.groupAt(newest == null ? Long.MAX_VALUE : newest.index()) - 1);
+        scannedGroup = listing.groups().isEmpty() ? 0 : listing.groups().get(position);
+    }
+
+    /** Follows the log from the snapshot; returns the segment that reaches furthest, or null. */
+    private BackupFile scan() throws IOException {
+        BackupFile last = null;
+        for (long group : listing.groups()) {
+            List<BackupFile> segments = group < scannedGroup ? List.of() : series.segments(group);
+            for (BackupFile segment : segments) {
+                if (damaged.contains(segment)) {
+                    continue;
+                }
+                if (reached != null && segment.afterIndex() <= reached.index() && segment.index() > reached.index()) {
+                    reached = segment;
+                    replayBytes += segment.length();
+                }
+                if (last == null || segment.index() > last.index()) {
+                    last = segment;
+                    tipGroup = group;
+                    tipGroupFiles = segments.size();
+                }
+            }
+        }
+        if (last == null || (reached != null && !reached.isSnapshot() && reached.index() > last.index())) {
+            refreshCount = 0; // segments have been deleted
+        } else {
+            scannedGroup = tipGroup;
+        }
+        return last;
+    }
+
+    private boolean readTip(BackupFile file) throws IOException {
+        try {
+            tip = SegmentReader.readEnd(series.store(), series.clusterId(), file);
+            return true;
+        } catch (BackupException | UnsupportedVersionException e) {
+            if (damaged.size() < DAMAGED_FILES_MAX && damaged.add(file)) {
+                LOG.warn("backup: ignoring a log segment: {}", e.getMessage());
+            }
+            return false;
+        }
+    }
+
+    Series.Listing listing() {
+        return listing;
+    }
+
+    /** Where the log ends; null if the series has no segment. */
+    Point tip() {
+        return tip;
+    }
+
+    /** The member that wrote the last segment. */
+    long writerId() {
+        return tipFile.memberId();
+    }
+
+    /** The group for a segment that follows {@code afterIndex}. */
+    long groupFor(long afterIndex, int groupFiles) {
+        return tip != null && tipGroupFiles < groupFiles ? tipGroup : afterIndex;
+    }
+
+    /** The newest snapshot; null if there is none. */
+    BackupFile snapshot() {
+        return snapshot;
+    }
+
+    /** Whether the log leads from the newest snapshot to the tip. */
+    boolean isRestorable() {
+        return reached != null && reached.index() >= tip.index();
+    }
+
+    /** 0 without a snapshot. */
+    long restorableRevision() {
+        return reached == null ? 0 : reached.revision();
+    }
+
+    /** Bytes of the log that follows the newest snapshot. */
+    long replayBytes() {
+        return replayBytes;
+    }
+}

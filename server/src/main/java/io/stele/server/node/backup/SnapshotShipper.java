@@ -1,0 +1,103 @@
+package io.stele.server.node.backup;
+
+import io.stele.server.backup.BackupFile;
+import io.stele.server.backup.Point;
+import io.stele.server.backup.Series;
+import io.stele.server.node.snapshot.PinnedState;
+import io.stele.transport.snapshot.SnapshotWriter;
+import java.io.IOException;
+import org.agrona.ExpandableArrayBuffer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes one snapshot at a time, on the backup's thread, in the format of {@code stelectl snapshot save}. */
+final class SnapshotShipper {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotShipper.class);
+
+    private final BackupFeed feed;
+    private final long memberId;
+    private final Runnable onPublished;
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    private Series series;
+    private PartialFile file;
+    private SnapshotWriter writer;
+    private Point point;
+
+    SnapshotShipper(BackupFeed feed, long memberId, Runnable onPublished) {
+        this.feed = feed;
+        this.memberId = memberId;
+        this.onPublished = onPublished;
+    }
+
+    boolean isBusy() {
+        return feed.snapshotCall.isOpen();
+    }
+
+    /** The path of the file that is being written; null if there is none. */
+    String partialPath() {
+        return file == null ? null : file.path();
+    }
+
+    /** See {@link BackupFeed#beginSnapshot} for {@code preferredIndex}. */
+    void begin(Series into, long preferredIndex, long timeMs) throws IOException {
+        series = into;
+        file = new PartialFile(series.store(), series.partialPath(memberId, "snap", timeMs), feed.progress);
+        feed.snapshotCall.send(() -> feed.beginSnapshot(preferredIndex), this::onPinned);
+    }
+
+    /** Deletes the file and releases the pinned state, at once or when the open call returns. */
+    void abort() {
+        if (file != null) {
+            file.discard();
+            file = null;
+        }
+        if (!isBusy()) {
+            feed.snapshotCall.send(
+                    () -> {
+                        feed.unpin();
+                        return null;
+                    },
+                    nothing -> {});
+        }
+    }
+
+    private void onPinned(BackupFeed.Pinned pinned) throws IOException {
+        if (file == null || pinned == null) {
+            abort();
+            return;
+        }
+        point = pinned.point();
+        writer = new SnapshotWriter();
+        file.append(buffer, writer.header(buffer, 0, pinned.header()));
+        requestChunk();
+    }
+
+    private void requestChunk() {
+        feed.snapshotCall.send(() -> feed.readSnapshot(buffer), this::onChunk);
+    }
+
+    private void onChunk(PinnedState.Chunk chunk) throws IOException {
+        if (file == null) {
+            abort();
+            return;
+        }
+        if (chunk == null) {
+            throw new IOException("the snapshot was abandoned: the destination stalled, the data disk is full,"
+                    + " or this member's state was replaced");
+        }
+        file.append(chunk.buffer(), chunk.seal(writer));
+        if (!chunk.isLast()) {
+            requestChunk();
+            return;
+        }
+        file.append(buffer, writer.end(buffer, 0));
+        BackupFile published = BackupFile.snapshot(series.name(), point, memberId, file.length());
+        file.publish(published.path());
+        file = null;
+        LOG.info(
+                "backup: wrote a snapshot at revision {} to {}",
+                point.revision(),
+                series.store().describe(published.path()));
+        onPublished.run();
+    }
+}

@@ -1,0 +1,42 @@
+package io.stele.server.node.diagnostics;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.stele.server.node.backup.BackupStatus;
+import io.stele.transport.metrics.MetricType;
+import io.stele.transport.metrics.MetricsWriter;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+
+/** Writes the state of continuous backup for the metrics and the status page. */
+final class BackupReport {
+    private BackupReport() {}
+
+    static void write(MetricsWriter page, BackupStatus backup) {
+        page.gauge("stele_backup_enabled", "1 if this member has --backup-dir.", backup.isEnabled() ? 1 : 0);
+        page.gauge(
+                "stele_backup_failing",
+                "1 while the backup directory is missing, full, failing or hanging.",
+                backup.problem() == null ? 0 : 1);
+        page.family("stele_backup_lag_seconds", "Age of the oldest write that cannot be restored.", MetricType.GAUGE)
+                .seconds(TimeUnit.MILLISECONDS.toNanos(backup.lagMs()));
+        page.gauge("stele_backup_revision", "Newest revision that can be restored.", backup.revision());
+        page.gauge(
+                "stele_backup_snapshot_timestamp_seconds",
+                "Time of the state in the backup's newest snapshot.",
+                TimeUnit.MILLISECONDS.toSeconds(backup.snapshotTimeMs()));
+        page.counter("stele_backup_written_bytes_total", "Bytes written to the backup.", backup.writtenBytes());
+        page.counter("stele_backup_errors_total", "Failed backup operations.", backup.errorCount());
+        page.counter("stele_backup_gaps_total", "Gaps that this member had to leave.", backup.gapCount());
+    }
+
+    static void write(JsonGenerator out, BackupStatus backup) throws IOException {
+        if (!backup.isEnabled()) {
+            return;
+        }
+        out.writeObjectFieldStart("backup");
+        out.writeStringField("problem", backup.problem());
+        out.writeNumberField("lagMs", backup.lagMs());
+        out.writeNumberField("revision", backup.revision());
+        out.writeEndObject();
+    }
+}

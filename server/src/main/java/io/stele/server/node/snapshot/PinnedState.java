@@ -1,0 +1,96 @@
+package io.stele.server.node.snapshot;
+
+import io.stele.server.machine.MachineView;
+import io.stele.server.node.state.NodeIdentity;
+import io.stele.server.node.state.StateView;
+import io.stele.storage.page.Cursor;
+import io.stele.storage.page.PageStoreContext;
+import io.stele.storage.page.ReadView;
+import io.stele.transport.snapshot.SnapshotDescriptor;
+import io.stele.transport.snapshot.SnapshotHeader;
+import io.stele.transport.snapshot.SnapshotWriter;
+import org.agrona.MutableDirectBuffer;
+
+/** Pins the current state and reads it as the chunks of a snapshot file. Used by the node's thread. */
+public final class PinnedState implements AutoCloseable {
+    private final ReadView view;
+    private final SnapshotHeader header;
+    private Cursor cursor;
+    private int treeId = -1;
+    private boolean onEntry;
+
+    /** A chunk's content, behind room for its header. */
+    public record Chunk(MutableDirectBuffer buffer, int type, int contentLength, int entryCount) {
+        public boolean isLast() {
+            return type == SnapshotDescriptor.STATE;
+        }
+
+        /** Adds the header, on any thread; returns the length of the whole chunk. */
+        public int seal(SnapshotWriter writer) {
+            return writer.chunk(buffer, 0, type, contentLength, entryCount);
+        }
+    }
+
+    public PinnedState(NodeIdentity identity, StateView state) {
+        view = state.pin();
+        long entryCount = 0;
+        for (int tree = 0; tree < PageStoreContext.TREE_COUNT; tree++) {
+            entryCount += view.entryCount(tree);
+        }
+        MachineView machine = state.machine();
+        header = new SnapshotHeader(
+                identity.clusterId(),
+                identity.memberId(),
+                machine.appliedIndex(),
+                machine.appliedTerm(),
+                machine.revision(),
+                machine.compactRevision(),
+                machine.keyCount(),
+                entryCount,
+                machine.featureLevel());
+    }
+
+    public SnapshotHeader header() {
+        return header;
+    }
+
+    /**
+     * Reads the next chunk, of at most {@code lengthMax} bytes unless a single entry is longer.
+     *
+     * @param reused an expandable buffer, which holds the chunk unless that is very long
+     */
+    public Chunk next(MutableDirectBuffer reused, int lengthMax) {
+        MutableDirectBuffer buffer = reused;
+        int length = SnapshotDescriptor.CHUNK_HEADER_LENGTH;
+        int count = 0;
+        while (seekEntry()) {
+            int next = SnapshotEntries.length(cursor);
+            if (count > 0 && length + next > lengthMax) {
+                break;
+            }
+            buffer = SnapshotEntries.withCapacity(buffer, length, next);
+            length += SnapshotEntries.put(buffer, length, treeId, cursor);
+            count++;
+            onEntry = cursor.next();
+        }
+        if (count == 0) {
+            buffer.putBytes(length, view.userMetadata(), 0, PageStoreContext.USER_METADATA_BYTES);
+            return new Chunk(buffer, SnapshotDescriptor.STATE, PageStoreContext.USER_METADATA_BYTES, 0);
+        }
+        return new Chunk(buffer, SnapshotDescriptor.ENTRIES, length - SnapshotDescriptor.CHUNK_HEADER_LENGTH, count);
+    }
+
+    /** Moves on to the next tree as long as there is no entry; false when there are no more. */
+    private boolean seekEntry() {
+        while (!onEntry && treeId < PageStoreContext.TREE_COUNT - 1) {
+            cursor = view.cursor(++treeId);
+            onEntry = cursor.first();
+        }
+        return onEntry;
+    }
+
+    @Override
+    public void close() {
+        view.close();
+    }
+}

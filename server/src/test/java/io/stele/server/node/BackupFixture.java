@@ -1,0 +1,222 @@
+package io.stele.server.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.stele.index.AbsentKeyIndex;
+import io.stele.server.backup.BackupStore;
+import io.stele.server.backup.DirectoryStore;
+import io.stele.server.backup.restore.Catalog;
+import io.stele.server.backup.restore.History;
+import io.stele.server.backup.restore.Progress;
+import io.stele.server.backup.restore.Replay;
+import io.stele.server.backup.restore.Target;
+import io.stele.server.backup.restore.Verification;
+import io.stele.server.config.BackupConfig;
+import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.record.MachineLimits;
+import io.stele.server.node.backup.BackupContext;
+import io.stele.server.node.backup.BackupLimits;
+import io.stele.server.node.backup.BackupStatus;
+import io.stele.storage.file.sim.SimDisk;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.page.PageStoreContext;
+import io.stele.transport.peer.sim.SimPeerFaults;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** A simulated cluster that backs up to real directories. */
+final class BackupFixture {
+    static final long INTERVAL_MS = 50;
+    static final long EPOCH_MS = 1_800_000_000_000L;
+
+    final Path root;
+    final List<String> warnings = new ArrayList<>();
+    SimCluster cluster;
+    boolean isShared = true;
+    boolean isFull;
+    long snapshotIntervalMs = Long.MAX_VALUE;
+    long retentionMs;
+    int retentionCount;
+    long walBytes = 1L << 30;
+    int recentStates = 1024;
+
+    private long earlierClustersMs;
+
+    BackupFixture(Path root) {
+        this.root = root;
+    }
+
+    /** Bootstraps a cluster. Each one of the same size has the same cluster ID. */
+    SimCluster start(int count) {
+        earlierClustersMs = nowMs() - EPOCH_MS;
+        cluster = null;
+        cluster = new SimCluster(count, SimPeerFaults.FAIR, 0, member -> {}, this::context);
+        return cluster;
+    }
+
+    long nowMs() {
+        return EPOCH_MS + earlierClustersMs + (cluster == null ? 0 : cluster.nowNs / 1_000_000);
+    }
+
+    Path directory() {
+        return root.resolve("backup");
+    }
+
+    Path directoryOf(String member) {
+        return isShared ? directory() : root.resolve("backup-" + member);
+    }
+
+    BackupStatus status(SimCluster.Member member) {
+        return member.node.backupFeed().status(cluster.nowNs);
+    }
+
+    void awaitBackedUp() {
+        cluster.rounds(5);
+        cluster.until(
+                "all is backed up",
+                () -> cluster.members.stream()
+                        .filter(member -> member.node != null)
+                        .allMatch(member ->
+                                status(member).lagMs() == 0 && status(member).problem() == null));
+    }
+
+    void write(String prefix, int count) {
+        for (int i = 0; i < count; i++) {
+            assertEquals("ok", cluster.leader().putNow(prefix + i, prefix + " value " + i));
+        }
+    }
+
+    Catalog catalog() throws IOException {
+        return Catalog.read(DirectoryStore.forReading(directory()), warnings::add);
+    }
+
+    History history() throws IOException {
+        return catalog().select(null);
+    }
+
+    /** Copies the members' own directories into one, as rclone would. */
+    void merge() throws IOException {
+        for (SimCluster.Member member : cluster.members) {
+            Path from = directoryOf(member.name);
+            for (Path file : files(from, "")) {
+                Path to = directory().resolve(from.relativize(file));
+                Files.createDirectories(to.getParent());
+                Files.copy(file, to);
+            }
+        }
+    }
+
+    static List<Path> files(Path directory, String suffix) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            return all.filter(
+                            file -> Files.isRegularFile(file) && file.toString().endsWith(suffix))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    static Replay.Result restore(Target target) {
+        return restore(target, machine -> {});
+    }
+
+    static Replay.Result restore(Target target, Consumer<StateMachine> check) {
+        return run(new Replay(target, Progress.NONE), check);
+    }
+
+    static Replay.Result run(Replay replay, Consumer<StateMachine> check) {
+        try (PageStore store = PageStore.open(new SimDisk().mount(), new PageStoreContext().regionBytes(1 << 20))) {
+            replay.load(store);
+            check.accept(new StateMachine(store, new AbsentKeyIndex(), new MachineLimits()));
+            return replay.result();
+        }
+    }
+
+    static List<String> verify(History history) throws IOException {
+        return new Verification(Progress.NONE, replay -> run(replay, machine -> {})).problemsOf(history);
+    }
+
+    private BackupContext context(String member) {
+        Path data = root.resolve("data-" + member);
+        try {
+            Files.createDirectories(data);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Path directory = directoryOf(member);
+        return new BackupContext(
+                new BackupConfig(directory, INTERVAL_MS, snapshotIntervalMs, retentionMs, retentionCount, walBytes),
+                new FillableStore(DirectoryStore.forMember(directory, data)),
+                this::nowMs,
+                new BackupLimits(4096, 4096, 64 * 1024, 4, recentStates, 64, 1L << 30));
+    }
+
+    private final class FillableStore implements BackupStore {
+        private final BackupStore real;
+
+        FillableStore(BackupStore real) {
+            this.real = real;
+        }
+
+        @Override
+        public void checkPresent() throws IOException {
+            real.checkPresent();
+        }
+
+        @Override
+        public List<String> list(String directory) throws IOException {
+            return real.list(directory);
+        }
+
+        @Override
+        public void createDirectory(String directory) throws IOException {
+            real.createDirectory(directory);
+        }
+
+        @Override
+        public InputStream read(String file, long position) throws IOException {
+            return real.read(file, position);
+        }
+
+        @Override
+        public Output create(String temporaryFile) throws IOException {
+            Output output = real.create(temporaryFile);
+            return new Output() {
+                @Override
+                public void write(ByteBuffer bytes) throws IOException {
+                    if (isFull) {
+                        throw new IOException("No space left on device");
+                    }
+                    output.write(bytes);
+                }
+
+                @Override
+                public void publish(String file) throws IOException {
+                    output.publish(file);
+                }
+
+                @Override
+                public void discard() throws IOException {
+                    output.discard();
+                }
+            };
+        }
+
+        @Override
+        public void delete(String path) throws IOException {
+            real.delete(path);
+        }
+
+        @Override
+        public String describe(String path) {
+            return real.describe(path);
+        }
+    }
+}

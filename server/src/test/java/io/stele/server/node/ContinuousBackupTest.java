@@ -1,0 +1,340 @@
+package io.stele.server.node;
+
+import static io.stele.server.node.BackupFixture.INTERVAL_MS;
+import static io.stele.server.node.BackupFixture.files;
+import static io.stele.server.node.BackupFixture.restore;
+import static io.stele.server.node.BackupFixture.verify;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.server.backup.BackupException;
+import io.stele.server.backup.restore.History;
+import io.stele.server.backup.restore.Target;
+import io.stele.server.node.SimCluster.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What members write to a backup directory. */
+@Tag("slow")
+final class ContinuousBackupTest {
+    private static final String LONG_VALUE = "v".repeat(30_000);
+
+    private BackupFixture backup;
+
+    @BeforeEach
+    void createFixture(@TempDir Path root) {
+        backup = new BackupFixture(root);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldLeaveNoGapWhenLeadersAreKilled(boolean isShared) throws IOException {
+        backup.isShared = isShared;
+        SimCluster cluster = backup.start(3);
+        backup.awaitBackedUp();
+        for (int i = 0; i < 4; i++) {
+            backup.write("round" + i + "/", 25);
+            Member leader = cluster.leader();
+            leader.kill();
+            backup.write("meanwhile" + i + "/", 5);
+            leader.start();
+        }
+        backup.awaitBackedUp();
+        if (!isShared) {
+            backup.merge();
+        }
+
+        History history = backup.history();
+        assertEquals(isShared ? 1 : 3, history.series().size());
+        assertEquals(List.of(), verify(history));
+        assertEquals(1, history.ranges().get(0).first().revision());
+        assertRestoresTheLeadersState(history);
+    }
+
+    @Test
+    void shouldWriteEachEntryOnceToASharedDirectory() throws IOException {
+        SimCluster cluster = backup.start(3);
+        backup.awaitBackedUp();
+        backup.write("key", 200);
+        backup.awaitBackedUp();
+
+        String leader = "-" + Long.toHexString(cluster.leader().id()) + "-";
+        assertEquals(1, files(backup.directory(), ".snap").size());
+        for (Path segment : files(backup.directory(), ".log")) {
+            assertTrue(segment.getFileName().toString().contains(leader), segment::toString);
+        }
+    }
+
+    @Test
+    void shouldLetAFollowerWriteWhileTheLeadersMountHangs() throws IOException {
+        SimCluster cluster = backup.start(3);
+        backup.awaitBackedUp();
+        Member leader = cluster.leader();
+        leader.isBackupHanging = true;
+        backup.write("key", 20);
+
+        cluster.until(
+                "a follower has written",
+                () -> backup.status(cluster.follower()).revision() == 21);
+        cluster.until("the hang is reported", () -> backup.status(leader).problem() != null);
+        assertTrue(backup.status(leader).problem().contains("has not responded"));
+        assertRestoresTheLeadersState(backup.history());
+    }
+
+    @Test
+    void shouldKeepFilesPrivateAndAddNoneWhileIdle() throws IOException {
+        backup.snapshotIntervalMs = 200;
+        SimCluster cluster = backup.start(1);
+        backup.write("key", 3);
+        cluster.rounds(600);
+        List<Path> before = files(backup.directory(), "");
+        cluster.rounds(2000);
+
+        assertEquals(before, files(backup.directory(), ""));
+        for (Path file : before) {
+            assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+            assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file.getParent())));
+        }
+        long justNowMs = backup.nowMs() - 3 * INTERVAL_MS;
+        assertEquals(4, restore(Target.atTime(backup.history(), justNowMs)).revision());
+    }
+
+    @Test
+    void shouldCatchUpFromTheWalAfterAFullDestinationAndARestart() throws IOException {
+        SimCluster cluster = backup.start(1);
+        backup.awaitBackedUp();
+        Member member = cluster.leader();
+        backup.isFull = true;
+        writeLongValues(40);
+        cluster.until("the failure is reported", () -> backup.status(member).problem() != null);
+        assertTrue(backup.status(member).lagMs() > 0);
+        member.stop();
+        backup.isFull = false;
+        member.start();
+        backup.write("after", 3);
+        cluster.rounds(500);
+
+        History history = backup.history();
+        assertEquals(1, history.series().size());
+        assertEquals(List.of(), verify(history));
+        assertEquals(20, restore(Target.atRevision(history, 20)).revision());
+        assertEquals(List.of(), files(backup.directory(), ".partial"));
+        assertRestoresTheLeadersState(history);
+    }
+
+    @Test
+    void shouldReleaseTheWalAndReportAGapWhenTheDestinationHangsForLong() throws IOException {
+        backup.walBytes = 256 * 1024;
+        SimCluster cluster = backup.start(1);
+        backup.write("before", 5);
+        backup.awaitBackedUp();
+        Member member = cluster.leader();
+        member.isBackupHanging = true;
+        writeLongValues(80);
+        cluster.rounds(100);
+        assertTrue(member.node.log().lengthInBytes() < 1024 * 1024, "2.4 MB were written");
+        member.isBackupHanging = false;
+        backup.awaitBackedUp();
+        backup.write("after", 5);
+        backup.awaitBackedUp();
+
+        History history = backup.history();
+        assertEquals(1, backup.status(member).gapCount());
+        assertEquals(6, history.gaps().get(0).after().revision());
+        assertEquals(86, history.gaps().get(0).before().revision());
+        String refusal = assertThrows(BackupException.class, () -> Target.atRevision(history, 40))
+                .getMessage();
+        assertTrue(refusal.startsWith("revision 40 is in a gap of the backup"), refusal);
+        assertEquals(6, restore(Target.atRevision(history, 6)).revision());
+        assertRestoresTheLeadersState(history);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldWaitForAMissingDestination(boolean returnsWithItsFiles) throws IOException {
+        SimCluster cluster = backup.start(1);
+        backup.write("before", 5);
+        backup.awaitBackedUp();
+        Member member = cluster.leader();
+        Path away = Files.move(backup.directory(), backup.root.resolve("away"));
+        member.kill();
+        member.start();
+        backup.write("meanwhile", 5);
+        cluster.rounds(200);
+        assertTrue(backup.status(member).problem().endsWith("does not exist; mount or create it"));
+        assertFalse(Files.exists(backup.directory()));
+
+        if (returnsWithItsFiles) {
+            Files.move(away, backup.directory());
+        } else {
+            Files.createDirectory(backup.directory());
+        }
+        backup.awaitBackedUp();
+        assertEquals(List.of(), verify(backup.history()));
+        assertRestoresTheLeadersState(backup.history());
+    }
+
+    @Test
+    void shouldNotWriteBeneathAMountPointThatIsNotMounted() throws IOException {
+        Files.createDirectories(backup.directory());
+        Path record = Files.createDirectories(backup.root.resolve("data-m1")).resolve("backup-destination");
+        Files.writeString(record, backup.directory() + "\n" + backup.directory().toRealPath() + "\n");
+        SimCluster cluster = backup.start(1);
+        backup.write("key", 5);
+        cluster.rounds(200);
+
+        assertTrue(backup.status(cluster.leader()).problem().contains("is not mounted"));
+        assertEquals(List.of(), files(backup.directory(), ""));
+        Files.delete(record);
+        backup.awaitBackedUp();
+        assertRestoresTheLeadersState(backup.history());
+    }
+
+    @Test
+    void shouldRepairABackupThatLostASegmentOrItsSnapshot() throws IOException {
+        SimCluster cluster = backup.start(1);
+        backup.write("key", 60);
+        backup.awaitBackedUp();
+        List<Path> segments = files(backup.directory(), ".log");
+        Files.delete(segments.get(segments.size() - 1));
+        Files.delete(files(backup.directory(), ".snap").get(0));
+        cluster.rounds(200);
+        backup.write("more", 1);
+        backup.awaitBackedUp();
+
+        assertRestoresTheLeadersState(backup.history());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldDeleteExpiredFilesButNeverTheLastChain(boolean isByAge) throws IOException {
+        backup.snapshotIntervalMs = 200;
+        backup.retentionMs = isByAge ? 500 : 0;
+        backup.retentionCount = isByAge ? 0 : 3;
+        SimCluster cluster = backup.start(1);
+        for (int i = 0; i < 40; i++) {
+            backup.write("key" + i, 1);
+            cluster.rounds(50);
+        }
+        History history = backup.history();
+        assertTrue(history.ranges().get(0).first().revision() > 20);
+        assertTrue(history.ranges().get(0).first().timeMs() <= backup.nowMs() - 400);
+        assertTrue(files(backup.directory(), ".snap").size() <= 4);
+        assertTrue(files(backup.directory(), ".log").size() < 20);
+        assertEquals(List.of(), verify(history));
+
+        cluster.rounds(2000);
+        assertEquals(isByAge ? 1 : 3, files(backup.directory(), ".snap").size());
+        assertRestoresTheLeadersState(backup.history());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 30})
+    void shouldKeepTheHistoriesOfTwoBootstrapsApart(int secondCount) throws IOException {
+        backup.retentionMs = 60_000;
+        long clusterId = backup.start(3).leader().node.identity().clusterId();
+        backup.write("first", 15);
+        backup.awaitBackedUp();
+        long firstDigest = backup.cluster.leader().node.machine().digestLow();
+        Map<Path, Long> firstFiles = sizes();
+
+        assertEquals(clusterId, backup.start(3).leader().node.identity().clusterId());
+        backup.write("second", secondCount);
+        backup.awaitBackedUp();
+
+        assertTrue(sizes().entrySet().containsAll(firstFiles.entrySet()));
+        assertTwoHistories(firstDigest);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldStartANewHistoryAfterForceNewCluster(boolean restartsFirst) throws IOException {
+        SimCluster cluster = backup.start(3);
+        backup.write("common", 5);
+        backup.awaitBackedUp();
+        Member survivor = cluster.follower();
+        survivor.kill();
+        backup.write("lost", 10);
+        backup.awaitBackedUp();
+        long firstDigest = cluster.leader().node.machine().digestLow();
+        cluster.members.stream().filter(member -> member != survivor).forEach(Member::kill);
+
+        cluster.forcesNew = true;
+        survivor.start();
+        cluster.forcesNew = false;
+        survivor.isBackupHanging = restartsFirst;
+        backup.write("forced", 20);
+        if (restartsFirst) {
+            survivor.stop();
+            survivor.isBackupHanging = false;
+            survivor.start();
+        }
+        backup.awaitBackedUp();
+
+        List<History> histories = backup.catalog().histories();
+        for (History history : histories) {
+            assertTrue(verify(history).stream().allMatch(problem -> problem.startsWith("gap")));
+        }
+        assertEquals(
+                2,
+                histories.stream().mapToInt(history -> history.series().size()).sum());
+        assertEquals(
+                firstDigest, restore(Target.atRevision(histories.get(0), 16)).digest());
+        assertRestoresTheLeadersState(histories.get(histories.size() - 1));
+        if (!restartsFirst) {
+            assertTwoHistories(firstDigest);
+        }
+    }
+
+    private void assertTwoHistories(long firstDigest) throws IOException {
+        List<History> histories = backup.catalog().histories();
+        assertEquals(2, histories.size());
+        assertTrue(assertThrows(BackupException.class, backup::history)
+                .getMessage()
+                .contains("holds 2 histories; choose one with --history"));
+        History first = backup.catalog()
+                .select(histories.get(0).series().get(0).series().name());
+        assertEquals(List.of(), verify(first));
+        assertEquals(firstDigest, restore(Target.latest(first)).digest());
+        assertEquals(List.of(), verify(histories.get(1)));
+        assertRestoresTheLeadersState(histories.get(1));
+    }
+
+    private Map<Path, Long> sizes() throws IOException {
+        List<Map.Entry<Path, Long>> sizes = new ArrayList<>();
+        for (Path file : files(backup.directory(), "")) {
+            sizes.add(Map.entry(file, Files.size(file)));
+        }
+        return sizes.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
+    private void writeLongValues(int count) {
+        for (int i = 0; i < count; i++) {
+            assertEquals("ok", backup.cluster.leader().putNow("long", LONG_VALUE + i));
+        }
+    }
+
+    private void assertRestoresTheLeadersState(History history) {
+        var live = backup.cluster.leader().node.machine();
+        assertNotNull(restore(Target.latest(history), restored -> {
+            assertEquals(live.revision(), restored.revision());
+            assertEquals(live.digestLow(), restored.digestLow());
+            assertEquals(live.digestHigh(), restored.digestHigh());
+        }));
+    }
+}
