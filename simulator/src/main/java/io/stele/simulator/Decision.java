@@ -17,7 +17,8 @@ public enum Decision {
     LEASE(13),
     EXACTLY_ONCE(14),
     ROLLOUT(15),
-    AUTH(16);
+    AUTH(16),
+    BACKUP(17);
 
     /** Part of the hash input: changing it changes every run. */
     final long salt;

@@ -100,7 +100,7 @@ public final class SimCommand implements Callable<Integer> {
     }
 
     private long firstSeed() {
-        return node ? 1 : ClusterSimulation.FIRST_SEED_WITH_ALL;
+        return node ? 1 : ClusterSimulation.FIRST_SEED_WITH_BACKUP;
     }
 
     private String replay(long number) {

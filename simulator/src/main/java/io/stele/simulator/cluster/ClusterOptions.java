@@ -51,6 +51,9 @@ final class ClusterOptions {
     /** From this seed on three clusters in four use label indexes. */
     static final long INDEX_SEEDS_FROM = 2_000_000_000_000L;
 
+    /** From this seed on three clusters in four back up continuously. */
+    static final long BACKUP_SEEDS_FROM = 3_000_000_000_000L;
+
     /** The prefix of the exactly-once clients' keys, which sort after all others. */
     static final String EXACTLY_ONCE_KEYS = "~once/";
 
@@ -126,6 +129,9 @@ final class ClusterOptions {
     /** Average time between changes of users and roles; 0: authentication is never enabled. */
     final long authChangeNs;
 
+    /** Null if the members do not back up. */
+    final BackupOptions backup;
+
     private final EnumMap<ClusterFault, Integer> faultWeights = new EnumMap<>(ClusterFault.class);
     private final Prng prng;
 
@@ -191,6 +197,7 @@ final class ClusterOptions {
             workload.hasIndexes = true;
             workload.weight(Kind.COMPACT, Math.min(workload.weight(Kind.COMPACT), 1 + indexing.nextInt(5)));
         }
+        backup = BackupOptions.draw(prng, chaosNs);
     }
 
     /** Makes values as long as the model's memory allows. */
@@ -281,6 +288,7 @@ final class ClusterOptions {
                 + (longTurnOneIn == 0 ? "" : ", one duty cycle in " + longTurnOneIn + " is slow")
                 + (hostsReportUnreachable ? ", hosts report unreachable ports" : "")
                 + (rolloutNs > 0 ? ", rolling upgrade" : "")
-                + (authChangeNs > 0 ? ", auth" : "") + (workload.hasIndexes ? ", indexes" : "");
+                + (authChangeNs > 0 ? ", auth" : "") + (workload.hasIndexes ? ", indexes" : "")
+                + (backup == null ? "" : ", " + backup);
     }
 }

@@ -12,7 +12,10 @@ import java.util.function.Consumer;
  * make progress.
  */
 public final class ClusterSimulation {
-    /** Seeds from here on use every feature. */
+    /** Seeds from here on use every feature, and most of them continuous backup too. */
+    public static final long FIRST_SEED_WITH_BACKUP = ClusterOptions.BACKUP_SEEDS_FROM;
+
+    /** Seeds from here on use every feature that clients see. */
     public static final long FIRST_SEED_WITH_ALL = ClusterOptions.INDEX_SEEDS_FROM;
     /** Seeds from here on have feature levels and authentication, but no label indexes. */
     public static final long FIRST_SEED_WITH_LEVELS = ClusterOptions.LEVEL_SEEDS_FROM;

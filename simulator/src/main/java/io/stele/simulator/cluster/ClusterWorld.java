@@ -66,7 +66,8 @@ public final class ClusterWorld {
     final LevelCheck levels = new LevelCheck(coverage);
     final LockCheck locks = new LockCheck();
     final BugSituations situations = new BugSituations(this);
-    private final Divergence divergence = new Divergence();
+    final BackupCheck backups = new BackupCheck(this);
+    final Divergence divergence = new Divergence();
     private final List<InitialMember> initial = new ArrayList<>();
     private int leaseSlot;
     private long turnCount;
@@ -260,6 +261,7 @@ public final class ClusterWorld {
 
     void onNodeTurn(SimMember member) {
         timeline.step(++turnCount);
+        backups.onNodeTurn();
         timeline.fold(member.number);
     }
 
@@ -309,6 +311,7 @@ public final class ClusterWorld {
                     leases.onApplied(logIndex, prefix.entry(logIndex));
                 }
                 timeline.fold(logIndex);
+                backups.onApplied();
             }
         }
         if (to > from) {

@@ -94,6 +94,9 @@ final class Recovery {
                 () -> all.stream().allMatch(Recovery::hasNoIndexWork));
         readHistories(all);
         world.runUntil("the ends of all leases", LEASES_NS, world.leases::areAllOver);
+        if (world.options.backup != null) {
+            world.backups.finish(all);
+        }
     }
 
     private static boolean hasNoIndexWork(SimMember member) {

@@ -37,6 +37,10 @@ public final class SimMember {
     public final SimDisk disk = new SimDisk();
     public final LogTracker log = new LogTracker();
     final MemberRot rot;
+
+    /** Null if the members do not back up. */
+    final MemberBackup backup;
+
     final List<ConnectedClient> connectedClients = new ArrayList<>();
     final Joining joining;
     private final ClusterWorld world;
@@ -79,6 +83,7 @@ public final class SimMember {
         nodeSlot = world.scheduler.add(() -> turn(this::stepNodeAgent));
         syncSlot = world.scheduler.add(() -> turn(this::stepSyncAgent));
         checkpointSlot = world.scheduler.add(() -> turn(this::stepCheckpointAgent));
+        backup = world.options.backup == null ? null : new MemberBackup(world, this);
     }
 
     public Node node() {
@@ -106,6 +111,11 @@ public final class SimMember {
     /** Snapshots installed by all its processes. */
     int installCount() {
         return installCount;
+    }
+
+    /** The time on its own clock. */
+    long nanoTime() {
+        return clock.nanoTime();
     }
 
     boolean isUp() {
@@ -167,6 +177,7 @@ public final class SimMember {
                 .clients(identity -> world.ports.clients(observed, process))
                 .peers(identity -> world.ports.peers(peers(identity), process))
                 .clock(world.ports.clock(clock, process))
+                .backup(backup == null ? null : backup.context())
                 .trace(world.raft.trace(this))
                 .watchLimits(world.options.watchLimits(number))
                 .machine(limits -> world.options.machineLimits(limits, number))
@@ -181,6 +192,9 @@ public final class SimMember {
         applied = node.machine().appliedIndex();
         machineSeen = node.machine();
         world.onOpened(this);
+        if (backup != null) {
+            backup.onOpened(node);
+        }
         world.scheduler.set(nodeSlot, nowNs + random.nextLong(idleNs));
         world.scheduler.set(syncSlot, nowNs + world.options.fsyncNs);
         world.scheduler.set(checkpointSlot, nowNs + random.nextLong(PAGES_PERIOD_NS));

@@ -13,12 +13,16 @@ public final class Divergence {
 
     /** Compares a member with the others at the same applied index. */
     public void check(SimMember member) {
-        StateMachine machine = member.node().machine();
+        check(member.name, member.node().machine());
+    }
+
+    /** Likewise for a state from elsewhere. */
+    public void check(String name, StateMachine machine) {
         if (machine.members().membership().isEmpty()) {
             return; // it has joined and has no state yet
         }
         State now = new State(
-                member.name,
+                name,
                 machine.digestLow(),
                 machine.digestHigh(),
                 machine.revision(),

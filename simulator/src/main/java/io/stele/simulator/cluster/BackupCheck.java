@@ -1,0 +1,186 @@
+package io.stele.simulator.cluster;
+
+import io.stele.index.AbsentKeyIndex;
+import io.stele.server.backup.BackupException;
+import io.stele.server.backup.BackupFile;
+import io.stele.server.backup.SegmentReader;
+import io.stele.server.backup.Series;
+import io.stele.server.backup.restore.Catalog;
+import io.stele.server.backup.restore.History;
+import io.stele.server.backup.restore.Progress;
+import io.stele.server.backup.restore.Replay;
+import io.stele.server.backup.restore.Span;
+import io.stele.server.backup.restore.Target;
+import io.stele.server.backup.restore.Verification;
+import io.stele.server.machine.StateMachine;
+import io.stele.server.machine.record.MachineLimits;
+import io.stele.simulator.Decision;
+import io.stele.simulator.Sometimes;
+import io.stele.simulator.Violation;
+import io.stele.simulator.check.CommittedPrefix;
+import io.stele.storage.file.sim.SimDisk;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.page.PageStoreContext;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.agrona.collections.LongArrayList;
+
+/** What is backed up equals the committed log, and restoring it yields the states that the members had. */
+final class BackupCheck {
+    private static final long EPOCH_MS = 1_800_000_000_000L;
+    private static final long TIMEOUT_NS = 90 * SimTime.SECOND_NS;
+    private static final int RESTORES_PER_HISTORY = 2;
+    private static final int REGION_BYTES = 1024 * 1024;
+
+    final SimBackupDirectory shared = new SimBackupDirectory();
+
+    private final ClusterWorld world;
+    private final LongArrayList appliedMs = new LongArrayList();
+    private long cycleBeganMs;
+
+    /** Found inside the agent, which catches all exceptions. */
+    private Violation violation;
+
+    BackupCheck(ClusterWorld world) {
+        this.world = world;
+    }
+
+    /** The wall clock of all members. */
+    long timeMs() {
+        return EPOCH_MS + (world.time.nanoTime() - SimTime.BEGIN_NS) / SimTime.MS_NS;
+    }
+
+    /** A duty cycle begins, in which time may pass. */
+    void onNodeTurn() {
+        cycleBeganMs = timeMs();
+    }
+
+    /** The next entry was applied for the first time. */
+    void onApplied() {
+        appliedMs.addLong(cycleBeganMs);
+    }
+
+    void onPublished(SimBackupDirectory directory, String path) {
+        String name = path.substring(path.lastIndexOf('/') + 1);
+        BackupFile file = BackupFile.parse(path.substring(0, path.lastIndexOf('/')), name);
+        if (file == null || file.isSnapshot()) {
+            return;
+        }
+        Series series = Series.parse(directory, path.substring(0, path.indexOf('/')));
+        try (SegmentReader entry = new SegmentReader(directory, series.clusterId(), file)) {
+            while (entry.next()) {
+                checkCommitted(entry);
+            }
+        } catch (IOException | BackupException e) {
+            violation = new Violation("backup", path + ": " + e.getMessage(), e);
+        }
+    }
+
+    void throwIfViolated() {
+        if (violation != null) {
+            throw violation;
+        }
+    }
+
+    /** After the recovery: the backup catches up, and all of it can be restored. */
+    void finish(List<SimMember> members) {
+        long lastIndex = world.prefix.lastIndex();
+        world.runUntil(
+                "a complete backup",
+                TIMEOUT_NS,
+                () -> members.stream()
+                        .allMatch(member -> member.isUp()
+                                && member.applied() >= lastIndex
+                                && member.backup.status().lagMs() == 0
+                                && member.backup.status().problem() == null));
+        SimBackupDirectory merged = new SimBackupDirectory();
+        world.members.forEach(member -> merged.merge(member.backup.directory));
+        try {
+            List<History> histories =
+                    Catalog.read(merged, warning -> fail(warning)).histories();
+            for (History history : histories) {
+                check(history);
+            }
+            checkCoverage(histories, lastIndex);
+        } catch (IOException | BackupException e) {
+            throw new Violation("backup", e.getMessage(), e);
+        }
+    }
+
+    private void checkCommitted(SegmentReader entry) {
+        long index = entry.index();
+        if (index > world.prefix.lastIndex()) {
+            throw new BackupException("entry " + index + " is not committed");
+        }
+        CommittedPrefix.Applied committed = world.prefix.entry(index);
+        byte[] payload = new byte[entry.length()];
+        entry.buffer().getBytes(entry.offset(), payload);
+        if (committed.term() != entry.term()
+                || committed.type() != entry.type()
+                || !Arrays.equals(committed.payload(), payload)) {
+            throw new BackupException("entry " + index + " differs from the committed one");
+        }
+        if (entry.timeMs() < appliedMs.getLong((int) index - 1)) {
+            throw new BackupException("entry " + index + " is dated before it was applied");
+        }
+    }
+
+    private void check(History history) throws IOException {
+        for (String problem : new Verification(Progress.NONE, this::restore).problemsOf(history)) {
+            if (!problem.startsWith("gap") && !history.spans().isEmpty()) {
+                fail(problem);
+            }
+        }
+        SplittableRandom random = world.random(Decision.BACKUP, -1);
+        List<Span> spans = history.spans();
+        for (int i = 0; i < RESTORES_PER_HISTORY && !spans.isEmpty(); i++) {
+            Span span = spans.get(random.nextInt(spans.size()));
+            long revision = random.nextLong(span.first().revision(), span.last().revision() + 1);
+            Replay replay = new Replay(Target.atRevision(history, revision), Progress.NONE);
+            restore(replay);
+            if (replay.result().revision() != revision) {
+                fail("a restore to revision " + revision + " has reached " + replay.result());
+            }
+        }
+    }
+
+    /**
+     * The end is always covered. So is all after the first snapshot, unless the destination failed, files expired, or a
+     * member lost or released entries that it had applied.
+     */
+    private void checkCoverage(List<History> histories, long lastIndex) {
+        boolean hasGap = histories.stream().anyMatch(history -> !history.gaps().isEmpty());
+        if (histories.stream()
+                .flatMap(history -> history.spans().stream())
+                .noneMatch(span -> span.last().index() >= lastIndex)) {
+            fail("entry " + lastIndex + " cannot be restored");
+        }
+        BackupOptions options = world.options.backup;
+        boolean mayHaveGap = options.isFaulty
+                || options.expires()
+                || world.options.rotMax > 0
+                || world.options.injects(ClusterFault.FULL_DISK);
+        if (!mayHaveGap && (hasGap || histories.size() > 1)) {
+            fail("it is not one history without a gap: "
+                    + histories.stream()
+                            .map(history -> history.summary() + " " + history.gaps())
+                            .toList());
+        }
+        world.coverage.note(hasGap ? Sometimes.BACKUP_HAD_GAP : Sometimes.BACKUP_HAD_NO_GAP);
+    }
+
+    private void restore(Replay replay) {
+        MachineLimits limits = world.options.machineLimits(new MachineLimits(), 0);
+        try (PageStore store =
+                PageStore.open(new SimDisk().mount(), new PageStoreContext().regionBytes(REGION_BYTES))) {
+            replay.limits(limits).load(store);
+            world.divergence.check("the backup", new StateMachine(store, new AbsentKeyIndex(), limits));
+        }
+    }
+
+    private static void fail(String problem) {
+        throw new Violation("backup", problem);
+    }
+}

@@ -1,0 +1,107 @@
+package io.stele.simulator.cluster;
+
+import io.stele.server.node.Node;
+import io.stele.server.node.backup.BackupContext;
+import io.stele.server.node.backup.BackupStatus;
+import io.stele.simulator.Decision;
+import io.stele.simulator.Violation;
+import java.io.IOException;
+import java.util.SplittableRandom;
+
+/** Runs one member's backup agent, and makes its destination fail, fill up, vanish and hang. */
+final class MemberBackup implements SimBackupDirectory.Observer {
+    private static final int STEPS_PER_FAULT = 60;
+    private static final int CALLS_PER_ERROR = 200;
+
+    /** The failures that the agent may report. Any other is an exception that it has caught. */
+    private static final String EXPECTED = ".*(simulated|abandoned|does not exist|has not responded).*";
+
+    final SimBackupDirectory directory;
+
+    private final ClusterWorld world;
+    private final SimMember member;
+    private final BackupOptions options;
+    private final SplittableRandom random;
+    private final int slot;
+    private long missingUntilNs;
+    private long fullUntilNs;
+    private long hangsUntilNs;
+
+    MemberBackup(ClusterWorld world, SimMember member) {
+        this.world = world;
+        this.member = member;
+        options = world.options.backup;
+        random = world.prng.stream(Decision.BACKUP, member.number, 0);
+        directory = options.isShared ? world.backups.shared : new SimBackupDirectory();
+        slot = world.scheduler.add(this::step);
+    }
+
+    BackupContext context() {
+        return new BackupContext(options.config, directory.mountedBy(this), world.backups::timeMs, options.limits);
+    }
+
+    void onOpened(Node node) {
+        node.backupFeed().wakers(() -> member.wake(world.time.nanoTime()), this::wake);
+        hangsUntilNs = 0;
+        wake();
+    }
+
+    BackupStatus status() {
+        return member.node().backupFeed().status(member.nanoTime());
+    }
+
+    @Override
+    public void beforeCall(boolean needsSpace) throws IOException {
+        long nowNs = world.time.nanoTime();
+        if (isInjecting()
+                && (nowNs < missingUntilNs
+                        || (needsSpace && nowNs < fullUntilNs)
+                        || random.nextInt(CALLS_PER_ERROR) == 0)) {
+            throw new IOException("simulated failure");
+        }
+    }
+
+    @Override
+    public void onPublished(SimBackupDirectory files, String file) {
+        world.backups.onPublished(files, file);
+    }
+
+    private boolean isInjecting() {
+        return options.isFaulty && !world.isFaultPhaseOver;
+    }
+
+    private void wake() {
+        world.scheduler.sooner(slot, world.time.nanoTime() + ClusterOptions.around(random, world.options.fsyncNs));
+    }
+
+    private void step() {
+        if (!member.isUp()) {
+            return;
+        }
+        long nowNs = world.time.nanoTime();
+        long intervalNs = options.config.intervalMs() * SimTime.MS_NS;
+        if (isInjecting() && random.nextInt(STEPS_PER_FAULT) == 0) {
+            long untilNs = nowNs + ClusterOptions.around(random, world.options.faultDurationNs + 4 * intervalNs);
+            switch (random.nextInt(3)) {
+                case 0 -> missingUntilNs = untilNs;
+                case 1 -> fullUntilNs = untilNs;
+                default -> hangsUntilNs = untilNs;
+            }
+        }
+        if (member.isPaused() || (isInjecting() && nowNs < hangsUntilNs)) {
+            world.scheduler.set(slot, nowNs + intervalNs);
+            return;
+        }
+        int work = member.node().backupAgent().doWork();
+        world.backups.throwIfViolated();
+        String problem = status().problem();
+        if (problem != null && !problem.matches(EXPECTED)) {
+            throw new Violation("backup", member + " reports: " + problem);
+        }
+        if (work > 0) {
+            wake();
+        }
+        world.scheduler.sooner(
+                slot, nowNs + SimTime.MS_NS + member.node().backupAgent().dueNs(intervalNs));
+    }
+}
