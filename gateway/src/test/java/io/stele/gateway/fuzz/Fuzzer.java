@@ -15,6 +15,8 @@ public final class Fuzzer {
     static final List<String> NAMES =
             List.of("native", "grpc", "http", "websocket", "json", "key-exchange", "datagram");
 
+    private static final int LONG_SEED_LENGTH = 20_000;
+
     private static FuzzTarget target;
 
     private Fuzzer() {}
@@ -36,6 +38,16 @@ public final class Fuzzer {
         for (int i = 0; i < seeds.size(); i++) {
             Files.write(directory.resolve("corpus").resolve("seed-" + i), seeds.get(i));
         }
+        Files.write(directory.resolve("corpus").resolve("long-seed"), repeat(seeds.get(0)));
+    }
+
+    /** libFuzzer's inputs stay near the length of the longest seed, and Jazzer overrides the flag that lifts this. */
+    private static byte[] repeat(byte[] seed) {
+        byte[] repeated = new byte[LONG_SEED_LENGTH];
+        for (int i = 0; i < repeated.length; i++) {
+            repeated[i] = seed[i % seed.length];
+        }
+        return repeated;
     }
 
     public static void fuzzerTestOneInput(byte[] input) throws IOException {
