@@ -73,22 +73,15 @@ final class AlarmTest {
     }
 
     @Test
-    void shouldRefuseNewRolesAndGrantsBeyondTheQuotaButAllowTheirRemoval() {
+    void shouldAllowAuthChangesBeyondTheQuota() {
         try (SimCluster cluster = new SimCluster(1, SimPeerFaults.FAIR, QUOTA)) {
             SimCluster.Member member = cluster.leader();
             String longKey = "k".repeat(2000);
-            String answer = "ok";
-            for (int i = 0; i < 1000 && answer.equals("ok"); i++) {
-                answer = ask(member, AuthRequests.change(AuthChange.ROLE_ADD, "role" + i, ""));
-                if (answer.equals("ok")) {
-                    answer = ask(member, AuthRequests.grant("role" + i, PermissionType.READ, longKey, ""));
-                }
+            for (int i = 0; member.node.store().spaceUsed() <= QUOTA; i++) {
+                assertEquals("ok", ask(member, AuthRequests.change(AuthChange.ROLE_ADD, "role" + i, "")));
+                assertEquals("ok", ask(member, AuthRequests.grant("role" + i, PermissionType.READ, longKey, "")));
             }
-            assertEquals(NO_SPACE, answer);
-            assertTrue(member.node.store().spaceUsed() < 2 * QUOTA);
-            cluster.until("raised", () -> isRaised(member, AlarmTable.NO_SPACE));
-            assertEquals("ok", ask(member, AuthRequests.revoke("role0", longKey, "")));
-            assertEquals("ok", ask(member, AuthRequests.change(AuthChange.ROLE_DELETE, "role1", "")));
+            assertEquals("ok", ask(member, AuthRequests.change(AuthChange.ROLE_ADD, "one-more", "")));
         }
     }
 

@@ -222,7 +222,7 @@ public enum RequestType {
             Validator.AUTH_CHANGE,
             Permission.ROOT,
             Effect.CHANGES_AUTH,
-            QuotaCost.BY_AUTH_CHANGE),
+            QuotaCost.EXEMPT),
     AUTH_READ(
             AuthReadRequestDecoder.TEMPLATE_ID,
             1,

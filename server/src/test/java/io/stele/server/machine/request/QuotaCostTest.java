@@ -1,15 +1,12 @@
 package io.stele.server.machine.request;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.server.machine.AuthRequests;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.codec.AuthChange;
 import java.util.EnumSet;
 import java.util.Set;
 import org.agrona.DirectBuffer;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -21,8 +18,7 @@ final class QuotaCostTest {
         Set<QuotaCost> allowed = switch (type.effect()) {
             case ADDS -> EnumSet.of(QuotaCost.KEY_VALUE, QuotaCost.LEASE, QuotaCost.INDEX);
             case BY_OPERATIONS -> EnumSet.of(QuotaCost.BY_OPERATIONS);
-            case CHANGES_AUTH -> EnumSet.of(QuotaCost.BY_AUTH_CHANGE);
-            case SMALL_RECORD -> EnumSet.of(QuotaCost.EXEMPT);
+            case CHANGES_AUTH, SMALL_RECORD -> EnumSet.of(QuotaCost.EXEMPT);
             case NONE -> EnumSet.of(type.routeRule() == RouteRule.RECONFIGURE ? QuotaCost.EXEMPT : QuotaCost.NONE);
             case DELETES_RANGE, REVOKES_LEASE, EXPIRES_LEASE, COMPACTS, DROPS_INDEX, PURGES_INDEX, BOOKKEEPING ->
                 EnumSet.of(QuotaCost.NONE);
@@ -37,19 +33,6 @@ final class QuotaCostTest {
         long cost = cost(request);
         assertTrue(cost > 0 || type.effect() != Effect.ADDS, "a request that adds data is free");
         assertTrue(cost <= QuotaCost.bytesMax(request.capacity()), "cost " + cost);
-    }
-
-    @Test
-    void shouldChargeOnlyAuthChangesThatAddUsersRolesOrGrants() {
-        Set<AuthChange> charged = EnumSet.noneOf(AuthChange.class);
-        for (AuthChange change : AuthChange.values()) {
-            if (cost(AuthRequests.change(change, "name", "role")) > 0) {
-                charged.add(change);
-            }
-        }
-        assertEquals(
-                EnumSet.of(AuthChange.USER_ADD, AuthChange.USER_GRANT, AuthChange.ROLE_ADD, AuthChange.ROLE_GRANT),
-                charged);
     }
 
     private static long cost(DirectBuffer request) {
