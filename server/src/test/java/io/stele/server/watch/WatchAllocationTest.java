@@ -20,7 +20,7 @@ import io.stele.transport.codec.WatchFlagsEncoder;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableDirectByteBuffer;
+import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -108,7 +108,7 @@ class WatchAllocationTest {
             RequestCodec codec = new RequestCodec();
             for (int i = 0; i < PUTS; i++) {
                 lengths[i] = codec.encode(Request.put("key/" + i, "v".repeat(100)), i);
-                ExpandableDirectByteBuffer copy = new ExpandableDirectByteBuffer(lengths[i]);
+                ExpandableArrayBuffer copy = new ExpandableArrayBuffer(lengths[i]);
                 copy.putBytes(0, codec.buffer(), 0, lengths[i]);
                 requests[i] = copy;
             }
