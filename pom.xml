@@ -63,7 +63,9 @@
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.21</logback.version>
     <jackson.version>2.20.1</jackson.version>
+    <!-- The highest JIT tier of the slow tests. The quick tests end before the optimizing compiler pays off. -->
     <test.compiler>4</test.compiler>
+    <test.compilerInUse>1</test.compilerInUse>
     <!-- Test classes at a time: more than one where they mostly wait, or each use a single thread. -->
     <test.forks>1</test.forks>
     <!-- The JUnit tag of the second tier, which the profile "slow" adds. -->
@@ -317,11 +319,11 @@
               <include>src/*/java/**/*.java</include>
               <include>src/samples/**/*.java</include>
             </includes>
+            <!-- Also removes unused imports. -->
             <palantirJavaFormat>
               <version>${palantir.version}</version>
               <style>PALANTIR</style>
             </palantirJavaFormat>
-            <removeUnusedImports/>
             <importOrder/>
           </java>
         </configuration>
@@ -379,7 +381,7 @@
           <enableAssertions>true</enableAssertions>
           <trimStackTrace>false</trimStackTrace>
           <!-- Less inlining saves the optimizing compiler two thirds of its CPU time. -->
-          <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler} -XX:InlineSmallCode=800 -XX:FreqInlineSize=150 -XX:MaxInlineLevel=9 ${jvm.flags}</argLine>
+          <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilerInUse} -XX:InlineSmallCode=800 -XX:FreqInlineSize=150 -XX:MaxInlineLevel=9 ${jvm.flags}</argLine>
           <systemPropertyVariables>
             <junit.jupiter.execution.timeout.default>5m</junit.jupiter.execution.timeout.default>
             <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
@@ -450,6 +452,7 @@
       </activation>
       <properties>
         <test.excludedTags/>
+        <test.compilerInUse>${test.compiler}</test.compilerInUse>
       </properties>
     </profile>
     <!-- Jars only, without tests or static analysis: what the commands in bin/ build on their first run. -->

@@ -12,7 +12,6 @@
   <description>stele-bench, which measures Stele and etcd, and microbenchmarks</description>
 
   <properties>
-    <test.forks>2</test.forks>
     <test.compiler>1</test.compiler>
   </properties>
 
