@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** The dependency rules between packages, which a POM cannot express. */
 class ArchitectureTest {
-    private final JavaClasses classes = new ClassFileImporter()
+    private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("io.stele.client");
 
@@ -24,7 +24,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.netty..", "java.nio.channels..")
-                .check(classes);
+                .check(CLASSES);
     }
 
     @Test
@@ -35,7 +35,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.micrometer..")
-                .check(classes);
+                .check(CLASSES);
     }
 
     /** Application tasks that wait for a recipe may occupy all of its threads. On Java 25 it runs timeouts too. */
@@ -44,7 +44,7 @@ class ArchitectureTest {
         noClasses()
                 .should()
                 .accessTargetWhere(DescribedPredicate.describe("the common pool", ArchitectureTest::usesCommonPool))
-                .check(classes);
+                .check(CLASSES);
     }
 
     private static boolean usesCommonPool(JavaAccess<?> access) {
@@ -63,12 +63,12 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("org.springframework..")
-                .check(classes);
+                .check(CLASSES);
     }
 
     @Test
     void shouldHaveNoCycles() {
-        slices().matching("io.stele.(**)").should().beFreeOfCycles().check(classes);
+        slices().matching("io.stele.(**)").should().beFreeOfCycles().check(CLASSES);
     }
 
     @Test
@@ -77,6 +77,6 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .haveNameMatching("org.agrona.(concurrent|Expandable|Unsafe|BufferUtil).*")
-                .check(classes);
+                .check(CLASSES);
     }
 }

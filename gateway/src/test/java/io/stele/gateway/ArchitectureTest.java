@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** The dependency rules between packages, which a POM cannot express. */
 class ArchitectureTest {
-    private final JavaClasses classes = new ClassFileImporter()
+    private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("pb/")) // generated code
             .importPackages("io.stele.gateway");
@@ -21,11 +21,11 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.stele.server..", "io.stele.consensus..", "io.stele.storage..")
-                .check(classes);
+                .check(CLASSES);
     }
 
     @Test
     void shouldHaveNoCycles() {
-        slices().matching("io.stele.gateway.(**)").should().beFreeOfCycles().check(classes);
+        slices().matching("io.stele.gateway.(**)").should().beFreeOfCycles().check(CLASSES);
     }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** The index is a leaf, and its interface does not show Chronicle. */
 class ArchitectureTest {
-    private final JavaClasses classes = new ClassFileImporter()
+    private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("io.stele.index");
 
@@ -20,7 +20,7 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(
                         "io.stele.consensus..", "io.stele.storage..", "io.stele.transport..", "io.stele.server..")
-                .check(classes);
+                .check(CLASSES);
     }
 
     @Test
@@ -35,6 +35,6 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("net.openhft..")
-                .check(classes);
+                .check(CLASSES);
     }
 }

@@ -10,7 +10,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
 class StorageArchitectureTest {
-    private final JavaClasses storage = new ClassFileImporter()
+    private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("io.stele.storage");
 
@@ -20,7 +20,7 @@ class StorageArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage("io.stele.storage..", "java..", "javax..", "org.agrona..")
-                .check(storage);
+                .check(CLASSES);
     }
 
     @Test
@@ -32,7 +32,7 @@ class StorageArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.io", "java.nio.file..", "java.nio.channels..")
                 .because("the simulator must see every call")
-                .check(storage);
+                .check(CLASSES);
     }
 
     @Test
@@ -47,16 +47,16 @@ class StorageArchitectureTest {
                 .callMethod(System.class, "currentTimeMillis")
                 .orShould()
                 .callMethod(Math.class, "random")
-                .check(storage);
+                .check(CLASSES);
     }
 
     @Test
     void shouldHaveNoCyclesBetweenPackages() {
-        slices().matching("io.stele.storage.(*)..").should().beFreeOfCycles().check(storage);
+        slices().matching("io.stele.storage.(*)..").should().beFreeOfCycles().check(CLASSES);
     }
 
     @Test
     void shouldAvoidVagueClassNames() {
-        noClasses().should().haveNameMatching(".*(Impl|Manager|Helper|Utils?)").check(storage);
+        noClasses().should().haveNameMatching(".*(Impl|Manager|Helper|Utils?)").check(CLASSES);
     }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** The dependency rules between packages, which a POM cannot express. */
 class ArchitectureTest {
-    private final JavaClasses classes = new ClassFileImporter()
+    private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("/codec/")) // generated code
             .importPackages("io.stele");
@@ -23,7 +23,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.netty..")
-                .check(classes);
+                .check(CLASSES);
     }
 
     @Test
@@ -34,7 +34,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.aeron..")
-                .check(classes);
+                .check(CLASSES);
     }
 
     @Test
@@ -44,16 +44,16 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(
                         "io.stele.consensus..", "io.stele.storage..", "io.stele.index..", "io.stele.server..")
-                .check(classes);
+                .check(CLASSES);
     }
 
     @Test
     void shouldHaveNoCycles() {
-        slices().matching("io.stele.transport.(**)").should().beFreeOfCycles().check(classes);
+        slices().matching("io.stele.transport.(**)").should().beFreeOfCycles().check(CLASSES);
     }
 
     @Test
     void shouldNameClassesByWhatTheyDo() {
-        noClasses().should().haveNameMatching(".*(Impl|Manager|Helper|Utils?)").check(classes);
+        noClasses().should().haveNameMatching(".*(Impl|Manager|Helper|Utils?)").check(CLASSES);
     }
 }

@@ -26,7 +26,7 @@ class ArchitectureTest {
             "java.util.Map.copyOf",
             "java.lang.Object.hashCode");
 
-    private final JavaClasses classes = new ClassFileImporter()
+    private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("io.stele.server.machine");
 
@@ -36,7 +36,7 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat(JavaClass.Predicates.resideInAPackage("io.stele.storage.file..")
                         .and(DescribedPredicate.not(JavaClass.Predicates.type(UnsupportedVersionException.class))))
-                .check(classes);
+                .check(CLASSES);
         noClasses()
                 .should()
                 .dependOnClassesThat()
@@ -54,7 +54,7 @@ class ArchitectureTest {
                         "org.slf4j..",
                         "io.stele.storage.wal..",
                         "io.stele.server.node..")
-                .check(classes);
+                .check(CLASSES);
         noClasses()
                 .should()
                 .dependOnClassesThat()
@@ -68,7 +68,7 @@ class ArchitectureTest {
                 .orShould()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("java.util.HashSet")
-                .check(classes);
+                .check(CLASSES);
     }
 
     @Test
@@ -76,7 +76,7 @@ class ArchitectureTest {
         noClasses()
                 .should()
                 .callMethodWhere(DescribedPredicate.describe("impure", ArchitectureTest::isImpure))
-                .check(classes);
+                .check(CLASSES);
     }
 
     private static boolean isImpure(JavaCall<?> call) {
