@@ -22,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** CORS, the host allow-list and WebSockets, on a member that allows one origin list and one host name. */
 @TestInstance(Lifecycle.PER_CLASS)
+@Tag("slow")
 class BrowserTest {
     private static final String FRIEND = "https://friend.example";
     private static final int LONG_VALUES = 8;

@@ -44,9 +44,11 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Authentication in a simulated cluster: forwarding, lagging members, watches and the members' own requests. */
+@Tag("slow")
 class AuthClusterTest {
     private static final Caller ROOT = new Caller("", "root", "host:1", false);
     private static final DirectBuffer PUT = AuthRequests.of(Request.put("k", "v"));

@@ -22,9 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Sends the same seeded requests to the state machine and to the model, and compares every reply and the state. */
+@Tag("slow")
 class DifferentialTest {
     private static final int OPERATIONS_MAX = 6;
 

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Timeout;
 
 /** Unfiltered cluster seeds. They also fail if they check too little, or if a repeated seed gives another trace. */
 class ClusterSeedsTest {
-    private static final int QUICK_SEEDS = 10;
-    private static final int SEEDS = 200;
+    private static final int QUICK_SEEDS = 3;
+    private static final int SEEDS = 207;
 
     /** A change in the node can move a rare situation to other seeds, so more run until each has been reached. */
     private static final int SEEDS_MAX = 1000;

@@ -12,12 +12,14 @@ import io.stele.storage.file.sim.SimDisk;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Cuts the power before, during and after every disk call. The store must recover exactly the last completed checkpoint
  * or the one in progress, and keep working.
  */
+@Tag("slow")
 final class CrashSweepTest {
     private static final int SCRIPTS = 6;
     private static final int OPERATIONS = 250;

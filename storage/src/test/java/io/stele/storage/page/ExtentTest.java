@@ -20,11 +20,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Long values are written once, freed without a copy, and moved only when the file should really shrink. */
+@Tag("slow")
 final class ExtentTest {
     private static final int REGION = 1 << 20;
     private static final int BLOCK = 4096;

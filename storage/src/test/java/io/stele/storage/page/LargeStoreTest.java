@@ -13,10 +13,12 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Disk traffic of a large store: read-ahead only where it helps, and zeros that are written once. */
+@Tag("slow")
 final class LargeStoreTest {
     private static final int BLOCK = 4096;
     private static final int KEYS = 36_000;

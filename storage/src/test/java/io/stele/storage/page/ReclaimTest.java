@@ -9,9 +9,11 @@ import java.nio.ByteOrder;
 import java.util.List;
 import java.util.Random;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reclaim steps between checkpoints shrink the file to little more than its live data. */
+@Tag("slow")
 final class ReclaimTest {
     private static final int VALUE_BYTES = 1024;
     private static final int ENTRIES = 20_000;

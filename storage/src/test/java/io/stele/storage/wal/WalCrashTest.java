@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** Crashes at each disk call in turn, and fails each call in turn. */
+@Tag("slow")
 class WalCrashTest {
     private static final WalContext CONTEXT = new WalContext()
             .segmentLength(4096)

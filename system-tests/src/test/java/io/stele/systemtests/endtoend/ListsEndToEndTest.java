@@ -14,10 +14,12 @@ import io.stele.systemtests.SmallNode;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Concurrent large lists against a real server. */
+@Tag("slow")
 final class ListsEndToEndTest {
     private static final int KEYS = 1_000;
     private static final int VALUE_LENGTH = 3_000;

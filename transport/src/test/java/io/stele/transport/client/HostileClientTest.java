@@ -29,11 +29,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Malformed, stalled and foreign-protocol input on the client port. */
 @Timeout(120)
+@Tag("slow")
 class HostileClientTest {
     private static final int REQUEST_BYTES_MAX = 64 * 1024;
 
