@@ -25,6 +25,11 @@ public final class PasswordHash {
         return password.getBytes(StandardCharsets.UTF_8).length > LENGTH_MAX;
     }
 
+    /** Whether any password can match this hash. */
+    public static boolean isBcrypt(String hash) {
+        return hash.matches(FORMAT);
+    }
+
     /** A new hash, with a salt of its own. */
     public static String of(String password, int cost) {
         byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
@@ -41,7 +46,7 @@ public final class PasswordHash {
      * accepted longer passwords. A hash that is not in bcrypt's format matches nothing.
      */
     public static boolean matches(String password, String hash) {
-        if (!hash.matches(FORMAT)) {
+        if (!isBcrypt(hash)) {
             return false;
         }
         byte[] bytes = password.getBytes(StandardCharsets.UTF_8);

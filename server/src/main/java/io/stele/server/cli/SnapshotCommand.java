@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "snapshot",
         mixinStandardHelpOptions = true,
-        description = "Verify or restore a snapshot file saved with 'stelectl snapshot save' or an etcd client.",
-        subcommands = {SnapshotRestoreCommand.class, SnapshotStatusCommand.class},
+        description = "Verify, restore or convert a snapshot saved with 'stelectl snapshot save' or an etcd client.",
+        subcommands = {SnapshotRestoreCommand.class, SnapshotStatusCommand.class, SnapshotConvertCommand.class},
         synopsisSubcommandLabel = "COMMAND")
 final class SnapshotCommand {}

@@ -1,6 +1,7 @@
 package io.stele.server.cli;
 
 import io.stele.server.config.ConfigException;
+import io.stele.server.migration.EtcdSnapshot;
 import io.stele.transport.snapshot.SnapshotSummary;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         mixinStandardHelpOptions = true,
-        description = "Verify a snapshot file and print its hash, revision, key count, size and format version.")
+        description = "Verify a Stele or etcd snapshot and print its hash, revision, key count, size and format.")
 final class SnapshotStatusCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The snapshot.")
     private Path file;
@@ -33,9 +34,17 @@ final class SnapshotStatusCommand implements Callable<Integer> {
         if (!SnapshotSummary.FORMATS.contains(format)) {
             throw new ConfigException("--write-out must be simple, json, fields or table, got '" + format + "'");
         }
-        SnapshotSummary summary = SnapshotSummary.of(file);
-        summary.lines(format).forEach(spec.commandLine().getOut()::println);
+        summary().lines(format).forEach(spec.commandLine().getOut()::println);
         spec.commandLine().getOut().flush();
         return 0;
+    }
+
+    private SnapshotSummary summary() {
+        if (!EtcdSnapshot.recognizes(file)) {
+            return SnapshotSummary.of(file);
+        }
+        try (EtcdSnapshot snapshot = EtcdSnapshot.open(file, true, progress -> {})) {
+            return snapshot.summary();
+        }
     }
 }

@@ -9,12 +9,21 @@ import java.util.List;
  * @param settings passed to each front end
  * @param listenHttpUrls HTTP-only listeners; if there are any, the client listeners do not serve HTTP/1.1
  * @param listenMetricsUrls additional listeners for health checks and metrics
+ * @param snapshotFormat what the Snapshot call of etcd's API returns
  */
-public record FaceConfig(FaceSettings settings, List<ListenUrl> listenHttpUrls, List<ListenUrl> listenMetricsUrls) {
+public record FaceConfig(
+        FaceSettings settings,
+        List<ListenUrl> listenHttpUrls,
+        List<ListenUrl> listenMetricsUrls,
+        SnapshotFormat snapshotFormat) {
     public static final FaceConfig DEFAULT = new FaceConfig(FaceSettings.DEFAULT, List.of(), List.of());
 
     static final int BCRYPT_COST_MIN = 4;
     static final int BCRYPT_COST_MAX = 31;
+
+    public FaceConfig(FaceSettings settings, List<ListenUrl> listenHttpUrls, List<ListenUrl> listenMetricsUrls) {
+        this(settings, listenHttpUrls, listenMetricsUrls, SnapshotFormat.STELE);
+    }
 
     public FaceConfig {
         listenHttpUrls = List.copyOf(listenHttpUrls);

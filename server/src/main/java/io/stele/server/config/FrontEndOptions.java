@@ -101,6 +101,14 @@ final class FrontEndOptions {
             description = "basic, or extensive to add gRPC latency histograms (default: ${DEFAULT-VALUE}).")
     private String metrics;
 
+    @Option(
+            names = "--grpc-snapshot-format",
+            defaultValue = "stele",
+            paramLabel = "FORMAT",
+            description = "What 'etcdctl snapshot save' and other etcd clients get: stele, or etcd for a file that"
+                    + " etcdutl reads too but that has no label indexes (default: ${DEFAULT-VALUE}).")
+    private String snapshotFormat;
+
     FaceConfig toConfig() {
         if (maxConcurrentStreams < 0) {
             throw new ConfigException("--max-concurrent-streams must not be negative, got " + maxConcurrentStreams);
@@ -122,7 +130,17 @@ final class FrontEndOptions {
         return new FaceConfig(
                 settings,
                 urls("--listen-client-http-urls", listenHttpUrls),
-                urls("--listen-metrics-urls", listenMetricsUrls));
+                urls("--listen-metrics-urls", listenMetricsUrls),
+                snapshotFormat());
+    }
+
+    private SnapshotFormat snapshotFormat() {
+        return switch (snapshotFormat) {
+            case "stele" -> SnapshotFormat.STELE;
+            case "etcd" -> SnapshotFormat.ETCD;
+            default ->
+                throw new ConfigException("--grpc-snapshot-format must be stele or etcd, got '" + snapshotFormat + "'");
+        };
     }
 
     List<String> warnings() {

@@ -23,16 +23,20 @@ final class BoltDescriptor {
     static final int PAGE_HEADER_LENGTH = 16;
     static final int TYPE_BRANCH = 1;
     static final int TYPE_LEAF = 2;
+    static final int TYPE_META = 4;
+    static final int TYPE_FREE_LIST = 16;
 
     static final int META_FORMAT = 4;
     static final int META_PAGE_LENGTH = 8;
     static final int META_ROOT = 16;
+    static final int META_FREE_LIST = 32;
     static final int META_PAGE_COUNT = 40;
     static final int META_TRANSACTION = 48;
     static final int META_CHECKSUM = 56;
     static final int META_LENGTH = 64;
 
     static final int ELEMENT_LENGTH = 16;
+    static final int BRANCH_KEY_LENGTH = 4;
     static final int BRANCH_CHILD = 8;
     static final int LEAF_DATA = 4;
     static final int LEAF_KEY_LENGTH = 8;

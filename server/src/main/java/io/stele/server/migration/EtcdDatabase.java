@@ -29,7 +29,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 final class EtcdDatabase {
     private static final int SUB_OFFSET = 9;
-    private static final int REVISION_LENGTH = 17;
+    static final int REVISION_LENGTH = 17;
     private static final long FIRST_REVISION = 1;
     private static final long NEVER_COMPACTED = -1;
 
@@ -54,6 +54,12 @@ final class EtcdDatabase {
             }
         }
         return revision;
+    }
+
+    /** False while some of the versions that the last compaction removes may still be stored. */
+    boolean isCompactionFinished() {
+        byte[] finished = setting("meta", "finishedCompactRev");
+        return finished.length > 0 && mainRevision(finished) == compactRevision();
     }
 
     /** Visits all versions and tombstones, oldest first, and returns the store's revision. */

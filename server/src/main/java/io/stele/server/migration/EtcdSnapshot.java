@@ -3,6 +3,7 @@ package io.stele.server.migration;
 import io.stele.server.node.snapshot.RestoreSource;
 import io.stele.storage.page.PageStore;
 import io.stele.transport.snapshot.SnapshotException;
+import io.stele.transport.snapshot.SnapshotSummary;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -19,12 +20,13 @@ import org.agrona.CloseHelper;
 
 /** A snapshot file of etcd 3.4 to 3.7: a bbolt database, followed by its SHA-256. */
 public final class EtcdSnapshot implements RestoreSource, AutoCloseable {
-    private static final int HASH_LENGTH = 32;
+    static final int HASH_LENGTH = 32;
     private static final int READ_LENGTH = 256 * 1024;
 
     private final FileChannel channel;
     private final EtcdDatabase database;
     private final String fingerprint;
+    private final long fileLength;
     private final Consumer<String> progress;
 
     private EtcdSnapshot(Path path, FileChannel channel, boolean checksHash, Consumer<String> progress)
@@ -41,6 +43,7 @@ public final class EtcdSnapshot implements RestoreSource, AutoCloseable {
         progress.accept("reading an etcd snapshot of " + length + " bytes");
         byte[] hash = sha256(file, length);
         file.require(!checksHash || Arrays.equals(hash, file.bytes(length, HASH_LENGTH)), "its SHA-256 does not match");
+        fileLength = channel.size();
         fingerprint = HexFormat.of().formatHex(hash);
         database = new EtcdDatabase(file);
         String version = database.storageVersion();
@@ -81,6 +84,16 @@ public final class EtcdSnapshot implements RestoreSource, AutoCloseable {
         }
     }
 
+    /** Reads and validates every key version, lease, user and role. */
+    public SnapshotSummary summary() {
+        LiveKeyCount keys = new LiveKeyCount(database);
+        database.leases(lease -> {});
+        database.users((name, user) -> {});
+        database.roles((name, role) -> {});
+        int shortHash = HexFormat.fromHexDigits(fingerprint, 0, 2 * Integer.BYTES);
+        return new SnapshotSummary(shortHash, keys.revision(), keys.count(), fileLength, SnapshotSummary.ETCD_FORMAT);
+    }
+
     @Override
     public void close() {
         CloseHelper.close(channel);
@@ -97,12 +110,16 @@ public final class EtcdSnapshot implements RestoreSource, AutoCloseable {
     }
 
     private static byte[] sha256(BoltFile file, long length) {
+        MessageDigest digest = sha256();
+        for (long position = 0; position < length; position += READ_LENGTH) {
+            digest.update(file.bytes(position, (int) Math.min(READ_LENGTH, length - position)));
+        }
+        return digest.digest();
+    }
+
+    static MessageDigest sha256() {
         try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            for (long position = 0; position < length; position += READ_LENGTH) {
-                digest.update(file.bytes(position, (int) Math.min(READ_LENGTH, length - position)));
-            }
-            return digest.digest();
+            return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
         }

@@ -56,7 +56,7 @@ class NewerEtcdSnapshotTest {
 
     @Test
     void shouldContinueAtARevisionThatEtcdutlBumped() throws Exception {
-        BoltWriter file = database("3.6.0", 4096)
+        GeneratedBoltFile file = database("3.6.0", 4096)
                 .put("key", revision(1030), new byte[0])
                 .put("meta", "scheduledCompactRev", revision(1030));
         try (MachineFixture state = load(file)) {
@@ -68,7 +68,7 @@ class NewerEtcdSnapshotTest {
 
     @Test
     void shouldRefuseALaterSchema() throws Exception {
-        BoltWriter file = database("3.8.0", 4096);
+        GeneratedBoltFile file = database("3.8.0", 4096);
         String message = assertThrows(SnapshotException.class, () -> load(file)).getMessage();
         assertTrue(message.contains("storage version 3.8.0"), message);
     }
@@ -76,7 +76,7 @@ class NewerEtcdSnapshotTest {
     @Test
     void shouldRaiseTheFeatureLevelForAValueOver8MiB() throws Exception {
         Path file = directory.resolve("long.db");
-        BoltWriter database = database("3.7.0", 4096);
+        GeneratedBoltFile database = database("3.7.0", 4096);
         database.put("key", revision(31), proto("long", 31L, 31L, 1L, new byte[9 << 20]));
         Files.write(file, database.toSnapshot());
         Path data = directory.resolve("data");
@@ -87,8 +87,8 @@ class NewerEtcdSnapshotTest {
         }
     }
 
-    private static BoltWriter database(String version, int pageLength) throws IOException {
-        BoltWriter file = new BoltWriter(
+    private static GeneratedBoltFile database(String version, int pageLength) throws IOException {
+        GeneratedBoltFile file = new GeneratedBoltFile(
                 pageLength, "alarm auth authRoles authUsers cluster key lease members members_removed meta".split(" "));
         file.put("meta", "storageVersion", text(version))
                 .put("meta", "consistent_index", number(99))
@@ -115,7 +115,7 @@ class NewerEtcdSnapshotTest {
         return file;
     }
 
-    private MachineFixture load(BoltWriter database) throws Exception {
+    private MachineFixture load(GeneratedBoltFile database) throws Exception {
         Path file = Files.write(directory.resolve("etcd.db"), database.toSnapshot());
         try (EtcdSnapshot snapshot = EtcdSnapshot.open(file, true, line -> {})) {
             MachineFixture state = new MachineFixture();

@@ -23,6 +23,7 @@ import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
 import io.stele.server.machine.FeatureLevel;
 import io.stele.server.machine.record.MachineMetadata;
+import io.stele.server.migration.EtcdSnapshot;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.PageStore;
@@ -88,6 +89,20 @@ class ReleasedDataTest {
         unpack(release);
         assertEquals(0, restore());
         assertServesEverything(release, directory.resolve("restored"));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldConvertASnapshotForEtcd(Release release) throws Exception {
+        unpack(release);
+        Path snapshot = directory.resolve("snapshot");
+        Path converted = directory.resolve("etcd.db");
+        assertEquals(0, stele("snapshot", "convert", snapshot.toString(), converted.toString(), "--format=etcd"));
+        SnapshotSummary expected = SnapshotSummary.of(snapshot);
+        try (EtcdSnapshot etcd = EtcdSnapshot.open(converted, true, line -> {})) {
+            assertEquals(expected.revision(), etcd.summary().revision());
+            assertEquals(expected.keyCount(), etcd.summary().keyCount());
+        }
     }
 
     @Test

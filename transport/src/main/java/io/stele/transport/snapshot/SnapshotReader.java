@@ -120,7 +120,7 @@ public final class SnapshotReader implements AutoCloseable {
                 && buffer.getInt(BBOLT_MAGIC_OFFSET, ByteOrder.LITTLE_ENDIAN) == BBOLT_MAGIC;
         throw new SnapshotException(file
                 + (isEtcds
-                        ? " is an etcd snapshot; 'stele snapshot restore' verifies and converts it"
+                        ? " is an etcd snapshot; use 'stele snapshot status' or 'stele snapshot restore'"
                         : " is not a Stele snapshot"));
     }
 

@@ -17,6 +17,9 @@ import java.util.Locale;
  */
 public record SnapshotSummary(int hash, long revision, long keyCount, long length, int version) {
     public static final List<String> FORMATS = List.of("simple", "json", "fields", "table");
+    /** The version of a snapshot in etcd's format, printed as "etcd". */
+    public static final int ETCD_FORMAT = 0;
+
     private static final int KILO = 1000;
     private static final String[] TITLES = {"HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE", "VERSION"};
 
@@ -39,26 +42,26 @@ public record SnapshotSummary(int hash, long revision, long keyCount, long lengt
         return switch (format) {
             case "json" ->
                 List.of("{\"hash\":" + Integer.toUnsignedString(hash) + ",\"revision\":" + revision + ",\"totalKey\":"
-                        + keyCount + ",\"totalSize\":" + length + ",\"version\":\"" + version + "\"}");
+                        + keyCount + ",\"totalSize\":" + length + ",\"version\":\"" + versionText() + "\"}");
             case "fields" ->
                 List.of(
                         "\"Hash\" : " + Integer.toUnsignedString(hash),
                         "\"Revision\" : " + revision,
                         "\"Keys\" : " + keyCount,
                         "\"Size\" : " + length,
-                        "\"Version\" : \"" + version + "\"");
+                        "\"Version\" : \"" + versionText() + "\"");
             case "table" -> table();
             default -> List.of(String.join(", ", cells()));
         };
     }
 
+    private String versionText() {
+        return version == ETCD_FORMAT ? "etcd" : Integer.toString(version);
+    }
+
     private String[] cells() {
         return new String[] {
-            Integer.toHexString(hash),
-            Long.toString(revision),
-            Long.toString(keyCount),
-            size(),
-            Integer.toString(version)
+            Integer.toHexString(hash), Long.toString(revision), Long.toString(keyCount), size(), versionText()
         };
     }
 

@@ -51,10 +51,8 @@ public final class AuthTable {
         this.digest = digest;
         metadata = new MachineMetadata(store.userMetadata());
         if (find(AuthDescriptor.STATE, NO_NAME)) {
-            revision = slice.buffer().getLong(slice.offset(), LITTLE_ENDIAN);
-            if (slice.length() >= AuthDescriptor.ENABLED_STATE_LENGTH) {
-                enabledRevision = slice.buffer().getLong(slice.offset() + Long.BYTES, LITTLE_ENDIAN);
-            }
+            revision = AuthDescriptor.authRevision(slice);
+            enabledRevision = AuthDescriptor.enabledRevision(slice);
         }
     }
 

@@ -5,6 +5,7 @@ import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.machine.record.RevisionDescriptor;
 import io.stele.server.machine.record.RevisionView;
 import io.stele.storage.page.BTree;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -27,7 +28,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class VersionChain {
     private static final int FAN = 16;
 
-    private final BTree revisions;
+    /** Finds a version's header in the tree of revisions, or in a read view of it. */
+    interface Headers {
+        boolean load(DirectBuffer revisionKey, RevisionView into);
+    }
+
+    private final Headers headers;
     private final MachineMetadata metadata;
     private final RevisionView content = new RevisionView();
     private final UnsafeBuffer revisionKey = KeySpace.scratch(RevisionDescriptor.KEY_LENGTH);
@@ -35,7 +41,11 @@ public final class VersionChain {
     private int sub;
 
     VersionChain(BTree revisions, MachineMetadata metadata) {
-        this.revisions = revisions;
+        this((key, into) -> load(revisions, key, into), metadata);
+    }
+
+    VersionChain(Headers headers, MachineMetadata metadata) {
+        this.headers = headers;
         this.metadata = metadata;
     }
 
@@ -116,9 +126,13 @@ public final class VersionChain {
 
     private boolean load(long ofMain, int ofSub) {
         RevisionDescriptor.encodeKey(revisionKey, 0, ofMain, ofSub);
-        boolean found = revisions.get(revisionKey, 0, RevisionDescriptor.KEY_LENGTH, null);
+        return headers.load(revisionKey, content);
+    }
+
+    private static boolean load(BTree revisions, DirectBuffer key, RevisionView into) {
+        boolean found = revisions.get(key, 0, RevisionDescriptor.KEY_LENGTH, null);
         if (found) {
-            VersionSummary.foundHeader(revisions, content);
+            VersionSummary.foundHeader(revisions, into);
         }
         return found;
     }

@@ -2,6 +2,7 @@ package io.stele.server.machine.record;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
+import io.stele.storage.page.Slice;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -37,6 +38,18 @@ public final class AuthDescriptor {
     static final int NO_PASSWORD = 1;
 
     private AuthDescriptor() {}
+
+    /** Of the tree's state. */
+    public static long authRevision(Slice state) {
+        return state.buffer().getLong(state.offset(), LITTLE_ENDIAN);
+    }
+
+    /** Of the tree's state; 0 while authentication is disabled. */
+    public static long enabledRevision(Slice state) {
+        return state.length() < ENABLED_STATE_LENGTH
+                ? 0
+                : state.buffer().getLong(state.offset() + Long.BYTES, LITTLE_ENDIAN);
+    }
 
     /** Returns the offset after the text. */
     static int encodeText(MutableDirectBuffer buffer, int at, byte[] text) {

@@ -182,6 +182,11 @@ public final class Responder {
         return replies.hasCapacity(connectionId, unsentBytesMax);
     }
 
+    /** Whether the connection is the gateway's. */
+    public boolean isLocal(long connectionId) {
+        return link.isLocal(connectionId);
+    }
+
     public boolean isConnected(long connectionId) {
         return link.frameLengthMax(connectionId) != 0;
     }

@@ -20,6 +20,7 @@ final class Handlers {
     private final NodeCounters counters;
     private final RangeScans scans;
     private final SnapshotStreams snapshots;
+    private final SnapshotRequests snapshotRequests;
     private final HistoryHashes hashes;
 
     /** The handlers that the pipeline also drives itself. */
@@ -47,6 +48,7 @@ final class Handlers {
         this.counters = counters;
         scans = new RangeScans(state, responder, clock, shared.fairShare::mustRest);
         snapshots = new SnapshotStreams(config.identity(), state, responder);
+        snapshotRequests = new SnapshotRequests(config, snapshots, state, responder);
         hashes = new HistoryHashes(state, responder);
     }
 
@@ -82,7 +84,7 @@ final class Handlers {
             case WATCH_CANCEL -> stream(request, () -> shared.watches.cancel(connectionId, buffer, offset));
             case WATCH_PROGRESS -> stream(request, () -> shared.watches.progress(connectionId, buffer, offset, nowNs));
             case SNAPSHOT ->
-                refusableStream(request, () -> snapshots.start(connectionId, request.correlationId(), nowNs));
+                refusableStream(request, () -> snapshotRequests.start(connectionId, request.correlationId(), nowNs));
             case HASH_KV -> refusableStream(request, () -> hashes.start(connectionId, buffer, offset));
             case CANCEL -> stream(request, () -> cancel(connectionId, request.correlationId()));
             case PUT,

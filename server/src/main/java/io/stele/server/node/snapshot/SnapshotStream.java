@@ -1,27 +1,19 @@
 package io.stele.server.node.snapshot;
 
-import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.state.StateView;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.ReadView;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.SnapshotReplyEncoder;
+import io.stele.storage.page.Slice;
 import io.stele.transport.snapshot.SnapshotDescriptor;
 import io.stele.transport.snapshot.SnapshotHeader;
 import io.stele.transport.snapshot.SnapshotWriter;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/**
- * Streams one snapshot to a client. The state is pinned at the request and read piece by piece as the connection has
- * capacity, so only one piece is in memory.
- */
-final class SnapshotStream {
-    /** Bytes of a reply, and of a piece unless a single entry is longer. */
-    private static final int PIECE_BYTES = 64 * 1024;
-
+/** The current state in Stele's own format. Only one chunk is in memory. */
+final class SnapshotStream implements SnapshotContent {
     private enum Part {
         HEADER,
         ENTRIES,
@@ -29,22 +21,12 @@ final class SnapshotStream {
         DONE
     }
 
-    final long connectionId;
-    final long correlationId;
-
-    /** When the connection took a piece last. */
-    long takenNs;
-
-    private final Responder responder;
     private final ReadView view;
-    private final long revision;
     private final long estimatedBytes;
     private final SnapshotHeader fileHeader;
     private final SnapshotWriter writer = new SnapshotWriter();
     private final ExpandableArrayBuffer reused = new ExpandableArrayBuffer(2 * PIECE_BYTES);
-    private final ExpandableArrayBuffer frame = new ExpandableArrayBuffer(2 * PIECE_BYTES);
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final SnapshotReplyEncoder reply = new SnapshotReplyEncoder();
+    private final Slice slice = new Slice();
     private MutableDirectBuffer piece = reused;
     private int pieceLength;
     private int sentLength;
@@ -53,18 +35,7 @@ final class SnapshotStream {
     private int treeId = -1;
     private boolean onEntry;
 
-    SnapshotStream(
-            NodeIdentity identity,
-            StateView state,
-            Responder responder,
-            long connectionId,
-            long correlationId,
-            long nowNs) {
-        this.responder = responder;
-        this.connectionId = connectionId;
-        this.correlationId = correlationId;
-        takenNs = nowNs;
-        revision = state.machine().revision();
+    SnapshotStream(NodeIdentity identity, StateView state) {
         estimatedBytes = state.spaceUsed();
         view = state.pin();
         long entryCount = 0;
@@ -76,7 +47,7 @@ final class SnapshotStream {
                 identity.memberId(),
                 state.machine().appliedIndex(),
                 state.machine().appliedTerm(),
-                revision,
+                state.machine().revision(),
                 state.machine().compactRevision(),
                 state.machine().keyCount(),
                 entryCount,
@@ -100,26 +71,24 @@ final class SnapshotStream {
         };
     }
 
-    /** Sends the next reply; false after the last one. */
-    boolean sendNext(long nowNs) {
-        takenNs = nowNs;
+    @Override
+    public Slice nextPiece() {
         if (sentLength == pieceLength) {
             makePiece();
         }
-        int offset = sentLength;
-        int length = Math.min(PIECE_BYTES, pieceLength - offset);
-        sentLength += length;
-        boolean isLast = part == Part.DONE && sentLength == pieceLength;
-        long remaining = isLast ? 0 : Math.max(1, estimatedBytes - writer.length() + pieceLength - sentLength);
-        reply.wrapAndApplyHeader(frame, 0, header)
-                .correlationId(correlationId)
-                .revision(revision)
-                .raftTerm(responder.raftTerm())
-                .remainingBytes(remaining);
-        reply.flags().clear().partial(!isLast);
-        reply.putData(piece, offset, length);
-        responder.send(connectionId, frame, 0, reply.limit());
-        return !isLast;
+        slice.wrap(piece, sentLength, Math.min(PIECE_BYTES, pieceLength - sentLength));
+        sentLength += slice.length();
+        return slice;
+    }
+
+    @Override
+    public boolean isDone() {
+        return part == Part.DONE && sentLength == pieceLength;
+    }
+
+    @Override
+    public long remainingBytes() {
+        return estimatedBytes - writer.length() + pieceLength - sentLength;
     }
 
     private int entries() {
@@ -158,7 +127,8 @@ final class SnapshotStream {
         return onEntry;
     }
 
-    void close() {
+    @Override
+    public void close() {
         view.close();
     }
 }

@@ -7,6 +7,7 @@ import io.stele.transport.ApiError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * The snapshots that are being streamed to clients. Each keeps freed space from being reused, so their number is
@@ -22,7 +23,7 @@ public final class SnapshotStreams {
     private final NodeIdentity identity;
     private final StateView state;
     private final Responder responder;
-    private final List<SnapshotStream> streams = new ArrayList<>();
+    private final List<ClientSnapshot> streams = new ArrayList<>();
 
     public SnapshotStreams(NodeIdentity identity, StateView state, Responder responder) {
         this.identity = identity;
@@ -30,11 +31,18 @@ public final class SnapshotStreams {
         this.responder = responder;
     }
 
+    /** Starts a snapshot in Stele's own format. */
     public void start(long connectionId, long correlationId, long nowNs) {
+        start(() -> new SnapshotStream(identity, state), connectionId, correlationId, nowNs);
+    }
+
+    /** {@code content} pins the current state, unless there are too many snapshots already. */
+    public void start(Supplier<SnapshotContent> content, long connectionId, long correlationId, long nowNs) {
         if (streams.size() >= STREAMS_MAX) {
             responder.sendError(connectionId, correlationId, ApiError.TOO_MANY_REQUESTS);
         } else {
-            streams.add(new SnapshotStream(identity, state, responder, connectionId, correlationId, nowNs));
+            long revision = state.machine().revision();
+            streams.add(new ClientSnapshot(content.get(), revision, responder, connectionId, correlationId, nowNs));
         }
     }
 
@@ -42,7 +50,7 @@ public final class SnapshotStreams {
     public int doWork(long nowNs) {
         int workCount = 0;
         for (int i = streams.size() - 1; i >= 0; i--) {
-            SnapshotStream stream = streams.get(i);
+            ClientSnapshot stream = streams.get(i);
             if (responder.hasCapacity(stream.connectionId, QUEUED_BYTES_MAX)) {
                 workCount++;
                 if (!stream.sendNext(nowNs)) {
@@ -58,7 +66,7 @@ public final class SnapshotStreams {
 
     /** Cancels a snapshot; false if there is none with these IDs. */
     public boolean cancel(long connectionId, long correlationId) {
-        for (SnapshotStream stream : streams) {
+        for (ClientSnapshot stream : streams) {
             if (stream.connectionId == connectionId && stream.correlationId == correlationId) {
                 responder.sendError(connectionId, correlationId, ApiError.CANCELLED);
                 close(stream);
@@ -79,13 +87,13 @@ public final class SnapshotStreams {
     /** Fails all snapshots, because the state is being replaced. */
     public void failAll() {
         while (!streams.isEmpty()) {
-            SnapshotStream stream = streams.get(0);
+            ClientSnapshot stream = streams.get(0);
             responder.sendError(stream.connectionId, stream.correlationId, ApiError.LEADER_CHANGED);
             close(stream);
         }
     }
 
-    private void close(SnapshotStream stream) {
+    private void close(ClientSnapshot stream) {
         streams.remove(stream);
         stream.close();
     }

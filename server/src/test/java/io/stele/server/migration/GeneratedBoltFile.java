@@ -13,29 +13,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Writes a snapshot file as etcd sends it: a bbolt database without a free list, and its SHA-256. */
+/** A snapshot file as etcd sends it. Unlike a {@link BoltWriter}'s, it has inline buckets and no free list. */
 @SuppressWarnings("ByteBufferBackingArray") // every buffer is allocated here
-final class BoltWriter {
+final class GeneratedBoltFile {
     private static final int LEAF_RECORDS_MAX = 4;
-    private static final int TYPE_META = 4;
-    private static final int META_FREE_LIST = 32;
 
     private final int pageLength;
     private final Map<String, TreeMap<byte[], byte[]>> buckets = new TreeMap<>();
     private final ByteArrayOutputStream pages = new ByteArrayOutputStream();
 
-    BoltWriter(int pageLength, String... bucketNames) {
+    GeneratedBoltFile(int pageLength, String... bucketNames) {
         this.pageLength = pageLength;
         for (String name : bucketNames) {
             buckets.put(name, new TreeMap<>(Arrays::compareUnsigned));
         }
     }
 
-    BoltWriter put(String bucket, String key, byte[] value) {
+    GeneratedBoltFile put(String bucket, String key, byte[] value) {
         return put(bucket, key.getBytes(UTF_8), value);
     }
 
-    BoltWriter put(String bucket, byte[] key, byte[] value) {
+    GeneratedBoltFile put(String bucket, byte[] key, byte[] value) {
         buckets.get(bucket).put(key, value);
         return this;
     }
@@ -49,7 +47,8 @@ final class BoltWriter {
         long root = add(leaf(headers, BoltDescriptor.FLAG_BUCKET));
         ByteBuffer file = buffer(pages.size() + 32).put(pages.toByteArray());
         for (int id = 0; id < 2; id++) {
-            file.putLong(id * pageLength, id).put(id * pageLength + BoltDescriptor.PAGE_TYPE, (byte) TYPE_META);
+            file.putLong(id * pageLength, id)
+                    .put(id * pageLength + BoltDescriptor.PAGE_TYPE, (byte) BoltDescriptor.TYPE_META);
             file.put(id * pageLength + BoltDescriptor.PAGE_HEADER_LENGTH, meta(root, 10 - id));
         }
         return file.put(MessageDigest.getInstance("SHA-256").digest(Arrays.copyOf(file.array(), pages.size())))
@@ -62,7 +61,7 @@ final class BoltWriter {
                 .putInt(BoltDescriptor.META_FORMAT, BoltDescriptor.FORMAT)
                 .putInt(BoltDescriptor.META_PAGE_LENGTH, pageLength)
                 .putLong(BoltDescriptor.META_ROOT, root)
-                .putLong(META_FREE_LIST, -1)
+                .putLong(BoltDescriptor.META_FREE_LIST, -1)
                 .putLong(BoltDescriptor.META_PAGE_COUNT, pages.size() / pageLength)
                 .putLong(BoltDescriptor.META_TRANSACTION, transaction);
         return meta.putLong(BoltDescriptor.META_CHECKSUM, BoltDescriptor.metaChecksum(meta))
