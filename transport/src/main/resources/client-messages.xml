@@ -490,10 +490,10 @@
     <sbe:message name="MemberChangeRequest" id="31" semanticType="REQUEST" description="Changes who the members are">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="memberId" id="2" type="int64" description="Member; 0 when it is to be added"/>
-        <field name="operation" id="3" type="uint8" description="1 add, 2 add as learner, 3 promote, 4 remove, 5 update its peer URLs, 6 make its name and client URLs known"/>
+        <field name="operation" id="3" type="uint8" description="1 add, 2 add as learner, 3 promote, 4 remove, 5 update its peer URLs, 6 make its name and client URLs known; from feature level 3: 7 add as a learner that the leader promotes once it has caught up, 8 replace it with a learner, whose ID the reply has"/>
         <data name="name" id="4" type="varText" description="6: name"/>
-        <data name="peerUrls" id="5" type="varText" description="1, 2, 5: comma-separated"/>
-        <data name="clientUrls" id="6" type="varText" description="6: comma-separated"/>
+        <data name="peerUrls" id="5" type="varText" description="1, 2, 5, 7, 8: comma-separated"/>
+        <data name="clientUrls" id="6" type="varText" description="6, 8: comma-separated"/>
     </sbe:message>
     <sbe:message name="MoveLeaderRequest" id="32" semanticType="REQUEST" description="Asks the leader to hand over">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>

@@ -11,6 +11,8 @@ public final class ClusterClient {
     private static final int PROMOTE = 3;
     private static final int REMOVE = 4;
     private static final int UPDATE = 5;
+    private static final int ADD_AUTO_PROMOTED = 7;
+    private static final int REPLACE = 8;
 
     private final SteleClient client;
 
@@ -33,6 +35,27 @@ public final class ClusterClient {
         return change(asLearner ? ADD_LEARNER : ADD, 0, peerUrls);
     }
 
+    /**
+     * Adds a learner that the leader promotes once it has caught up; start its process afterwards. Needs feature level
+     * 3.
+     */
+    public CompletableFuture<MemberListResult> addAutoPromoted(List<String> peerUrls) {
+        return change(ADD_AUTO_PROMOTED, 0, peerUrls);
+    }
+
+    /**
+     * Removes a member and adds a learner, atomically; start its process afterwards, with an empty data directory. The
+     * leader promotes it once it has caught up, unless the old member was an ordinary learner. Fails without a change
+     * unless a majority of the other voters is running. Needs feature level 3.
+     *
+     * @param peerUrls of the new member; may be those of the old one
+     * @param clientUrls listed for the new member until it has started and published its own; may be empty
+     * @return a result whose {@link MemberListResult#changed} is the new member
+     */
+    public CompletableFuture<MemberListResult> replace(long memberId, List<String> peerUrls, List<String> clientUrls) {
+        return change(REPLACE, memberId, peerUrls, clientUrls);
+    }
+
     /** Promotes a learner to a voting member. */
     public CompletableFuture<MemberListResult> promote(long memberId) {
         return change(PROMOTE, memberId, List.of());
@@ -48,7 +71,12 @@ public final class ClusterClient {
     }
 
     private CompletableFuture<MemberListResult> change(int operation, long memberId, List<String> peerUrls) {
-        return list(client.writer().memberChange(operation, memberId, String.join(",", peerUrls)), true);
+        return change(operation, memberId, peerUrls, List.of());
+    }
+
+    private CompletableFuture<MemberListResult> change(
+            int operation, long memberId, List<String> peerUrls, List<String> clientUrls) {
+        return list(client.writer().memberChange(operation, memberId, peerUrls, clientUrls), true);
     }
 
     private CompletableFuture<MemberListResult> list(byte[] request, boolean isWrite) {

@@ -82,10 +82,10 @@ final class RequestWriter {
         return encoded(encoder.limit());
     }
 
-    byte[] memberChange(int operation, long memberId, String peerUrls) {
+    byte[] memberChange(int operation, long memberId, List<String> peerUrls, List<String> clientUrls) {
         MemberChangeRequestEncoder encoder = new MemberChangeRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.correlationId(0).memberId(memberId).operation((short) operation);
-        encoder.name("").peerUrls(peerUrls).clientUrls("");
+        encoder.name("").peerUrls(String.join(",", peerUrls)).clientUrls(String.join(",", clientUrls));
         return encoded(encoder.limit());
     }
 

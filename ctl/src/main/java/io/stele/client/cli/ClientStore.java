@@ -255,6 +255,16 @@ final class ClientStore implements Store {
     }
 
     @Override
+    public Reply.Members memberAddAutoPromoted(List<String> peerUrls) {
+        return members(await(client().cluster().addAutoPromoted(peerUrls)));
+    }
+
+    @Override
+    public Reply.Members memberReplace(long id, List<String> peerUrls, List<String> clientUrls) {
+        return members(await(client().cluster().replace(id, peerUrls, clientUrls)));
+    }
+
+    @Override
     public Reply.Members memberRemove(long id) {
         return members(await(client().cluster().remove(id)));
     }

@@ -279,6 +279,7 @@ final class CommandTable {
                 .children(
                         new Command("add <memberName> [options]", "Adds a member into the cluster")
                                 .flags(
+                                        Flag.bool("auto-promote", "with --learner: promote it once it has caught up"),
                                         Flag.bool("learner", "indicates if the new member is raft learner"),
                                         Flag.string("peer-urls", "", "comma separated peer URLs for the new member."))
                                 .does(MemberCommands::add),
@@ -289,6 +290,15 @@ final class CommandTable {
                                 .does(MemberCommands::promote),
                         new Command("remove <memberID>", "Removes a member from the cluster")
                                 .does(MemberCommands::remove),
+                        new Command("replace <memberName> [options]", "Replaces a member with a new, empty one")
+                                .describe(Descriptions.MEMBER_REPLACE)
+                                .flags(
+                                        Flag.string(
+                                                "client-urls",
+                                                "",
+                                                "new client URLs (default: the old ones, on the new host)"),
+                                        Flag.string("peer-urls", "", "new peer URLs (default: the old ones)"))
+                                .does(MemberReplaceCommand::run),
                         new Command("update <memberID> [options]", "Updates a member in the cluster")
                                 .flags(Flag.string(
                                         "peer-urls", "", "comma separated peer URLs for the updated member."))

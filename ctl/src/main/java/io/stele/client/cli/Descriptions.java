@@ -53,6 +53,13 @@ final class Descriptions {
             The version is the Stele release that the member runs. --feature-level appends the highest feature level
             that the member offers and the level that the cluster uses.""";
 
+    static final String MEMBER_REPLACE = """
+            Removes the member and adds a learner in one step, and prints the command that starts the new member. If the
+            old one was a voter, the leader promotes the new one once it has caught up.
+
+            The member may be the leader, or down. Nothing changes unless a majority of the other voters is running.
+            If the command was interrupted, run it again: it replaces the member, or prints the start command again.""";
+
     static final String INDEX = """
             A label index lets get and watch select the keys under a prefix by the labels in their values.
             Selectors have Kubernetes' syntax. One index must cover the whole range that is read.

@@ -26,14 +26,20 @@ final class MemberCommands {
             throw Invocation.badArguments("too many arguments");
         }
         List<String> urls = urls(invocation);
+        boolean autoPromotes = invocation.flag("auto-promote");
+        if (autoPromotes && !invocation.flag("learner")) {
+            throw Invocation.badArguments("--auto-promote needs --learner");
+        }
         OutputFormat format = invocation.format();
-        Reply.Members added = invocation.store().memberAdd(urls, invocation.flag("learner"));
+        Store store = invocation.store();
+        Reply.Members added =
+                autoPromotes ? store.memberAddAutoPromoted(urls) : store.memberAdd(urls, invocation.flag("learner"));
         format.memberAdded(withName(added, arguments.get(0)));
         return 0;
     }
 
     /** The name is for what is printed only: the member makes it known itself when it starts. */
-    private static Reply.Members withName(Reply.Members added, String name) {
+    static Reply.Members withName(Reply.Members added, String name) {
         List<Reply.Member> members = new ArrayList<>();
         for (Reply.Member member : added.members()) {
             members.add(

@@ -35,6 +35,10 @@ interface Store extends AutoCloseable {
 
     Reply.Members memberAdd(List<String> peerUrls, boolean learner);
 
+    Reply.Members memberAddAutoPromoted(List<String> peerUrls);
+
+    Reply.Members memberReplace(long id, List<String> peerUrls, List<String> clientUrls);
+
     Reply.Members memberRemove(long id);
 
     Reply.Members memberUpdate(long id, List<String> peerUrls);

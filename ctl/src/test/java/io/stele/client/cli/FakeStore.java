@@ -34,6 +34,9 @@ final class FakeStore implements Store {
     /** Takes whoever wants to hear of leaders. */
     Consumer<Consumer<Reply.Range>> observers = leaders -> {};
 
+    final List<Reply.Member> memberList = new ArrayList<>(List.of(
+            new Reply.Member(1, "only", List.of("http://127.0.0.1:2380"), List.of("http://127.0.0.1:2379"), false)));
+    final List<String> memberChanges = new ArrayList<>();
     final List<Reply.Alarm> alarms = new ArrayList<>();
     final FakeUsers users = new FakeUsers(this::header);
     private String downgradeTarget = "";
@@ -160,9 +163,7 @@ final class FakeStore implements Store {
 
     @Override
     public Reply.Members members(boolean linearizable) {
-        Reply.Member only =
-                new Reply.Member(1, "only", List.of("http://127.0.0.1:2380"), List.of("http://127.0.0.1:2379"), false);
-        return new Reply.Members(header(), List.of(only), 0);
+        return new Reply.Members(header(), List.copyOf(memberList), 0);
     }
 
     @Override
@@ -170,6 +171,20 @@ final class FakeStore implements Store {
         List<Reply.Member> members = new ArrayList<>(members(true).members());
         members.add(new Reply.Member(2, "", peerUrls, List.of(), learner));
         return new Reply.Members(header(), members, 2);
+    }
+
+    @Override
+    public Reply.Members memberAddAutoPromoted(List<String> peerUrls) {
+        memberChanges.add("add auto-promoted " + peerUrls);
+        return memberAdd(peerUrls, true);
+    }
+
+    @Override
+    public Reply.Members memberReplace(long id, List<String> peerUrls, List<String> clientUrls) {
+        memberChanges.add("replace " + id);
+        memberList.removeIf(member -> member.id() == id);
+        memberList.add(new Reply.Member(id + 0xa0, "", peerUrls, clientUrls, true));
+        return new Reply.Members(header(), List.copyOf(memberList), id + 0xa0);
     }
 
     @Override

@@ -23,8 +23,8 @@ public final class AuditDetails {
     /** One more than the audit log prints, so that it marks the cut. */
     private static final int PART_LENGTH_MAX = 257;
 
-    private static final List<String> MEMBER_ACTIONS =
-            List.of("0", "add", "add_learner", "promote", "remove", "update", "publish");
+    private static final List<String> MEMBER_ACTIONS = List.of(
+            "0", "add", "add_learner", "promote", "remove", "update", "publish", "add_auto_promoted", "replace");
     private static final List<String> ALARM_ACTIONS = List.of("list", "activate", "disarm");
     private static final List<String> ALARMS = List.of("", "NOSPACE", "CORRUPT");
 

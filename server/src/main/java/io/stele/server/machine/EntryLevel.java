@@ -5,6 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.stele.consensus.log.Entry;
 import io.stele.server.machine.auth.PrincipalEntry;
 import io.stele.server.machine.cluster.AlarmTable;
+import io.stele.server.machine.cluster.MemberTable;
 import io.stele.server.machine.request.Effect;
 import io.stele.server.machine.request.RequestType;
 import io.stele.storage.file.UnsupportedVersionException;
@@ -39,7 +40,7 @@ public final class EntryLevel {
     private EntryLevel() {}
 
     /**
-     * Returns the level that the entry needs. Allocates nothing.
+     * Returns the level that the entry needs. Allocates only for a membership change.
      *
      * @throws UnsupportedVersionException if it is above {@code supportedLevel}
      */
@@ -65,10 +66,11 @@ public final class EntryLevel {
     }
 
     private static int membership(DirectBuffer buffer, int offset, int length) {
-        if (length > 0) {
-            requireKnown("membership format", uint8(buffer, offset), MEMBERSHIP_VERSION);
+        if (length == 0) {
+            return FeatureLevel.BASE;
         }
-        return FeatureLevel.BASE;
+        requireKnown("membership format", uint8(buffer, offset), MEMBERSHIP_VERSION);
+        return MemberTable.marksAutoPromotion(buffer, offset, length) ? FeatureLevel.AUTO_PROMOTION : FeatureLevel.BASE;
     }
 
     private static int command(DirectBuffer buffer, int offset, int length) {

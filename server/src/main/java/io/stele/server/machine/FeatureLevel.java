@@ -22,6 +22,9 @@ public final class FeatureLevel {
     /** Peers with TLS authenticate every datagram. */
     public static final int AUTHENTICATED_DATAGRAMS = 3;
 
+    /** Learners that the leader promotes by itself, and replacing a member in one change. */
+    public static final int AUTO_PROMOTION = 3;
+
     /** The highest level that this build supports. */
     public static final int CURRENT = MachineMetadata.FEATURE_LEVEL_MAX;
 

@@ -16,14 +16,26 @@ public final class RequestLevel {
     public static final int BASE_LENGTH_MAX = 8 * 1024 * 1024;
 
     private static final int PUBLISH = 6;
+    private static final int ADD_AUTO_PROMOTED = 7;
+    private static final int REPLACE = 8;
 
     private RequestLevel() {}
 
     public static int of(RequestType type, DirectBuffer request, int offset, int length) {
+        if (type == RequestType.MEMBER_CHANGE && autoPromotes(request, offset)) {
+            return FeatureLevel.AUTO_PROMOTION;
+        }
         boolean isNewer = (length > BASE_LENGTH_MAX && type.effect() != Effect.NONE)
                 || (type == RequestType.AUTH_CHANGE && enablesAuth(request, offset))
                 || (type == RequestType.MEMBER_CHANGE && setsNewerPeerUrl(request, offset));
         return Math.max(type.featureLevel(), isNewer ? FeatureLevel.AUTH : FeatureLevel.BASE);
+    }
+
+    private static boolean autoPromotes(DirectBuffer request, int offset) {
+        int operation = new MemberChangeRequestDecoder()
+                .wrapAndApplyHeader(request, offset, new MessageHeaderDecoder())
+                .operation();
+        return operation == ADD_AUTO_PROMOTED || operation == REPLACE;
     }
 
     private static boolean enablesAuth(DirectBuffer request, int offset) {

@@ -8,6 +8,7 @@ import io.stele.server.node.state.NodeIdentity;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.check.CanonicalReply;
+import io.stele.simulator.cluster.check.PromotionCheck;
 import io.stele.transport.client.sim.SimClient;
 import io.stele.transport.codec.MemberChangeRequestEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
@@ -18,14 +19,16 @@ import java.util.SplittableRandom;
 import org.agrona.ExpandableArrayBuffer;
 
 /**
- * Adds, promotes and removes members and transfers leadership, regardless of faults. Starts the processes of added
- * members, and stops those of removed ones after a delay.
+ * Adds, promotes, replaces and removes members and transfers leadership, regardless of faults. Starts the processes of
+ * added members, and stops those of removed ones after a delay.
  */
 final class Administrator {
     private static final int ADD = 1;
     private static final int ADD_LEARNER = 2;
     private static final int PROMOTE = 3;
     private static final int REMOVE = 4;
+    private static final int ADD_AUTO_PROMOTED = 7;
+    private static final int REPLACE = 8;
     private static final int MEMBERS_EVER_MAX = 16;
     private static final long LOOK_NS = 50 * SimTime.MS_NS;
     /** The timeout of an administrative request. */
@@ -36,6 +39,8 @@ final class Administrator {
 
     private final ClusterWorld world;
     private final SplittableRandom random;
+    private final SplittableRandom variants;
+    private final PromotionCheck promotions;
     private final int place;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
@@ -52,6 +57,8 @@ final class Administrator {
     Administrator(ClusterWorld world) {
         this.world = world;
         random = world.prng.stream(Decision.ADMIN, 0, 0);
+        variants = world.prng.stream(Decision.ADMIN, 1, 0);
+        promotions = new PromotionCheck(world.coverage);
         place = world.scheduler.add(this::turn);
         nextActionNs = world.time.nanoTime() + ClusterOptions.around(random, world.options.reformNs);
         world.scheduler.set(place, nextActionNs);
@@ -94,6 +101,7 @@ final class Administrator {
             return;
         }
         Membership membership = table.membership();
+        promotions.check(table);
         for (MemberRecord record : table.members()) {
             if (world.memberById(record.memberId()) == null) {
                 world.coverage.note(Sometimes.MEMBER_JOINED);
@@ -110,6 +118,12 @@ final class Administrator {
                 world.scheduler.once(world.time.nanoTime() + RETIREMENT_NS, () -> retire(each));
             }
         }
+    }
+
+    /** Whether the leader has promoted every learner that it should. Fails if it has promoted another. */
+    boolean arePromotionsDone() {
+        MemberTable table = table();
+        return table != null && promotions.check(table);
     }
 
     /** Stops the processes of removed members. */
@@ -160,17 +174,20 @@ final class Administrator {
         long[] learners = table.membership().learners();
         long voter = voters[random.nextInt(voters.length)];
         switch (random.nextInt(6)) {
-            case 0 -> add(ADD_LEARNER, Sometimes.LEARNER_ADDED);
-            case 1 -> add(ADD, Sometimes.VOTER_ADDED);
+            case 0 -> add(variants.nextBoolean() ? ADD_LEARNER : ADD_AUTO_PROMOTED, 0, Sometimes.LEARNER_ADDED);
+            case 1 -> add(ADD, 0, Sometimes.VOTER_ADDED);
             case 2, 3 -> {
                 if (learners.length > 0) {
+                    promotions.onPromotionRequested(learners[0]);
                     change(PROMOTE, learners[0], "", Sometimes.LEARNER_PROMOTED);
                 } else {
                     moveLeader(voter);
                 }
             }
             case 4 -> {
-                if (voters.length > world.options.votersMin) {
+                if (voters.length > world.options.votersMin && variants.nextInt(3) == 0) {
+                    add(REPLACE, voter, Sometimes.MEMBER_REPLACED);
+                } else if (voters.length > world.options.votersMin) {
                     change(REMOVE, voter, "", Sometimes.MEMBER_REMOVED);
                 }
             }
@@ -178,9 +195,10 @@ final class Administrator {
         }
     }
 
-    private void add(int operation, Sometimes onSuccess) {
+    private void add(int operation, long replacedId, Sometimes onSuccess) {
         if (world.members.size() < MEMBERS_EVER_MAX) {
-            change(operation, 0, "http://m" + (world.members.size() + 1) + ":2380", onSuccess);
+            int port = operation == ADD || operation == ADD_LEARNER ? 2380 : PromotionCheck.AUTO_PROMOTED_PORT;
+            change(operation, replacedId, "http://m" + (world.members.size() + 1) + ":" + port, onSuccess);
         }
     }
 

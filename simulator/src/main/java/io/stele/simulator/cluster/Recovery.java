@@ -92,6 +92,9 @@ final class Recovery {
                 "the end of index builds and purges",
                 TIMEOUT_NS,
                 () -> all.stream().allMatch(Recovery::hasNoIndexWork));
+        if (administrator != null) {
+            world.runUntil("automatic promotions", TIMEOUT_NS, administrator::arePromotionsDone);
+        }
         readHistories(all);
         world.runUntil("the ends of all leases", LEASES_NS, world.leases::areAllOver);
         if (world.options.backup != null) {

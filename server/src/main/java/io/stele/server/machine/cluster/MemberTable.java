@@ -31,6 +31,10 @@ public final class MemberTable {
     private static final byte CONFIGURATION = 'c';
     private static final byte MEMBER = 'm';
     private static final byte REMOVED = 'r';
+
+    /** Only in the digest: the mark itself is part of the member's record. */
+    private static final byte AUTO_PROMOTED = 'p';
+
     private static final int KEY_LENGTH = 1 + Long.BYTES;
     private static final long DIGEST_SEED = 0x452821E638D01377L;
 
@@ -39,6 +43,7 @@ public final class MemberTable {
     private final UnsafeBuffer key = new UnsafeBuffer(new byte[KEY_LENGTH]);
     private final ExpandableArrayBuffer value = new ExpandableArrayBuffer();
     private Membership membership = Membership.EMPTY;
+    private List<MemberRecord> autoPromoted = List.of();
     private long changeCount;
     private long digestLow;
     private long digestHigh;
@@ -49,7 +54,7 @@ public final class MemberTable {
         if (tree.get(key, 0, 1, slice)) {
             membership = Membership.decode(slice.buffer(), slice.offset(), slice.length());
         }
-        digest();
+        refresh();
     }
 
     /** The table of a store that no state machine is using. */
@@ -60,6 +65,22 @@ public final class MemberTable {
     /** The configuration as of the applied index; empty in a member that has not joined yet. */
     public Membership membership() {
         return membership;
+    }
+
+    /** The learners that the leader promotes once they have caught up. */
+    public List<MemberRecord> autoPromoted() {
+        return autoPromoted;
+    }
+
+    /** Whether an encoded change adds such a learner. */
+    public static boolean marksAutoPromotion(DirectBuffer buffer, int offset, int length) {
+        MemberRecord record =
+                record(MembershipChange.decode(buffer, offset, length).context());
+        return record != null && record.autoPromotes();
+    }
+
+    private static MemberRecord record(DirectBuffer context) {
+        return context.capacity() == 0 ? null : MemberRecord.decode(context, 0, context.capacity());
     }
 
     /** Increases with each change, so that callers can detect one. */
@@ -73,7 +94,7 @@ public final class MemberTable {
         become(Membership.ofVoters(
                 members.stream().mapToLong(MemberRecord::memberId).toArray()));
         members.forEach(this::put);
-        digest();
+        refresh();
     }
 
     /** Keeps one member, as a voter, and removes the others without a log entry. */
@@ -84,7 +105,7 @@ public final class MemberTable {
                 remove(member.memberId());
             }
         }
-        digest();
+        refresh();
     }
 
     /** Applies a committed change. */
@@ -102,7 +123,7 @@ public final class MemberTable {
                 case REMOVE -> remove(memberId);
             }
         }
-        digest();
+        refresh();
     }
 
     /** The table's part in the state's digest: equal where members and their peer addresses are. */
@@ -112,6 +133,11 @@ public final class MemberTable {
 
     public long digestHigh() {
         return digestHigh;
+    }
+
+    private void refresh() {
+        autoPromoted = members().stream().filter(MemberRecord::autoPromotes).toList();
+        digest();
     }
 
     /**
@@ -126,6 +152,9 @@ public final class MemberTable {
         }
         digest(membership.encode(value, 0));
         for (MemberRecord member : members()) {
+            if (member.autoPromotes()) {
+                digest(AUTO_PROMOTED, member.memberId());
+            }
             value.putLong(0, member.memberId(), BIG_ENDIAN);
             List<String> urls = member.peerUrls().stream().sorted().toList();
             digest(Long.BYTES + value.putStringWithoutLengthUtf8(Long.BYTES, String.join(",", urls)));
@@ -143,6 +172,11 @@ public final class MemberTable {
         }
     }
 
+    private void digest(byte kind, long memberId) {
+        value.putBytes(0, key(kind, memberId), 0, KEY_LENGTH);
+        digest(KEY_LENGTH);
+    }
+
     private void digest(int length) {
         digestLow += StateDigest.hash(DIGEST_SEED, value, 0, length);
         digestHigh += StateDigest.hash(~DIGEST_SEED, value, 0, length);
@@ -154,11 +188,16 @@ public final class MemberTable {
         int length = next.encode(value, 0);
         key.putByte(0, CONFIGURATION);
         tree.put(key, 0, 1, value, 0, length, false);
+        for (MemberRecord learner : autoPromoted) {
+            if (next.isVoter(learner.memberId())) {
+                put(learner.withAutoPromotion(false));
+            }
+        }
     }
 
     private void describe(long memberId, DirectBuffer context) {
         MemberRecord known = member(memberId);
-        MemberRecord change = context.capacity() == 0 ? null : MemberRecord.decode(context, 0, context.capacity());
+        MemberRecord change = record(context);
         if (change != null && change.memberId() == memberId) {
             MemberRecord nothing = new MemberRecord(memberId, "", List.of(), List.of());
             put((known == null ? nothing : known).with(change));

@@ -19,14 +19,26 @@ import org.agrona.MutableDirectBuffer;
  * </pre>
  *
  * @param name empty until the member has started for the first time
+ * @param autoPromotes whether it is a learner that the leader promotes once it has caught up; if so, a byte 1 follows
+ *     the client URLs, which needs feature level 3
  */
-public record MemberRecord(long memberId, String name, List<String> peerUrls, List<String> clientUrls) {
+public record MemberRecord(
+        long memberId, String name, List<String> peerUrls, List<String> clientUrls, boolean autoPromotes) {
     private static final int PART_LENGTH_MAX = 16 * 1024;
     private static final int ABSENT = -1;
+    private static final byte AUTO_PROMOTES = 1;
 
     public MemberRecord {
         peerUrls = peerUrls == null ? null : List.copyOf(peerUrls);
         clientUrls = clientUrls == null ? null : List.copyOf(clientUrls);
+    }
+
+    public MemberRecord(long memberId, String name, List<String> peerUrls, List<String> clientUrls) {
+        this(memberId, name, peerUrls, clientUrls, false);
+    }
+
+    public MemberRecord withAutoPromotion(boolean value) {
+        return new MemberRecord(memberId, name, peerUrls, clientUrls, value);
     }
 
     /** This record with the parts that a change brings. */
@@ -35,7 +47,8 @@ public record MemberRecord(long memberId, String name, List<String> peerUrls, Li
                 memberId,
                 change.name == null ? name : change.name,
                 change.peerUrls == null ? peerUrls : change.peerUrls,
-                change.clientUrls == null ? clientUrls : change.clientUrls);
+                change.clientUrls == null ? clientUrls : change.clientUrls,
+                autoPromotes || change.autoPromotes);
     }
 
     /** Whether {@link #decode} would accept it. Every member must always be able to decode a committed record. */
@@ -54,7 +67,11 @@ public record MemberRecord(long memberId, String name, List<String> peerUrls, Li
         buffer.putLong(offset, memberId, LITTLE_ENDIAN);
         int at = putText(buffer, offset + Long.BYTES, name);
         at = putText(buffer, at, peerUrls == null ? null : String.join(",", peerUrls));
-        return putText(buffer, at, clientUrls == null ? null : String.join(",", clientUrls)) - offset;
+        at = putText(buffer, at, clientUrls == null ? null : String.join(",", clientUrls));
+        if (autoPromotes) {
+            buffer.putByte(at++, AUTO_PROMOTES);
+        }
+        return at - offset;
     }
 
     private static int putText(MutableDirectBuffer buffer, int at, String text) {
@@ -71,8 +88,8 @@ public record MemberRecord(long memberId, String name, List<String> peerUrls, Li
     /** Reads what {@link #encode} has written; throws on anything else. */
     public static MemberRecord decode(DirectBuffer buffer, int offset, int length) {
         Reader reader = new Reader(buffer, offset, offset + length);
-        MemberRecord record =
-                new MemberRecord(reader.memberId(), reader.text(), split(reader.text()), split(reader.text()));
+        MemberRecord record = new MemberRecord(
+                reader.memberId(), reader.text(), split(reader.text()), split(reader.text()), reader.autoPromotes());
         if (reader.at != reader.limit) {
             throw new IllegalArgumentException("bytes are left over behind a member");
         }
@@ -118,6 +135,12 @@ public record MemberRecord(long memberId, String name, List<String> peerUrls, Li
             buffer.getBytes(at, bytes);
             at += length;
             return new String(bytes, StandardCharsets.UTF_8);
+        }
+
+        boolean autoPromotes() {
+            boolean isMarked = at < limit && buffer.getByte(at) == AUTO_PROMOTES;
+            at += isMarked ? 1 : 0;
+            return isMarked;
         }
 
         private void check(int length) {

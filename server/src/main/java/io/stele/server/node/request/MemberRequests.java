@@ -7,6 +7,7 @@ import io.stele.consensus.membership.Membership;
 import io.stele.consensus.membership.MembershipChange;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ListenUrl;
+import io.stele.server.machine.cluster.MemberTable;
 import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.InternalRequests;
@@ -39,8 +40,13 @@ public final class MemberRequests {
     public static final int REMOVE = 4;
     public static final int UPDATE = 5;
     static final int PUBLISH = 6;
+    public static final int ADD_AUTO_PROMOTED = 7;
+    public static final int REPLACE = 8;
 
     private static final long PROMOTION_WAIT_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /** Members report to each other every two seconds. */
+    private static final long REPORT_WAIT_NS = TimeUnit.SECONDS.toNanos(3);
 
     private static final long PUBLISH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(2);
 
@@ -54,6 +60,7 @@ public final class MemberRequests {
     private final Responder responder;
     private final Proposer raft;
     private final Leadership leadership;
+    private final AutoPromotion promotion;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private final ExpandableArrayBuffer context = new ExpandableArrayBuffer();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -82,6 +89,7 @@ public final class MemberRequests {
         this.responder = responder;
         raft = log.proposer();
         leadership = log.leadership();
+        promotion = new AutoPromotion(config, raft, state, peers, nowNs);
         nextCandidacyNs = nowNs;
     }
 
@@ -124,17 +132,24 @@ public final class MemberRequests {
         request.wrapAndApplyHeader(envelope.buffer(), envelope.offset(), header);
 
         int operation = request.operation();
-        long memberId = operation == ADD || operation == ADD_LEARNER ? newMemberId() : request.memberId();
+        long memberId = isAddition(operation) ? newMemberId() : request.memberId();
         MemberRecord record = record(operation, memberId, request);
         ApiError error = pending.isFull() ? ApiError.TOO_MANY_REQUESTS : refusal(operation, memberId, record);
         if (error == ApiError.LEARNER_NOT_READY && awaitsLearner(envelope, memberId, nowNs)) {
             return false;
         }
-        if (error == null && operation == REMOVE && transfersLeadershipFirst(memberId)) {
+        if (error == null && operation == REPLACE && !check().isQuorumHeard(memberId, envelope)) {
+            if (hasWaitedLess(envelope, REPORT_WAIT_NS, nowNs)) {
+                return false;
+            }
+            error = ApiError.UNHEALTHY;
+        }
+        if (error == null && isRemoval(operation) && transfersLeadershipFirst(memberId)) {
             return false;
         }
         if (error == null) {
-            MembershipChange change = toChange(operation, memberId).context(context, 0, record.encode(context, 0));
+            MembershipChange change =
+                    toChange(operation, memberId, record).context(context, 0, record.encode(context, 0));
             long result = raft.proposeMembership(change);
             if (result > 0) {
                 pending.add(result, raft.term(), envelope, nowNs);
@@ -158,9 +173,25 @@ public final class MemberRequests {
     }
 
     /** A running learner reports itself ready slightly before the leader has its acknowledgement. */
-    private boolean awaitsLearner(Envelope promotion, long learnerId, long nowNs) {
+    private boolean awaitsLearner(Envelope request, long learnerId, long nowNs) {
         boolean isRunning = peers.isHeard(learnerId) || peers.isConnected(learnerId);
-        return isRunning && !promotion.isExpired(nowNs + Envelope.TIMEOUT_NS - PROMOTION_WAIT_NS);
+        return isRunning && hasWaitedLess(request, PROMOTION_WAIT_NS, nowNs);
+    }
+
+    private static boolean hasWaitedLess(Envelope request, long waitNs, long nowNs) {
+        return !request.isExpired(nowNs + Envelope.TIMEOUT_NS - waitNs);
+    }
+
+    private static boolean isAddition(int operation) {
+        return operation == ADD || operation == ADD_LEARNER || operation == ADD_AUTO_PROMOTED;
+    }
+
+    private static boolean isRemoval(int operation) {
+        return operation == REMOVE || operation == REPLACE;
+    }
+
+    private ReconfigurationCheck check() {
+        return new ReconfigurationCheck(config, raft, state, peers);
     }
 
     /**
@@ -189,7 +220,7 @@ public final class MemberRequests {
         request.wrapAndApplyHeader(envelope.buffer(), envelope.offset(), header);
         Membership membership = raft.membership();
         boolean isLeft = membership.voterCount() == 2 && membership.isVoter(raft.memberId());
-        if (!isLeft || request.operation() != REMOVE || request.memberId() != raft.leaderId()) {
+        if (!isLeft || !isRemoval(request.operation()) || request.memberId() != raft.leaderId()) {
             return false;
         }
         if (nowNs - nextCandidacyNs >= 0) {
@@ -199,26 +230,37 @@ public final class MemberRequests {
         return true;
     }
 
-    private static MemberRecord record(int operation, long memberId, MemberChangeRequestDecoder request) {
+    /** The record that a change carries: for a replacement, that of the new member. */
+    private MemberRecord record(int operation, long memberId, MemberChangeRequestDecoder request) {
         String name = request.name();
         List<String> peerUrls = split(request.peerUrls());
         List<String> clientUrls = split(request.clientUrls());
         return switch (operation) {
             case ADD, ADD_LEARNER -> new MemberRecord(memberId, "", peerUrls, List.of());
+            case ADD_AUTO_PROMOTED -> new MemberRecord(memberId, "", peerUrls, List.of(), true);
+            case REPLACE -> new MemberRecord(newMemberId(), "", peerUrls, clientUrls, isOrBecomesVoter(memberId));
             case UPDATE -> new MemberRecord(memberId, null, peerUrls, null);
             case PUBLISH -> new MemberRecord(memberId, name, null, clientUrls);
             default -> new MemberRecord(memberId, null, null, null);
         };
     }
 
+    private boolean isOrBecomesVoter(long memberId) {
+        MemberTable members = state.machine().members();
+        MemberRecord member = members.member(memberId);
+        return member != null && (member.autoPromotes() || members.membership().isVoter(memberId));
+    }
+
     private static List<String> split(String urls) {
         return urls.isEmpty() ? List.of() : List.of(urls.split(",", -1));
     }
 
-    private static MembershipChange toChange(int operation, long memberId) {
+    /** The reply names the member of the first step. */
+    private static MembershipChange toChange(int operation, long memberId, MemberRecord record) {
         return switch (operation) {
             case ADD, PROMOTE -> MembershipChange.addVoter(memberId);
-            case ADD_LEARNER -> MembershipChange.addLearner(memberId);
+            case ADD_LEARNER, ADD_AUTO_PROMOTED -> MembershipChange.addLearner(memberId);
+            case REPLACE -> MembershipChange.addLearner(record.memberId()).and(MembershipChange.Kind.REMOVE, memberId);
             case REMOVE -> MembershipChange.remove(memberId);
             default -> MembershipChange.update(memberId);
         };
@@ -231,9 +273,9 @@ public final class MemberRequests {
     }
 
     private ApiError refusal(int operation, long memberId, MemberRecord record) {
-        ReconfigurationCheck check = new ReconfigurationCheck(config, raft, state, peers);
-        boolean isAdded = operation == ADD || operation == ADD_LEARNER;
-        if (operation < ADD || operation > PUBLISH) {
+        ReconfigurationCheck check = check();
+        boolean isAdded = isAddition(operation);
+        if (operation < ADD || operation > REPLACE) {
             return ApiError.UNIMPLEMENTED;
         }
         if (!isAdded && state.machine().members().member(memberId) == null) {
@@ -242,8 +284,8 @@ public final class MemberRequests {
         if (!record.isEncodable()) {
             return ApiError.REQUEST_TOO_LARGE;
         }
-        if (isAdded || operation == UPDATE) {
-            if (!areUrls(record.peerUrls())) {
+        if (isAdded || operation == UPDATE || operation == REPLACE) {
+            if (!areUrls(record.peerUrls()) || !areClientUrls(record.clientUrls())) {
                 return ApiError.MEMBER_URLS_INVALID;
             }
             if (check.isTaken(memberId, record.peerUrls())) {
@@ -252,11 +294,22 @@ public final class MemberRequests {
         }
         return switch (operation) {
             case ADD -> check.addVoter();
-            case ADD_LEARNER -> check.addLearner();
+            case ADD_LEARNER, ADD_AUTO_PROMOTED -> check.addLearner();
+            case REPLACE -> check.replace(memberId);
             case PROMOTE -> check.promote(memberId);
             case REMOVE -> check.remove(memberId);
             default -> null;
         };
+    }
+
+    private static boolean areClientUrls(List<String> urls) {
+        try {
+            return urls == null
+                    || urls.isEmpty()
+                    || !ListenUrl.parseClientList("url", String.join(",", urls)).isEmpty();
+        } catch (ConfigException e) {
+            return false;
+        }
     }
 
     private static boolean areUrls(List<String> urls) {
@@ -325,7 +378,7 @@ public final class MemberRequests {
     }
 
     int doWork(InternalRequests requests, long nowNs) {
-        return settle(nowNs) + watchTransfer(nowNs) + publish(requests, nowNs);
+        return settle(nowNs) + watchTransfer(nowNs) + publish(requests, nowNs) + promotion.doWork(nowNs);
     }
 
     private int watchTransfer(long nowNs) {

@@ -3,6 +3,8 @@ package io.stele.server.node.request;
 import io.stele.consensus.RaftStatus;
 import io.stele.consensus.membership.Membership;
 import io.stele.server.machine.record.MemberRecord;
+import io.stele.server.node.envelope.Envelope;
+import io.stele.server.node.member.PeerVersion;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.StateView;
@@ -30,6 +32,7 @@ final class ReconfigurationCheck {
         membership = state.machine().members().membership();
     }
 
+    /** Whether a member other than this one has one of the URLs. */
     boolean isTaken(long memberId, List<String> peerUrls) {
         for (MemberRecord member : members) {
             if (member.memberId() != memberId && member.peerUrls().stream().anyMatch(peerUrls::contains)) {
@@ -84,13 +87,13 @@ final class ReconfigurationCheck {
     }
 
     ApiError remove(long memberId) {
-        if (membership.isLearner(memberId)) {
-            return null;
-        }
+        boolean isUnchecked =
+                membership.voterCount() > 1 && !config.memberRules().isStrict();
+        return membership.isLearner(memberId) || isUnchecked ? null : removeVoter(memberId);
+    }
+
+    private ApiError removeVoter(long memberId) {
         int remaining = membership.voterCount() - 1;
-        if (remaining > 0 && !config.memberRules().isStrict()) {
-            return null;
-        }
         if (remaining > 0 && memberId == raft.memberId() && !hasSuccessor()) {
             return ApiError.UNHEALTHY;
         }
@@ -99,6 +102,34 @@ final class ReconfigurationCheck {
         }
         boolean isDown = memberId != raft.memberId() && !peers.isConnected(memberId);
         return isDown || connectedVoters(memberId) >= remaining / 2 + 1 ? null : ApiError.UNHEALTHY;
+    }
+
+    /** Checked also without {@code --strict-reconfig-check}. The caller adds {@link #isQuorumHeard}. */
+    ApiError replace(long memberId) {
+        boolean isLearner = membership.isLearner(memberId);
+        if (!isLearner && membership.learners().length >= config.memberRules().learnersMax()) {
+            return ApiError.TOO_MANY_LEARNERS;
+        }
+        return isLearner ? null : removeVoter(memberId);
+    }
+
+    /**
+     * Whether a majority of the voters other than {@code removedId} has reported since the request arrived. A
+     * connection does not show that: it outlasts a paused or unreachable member by some seconds.
+     */
+    boolean isQuorumHeard(long removedId, Envelope request) {
+        int heard = 0;
+        int remaining = 0;
+        for (long voter : membership.voters()) {
+            if (voter != removedId) {
+                PeerVersion report = peers.version(voter);
+                boolean isHeard =
+                        voter == raft.memberId() || (report != null && request.arrivedBefore(report.reportedNs()));
+                heard += isHeard ? 1 : 0;
+                remaining++;
+            }
+        }
+        return heard > remaining / 2;
     }
 
     /** Whether another voter can lead. If all remaining members were fenced, none could lead or get a snapshot. */

@@ -1,0 +1,51 @@
+package io.stele.simulator.cluster.check;
+
+import io.stele.server.machine.cluster.MemberTable;
+import io.stele.server.machine.record.MemberRecord;
+import io.stele.simulator.Coverage;
+import io.stele.simulator.Sometimes;
+import io.stele.simulator.Violation;
+import org.agrona.collections.LongHashSet;
+
+/**
+ * A learner that was added for automatic promotion keeps its mark until it is a voter. Any other learner becomes a
+ * voter only on request. The peer port tells what the administrator asked for, also if the reply was lost.
+ */
+public final class PromotionCheck {
+    public static final int AUTO_PROMOTED_PORT = 2381;
+
+    private final Coverage coverage;
+    private final LongHashSet learners = new LongHashSet();
+    private final LongHashSet requested = new LongHashSet();
+
+    public PromotionCheck(Coverage coverage) {
+        this.coverage = coverage;
+    }
+
+    public void onPromotionRequested(long memberId) {
+        requested.add(memberId);
+    }
+
+    /** Call before a new member's process starts, and afterwards. Returns whether no promotion is outstanding. */
+    public boolean check(MemberTable table) {
+        boolean isDone = true;
+        for (MemberRecord member : table.members()) {
+            long memberId = member.memberId();
+            boolean isAutoPromoted = member.peerUrls().get(0).endsWith(":" + AUTO_PROMOTED_PORT);
+            boolean isLearner = table.membership().isLearner(memberId);
+            if (member.autoPromotes() != (isLearner && isAutoPromoted)) {
+                throw new Violation("promotion", member + " has the wrong mark in " + table.membership());
+            }
+            if (isLearner) {
+                learners.add(memberId);
+                isDone &= !isAutoPromoted;
+            } else if (learners.remove(memberId) && !requested.contains(memberId)) {
+                if (!isAutoPromoted) {
+                    throw new Violation("promotion", "the ordinary learner " + member + " was promoted unasked");
+                }
+                coverage.note(Sometimes.LEARNER_PROMOTED_BY_LEADER);
+            }
+        }
+        return isDone;
+    }
+}
