@@ -5,12 +5,10 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
 
-/**
- * CRC32C over pieces of buffers, without garbage as long as they lie in the same memory as the last ones. One thread.
- */
+/** CRC32C over buffer ranges. It does not allocate while they lie in recently used memory. Not thread-safe. */
 public final class Crc32c {
     private static final int SCRATCH_LENGTH = 4096;
-    private static final int WINDOWS = 8; // power of two; terms of a few streams
+    private static final int WINDOWS = 8; // a power of two; covers the term buffers of a few streams
 
     private final CRC32C crc = new CRC32C();
     private final ByteBuffer[] origins = new ByteBuffer[WINDOWS];
@@ -53,7 +51,7 @@ public final class Crc32c {
         return this;
     }
 
-    @SuppressWarnings("ReferenceEquality") // the same memory is meant, not the same bytes
+    @SuppressWarnings("ReferenceEquality") // compares identity, not contents
     private ByteBuffer window(ByteBuffer bytes) {
         for (int i = 0; i < WINDOWS; i++) {
             if (origins[i] == bytes) {

@@ -51,7 +51,7 @@ final class Ingress implements MessageHandler {
     private final RingBuffer ring;
     private final Map<Long, Attachment> attachments = new ConcurrentHashMap<>();
     private final AtomicLong lastAttachmentId = new AtomicLong();
-    /** The heap that queued callers take. Their tokens are unverified, and as long as a client likes. */
+    /** The heap that queued callers take. Their tokens are unverified, and the client chooses their length. */
     private final AtomicLong callerBytes = new AtomicLong();
 
     private final AtomicBoolean hasLongFrame = new AtomicBoolean();
@@ -77,7 +77,7 @@ final class Ingress implements MessageHandler {
         return receivedNs;
     }
 
-    /** Called after the last thread has left. */
+    /** Frees the ring. Call it after all threads have stopped using it. */
     void free() {
         BufferUtil.free(memory);
     }

@@ -9,13 +9,13 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A connection to the node within its process. It has a socket's rights and duties: the node sees no difference, and
- * what is not taken up holds the node back, by the same limits.
+ * An in-process connection to the node. The node treats it like a socket, with the same limits and the same back
+ * pressure for unread replies.
  *
- * <p>Belongs to one network thread; only {@link Egress} is the node's.
+ * <p>One network thread owns it, except for {@link Egress}, which the node thread owns.
  */
 public final class LocalConnection implements Recipient {
-    /** Longer replies come in parts. */
+    /** Longer replies arrive in several frames. */
     private static final int FRAME_LENGTH_MAX = 1024 * 1024;
 
     private final NettyClientLink link;
@@ -23,7 +23,7 @@ public final class LocalConnection implements Recipient {
     private final LocalHandler handler;
     private final Egress egress;
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
-    /** Received and not delivered yet, because deliveries are paused or one is under way. */
+    /** Replies that are not delivered yet, because delivery is paused or another one is in progress. */
     private final ArrayDeque<ByteBuf> received = new ArrayDeque<>();
 
     private long id;
@@ -86,18 +86,18 @@ public final class LocalConnection implements Recipient {
         loop.announceLater();
     }
 
-    /** From here on replies stay with the node, but for those that are on their way. */
+    /** Stops the delivery of replies, so that the node's queue for this connection fills. */
     public void pause() {
         isPaused = true;
     }
 
-    /** Ends a {@link #pause}; replies may come during the call. */
+    /** Ends a {@link #pause}. Replies may be delivered during the call. */
     public void unpause() {
         isPaused = false;
         deliver();
     }
 
-    /** Ends the connection; the handler hears nothing any more. */
+    /** Closes the connection without a further call of the handler. */
     public void close() {
         if (!isClosed) {
             isClosed = true;
@@ -134,7 +134,7 @@ public final class LocalConnection implements Recipient {
         try {
             deliverAll();
         } catch (RuntimeException | Error e) {
-            // What comes behind must not pass for all there is: the connection ends, and those who wait hear of it.
+            // Later replies must not hide the lost one, so close the connection, which fails the pending requests.
             isDelivering = false;
             if (isClosed) {
                 discard();

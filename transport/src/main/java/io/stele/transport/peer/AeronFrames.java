@@ -19,15 +19,15 @@ import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
 /**
- * Reads the frames that come to a listening socket. One read may return many datagrams, and their own lengths tell
- * where each frame ends. Aeron trusts those lengths, so they are checked here.
+ * Parses the Aeron frames that arrive on a listening socket. One read may return many datagrams, and only the frames'
+ * own lengths separate them. Aeron trusts those lengths, so they are checked here.
  */
 final class AeronFrames {
     private AeronFrames() {}
 
     /**
-     * The length of what Aeron can take as one packet: a setup, a heartbeat, or adjacent frames of one term. 0 if the
-     * bytes are none of these.
+     * The length of the next packet for Aeron: a setup, a heartbeat, or adjacent frames of one term. 0 if the bytes are
+     * none of these.
      */
     static int packetLength(DirectBuffer buffer, int at, int end) {
         if (end - at < HEADER_LENGTH || buffer.getByte(at + VERSION_FIELD_OFFSET) != CURRENT_VERSION) {
@@ -67,7 +67,7 @@ final class AeronFrames {
         return length;
     }
 
-    /** Whether the frame {@code distance} bytes on lies as far on in the same term. */
+    /** Whether the frame {@code distance} bytes further on has the matching offset in the same term. */
     private static boolean follows(DirectBuffer buffer, int at, int distance) {
         int next = at + distance;
         return buffer.getByte(next + VERSION_FIELD_OFFSET) == CURRENT_VERSION
@@ -87,7 +87,7 @@ final class AeronFrames {
         return field(buffer, at, SESSION_ID_FIELD_OFFSET);
     }
 
-    /** Null if the stream is no lane's. */
+    /** Null for an unknown stream ID. */
     static StreamKind streamKind(DirectBuffer buffer, int at) {
         return PeerDriver.streamKind(field(buffer, at, STREAM_ID_FIELD_OFFSET));
     }

@@ -19,23 +19,23 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongArrayList;
 
 /**
- * The peer port over UDP.
+ * The peer link on Aeron UDP.
  *
- * <p>Every pair of members has a stream for each lane and direction; who it is from is
- * said in every frame, so the port, the sender's address and the order of joining mean nothing. The media driver runs
- * within {@link #poll} and {@link #flush}, on the polling thread, unless it is told to have one of its own.
+ * <p>Each pair of members has one stream per {@link StreamKind} and direction. Every frame names its sender, so source
+ * addresses and the order of joining do not matter. The media driver runs inside {@link #poll} and {@link #flush}, on
+ * the polling thread, unless it is configured with its own thread.
  *
  * <p>With https peer URLs the frames are encrypted: see {@link PeerKeys} and {@link KeyExchange}. From feature level 3
  * the {@link DatagramLayer} also authenticates each datagram, Aeron's control frames included.
  *
- * <p>Nothing is launched before there is a peer.
+ * <p>The driver is launched only when the first peer is added.
  */
 public final class AeronPeerLink implements PeerLink {
     /** Part of the wire protocol. */
     private static final String CLONE = "another process is this member";
 
     private static final long CARE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** For the driver's timers, and for a socket that had no room to send. */
+    /** How often the driver runs without arrivals: for its timers, and for a socket that was full. */
     private static final long LOOK_INTERVAL_NS = TimeUnit.MICROSECONDS.toNanos(200);
 
     /** For a socket whose watch could not be registered. */
@@ -68,7 +68,7 @@ public final class AeronPeerLink implements PeerLink {
     private final LongArrayList resetPublications = new LongArrayList();
     private PeerHandler handler;
     private Image speaking;
-    private RuntimeException failure; // of the handler, in this poll
+    private RuntimeException failure; // thrown by the handler during this poll
     private long nowNs;
     private long nextCareNs;
     private long nextLookNs;
@@ -77,8 +77,8 @@ public final class AeronPeerLink implements PeerLink {
     private int streamsOpened;
 
     /**
-     * By destination, the number of an attempt that has opened nothing yet. The driver keeps the socket that it opened
-     * for it, and would keep another one for each further number.
+     * By destination, the number of an attempt that has opened no stream yet. It is reused, because the driver keeps
+     * one socket for each number.
      */
     private final Map<Destination, Integer> unusedAttempts = new HashMap<>();
 
@@ -137,7 +137,7 @@ public final class AeronPeerLink implements PeerLink {
         peer.route.update(name, addresses, nowNs);
         peer.keys.onUrls(isOwnUrlSecure, peer.route.isSecure(), nowNs);
         refusalLog.addPeer(memberId, peer.route.label());
-        if (driver == null && !wasLaunched) { // else it has died, and polling launches it again
+        if (driver == null && !wasLaunched) { // otherwise it has died, and polling relaunches it
             nextLaunchNs = nowNs + LAUNCH_INTERVAL_NS;
             launch();
         }
@@ -189,7 +189,7 @@ public final class AeronPeerLink implements PeerLink {
             driver = PeerDriver.launch(context, datagrams, this::onError, this::onPublicationError);
             listeners.open(driver.aeron(), nowNs);
             wasLaunched = true;
-        } catch (Exception e) { // also what no signature tells of, such as a disk without room
+        } catch (Exception e) { // Aeron also throws undeclared checked exceptions, as on a full disk
             closeDriver();
             if (e instanceof FileSystemException && canMoveToDisk()) { // another user may have taken the name
                 moveToDisk("cannot use shared memory (" + e + ")");
@@ -211,8 +211,8 @@ public final class AeronPeerLink implements PeerLink {
     }
 
     /**
-     * The port 0 and a tag that is new make the driver open another socket; without them it would go on with the one
-     * that it has for this address until some time after the last stream on it has ended.
+     * Port 0 and a new tag make the driver open a fresh socket. Otherwise it would reuse its socket for this address
+     * until some time after the last stream on it has ended.
      */
     private void openStreams(PeerStream[] streams, InetSocketAddress place) {
         Destination destination = new Destination(streams[0].receiver(), place);
@@ -321,15 +321,15 @@ public final class AeronPeerLink implements PeerLink {
 
     private void onPiece(DirectBuffer buffer, int offset, int length, Header header) {
         if (failure != null) {
-            return; // nobody may go on as if nothing had happened: lost, as on the network
+            return; // after a handler's failure, frames are dropped as the network might
         }
         speaking = (Image) header.context();
         try {
             authenticator.onPiece(buffer, offset, length, nowNs, handler);
         } catch (AeronException e) {
-            onError(e); // the link's own affair: it begins anew
+            onError(e); // an error of the link itself, which restarts the driver
         } catch (RuntimeException e) {
-            failure = e; // Aeron would catch it, log it and go on
+            failure = e; // Aeron would log it and continue
         }
     }
 
@@ -341,7 +341,10 @@ public final class AeronPeerLink implements PeerLink {
         }
     }
 
-    /** How the gate speaks. A clone is told by closing its stream: what is sent to the member does not reach it. */
+    /**
+     * Sends the gate's own messages. A duplicate is notified by closing its stream, because frames addressed to the
+     * member do not reach it.
+     */
     private final class GateOutlet implements FrameGate.Outlet {
         @Override
         public void send(long memberId, byte kind, long challenge) {
@@ -361,7 +364,7 @@ public final class AeronPeerLink implements PeerLink {
         }
     }
 
-    /** A peer has closed a stream of ours; in the client's conductor, on the polling thread. */
+    /** A peer has closed one of this member's streams. Called by Aeron's client conductor, on the polling thread. */
     private void onPublicationError(PublicationErrorFrame error) {
         String message = error.errorMessage();
         if (message.equals(IncomingStreams.RESET)) {
@@ -385,7 +388,7 @@ public final class AeronPeerLink implements PeerLink {
         rejectedAsDuplicate.clear();
     }
 
-    /** Now and then: opens what could not be opened, follows hosts that have moved, begins anew after the driver. */
+    /** Periodic work: retries streams that failed to open, follows moved hosts, and relaunches a dead driver. */
     private void maintain() {
         if (nowNs - nextCareNs < 0) {
             return;
@@ -433,7 +436,7 @@ public final class AeronPeerLink implements PeerLink {
         context.directory(context.fallbackDirectory).inMemory(false);
     }
 
-    /** What was in the way at first may have gone: without this the member would stay alone. */
+    /** Retries a failed launch, since its cause may have gone. Otherwise the member would stay isolated. */
     private boolean launchAgain() {
         nextLaunchNs = nowNs + LAUNCH_INTERVAL_NS;
         try {
@@ -509,7 +512,7 @@ public final class AeronPeerLink implements PeerLink {
         return counters;
     }
 
-    /** A peer begins a stream; on the driver's thread. */
+    /** A peer is starting a stream. Called on the driver's thread. */
     private void onSetup() {
         listeners.refreshSoon();
         backing.onNewStream();

@@ -1,21 +1,21 @@
 package io.stele.transport.peer;
 
 /**
- * Which of the processes that claim to be a member is it: one member's lives, each known by its boot id.
+ * Decides which process is a member, when frames with different boot IDs claim its member ID.
  *
- * <p>The first life heard is believed. When another one speaks, a question goes to where the member lives, and nobody
- * but the process that listens there can answer it:
+ * <p>The first boot ID is accepted. When another appears, a challenge is sent to the member's address, where only the
+ * process that listens there can reply:
  *
  * <ul>
- *   <li>The one that is believed answers: it lives, and the other is a clone of it. It is told so.
- *   <li>The other one answers: the member has started again, and is believed from now on.
- *   <li>Nobody answers in {@value #TIMEOUT_MS} ms: the believed one is not there any more. A new life is believed. One
- *       that was believed before must say much in a row, for it may only be a late frame of a dead process. (The dead
- *       send no more: somebody who goes on is the member after all. A receiver that has only just begun can have taken
- *       a late frame of a dead life for the member.)
+ *   <li>The accepted process replies: the other is a duplicate, and is told so.
+ *   <li>The other process replies: the member has restarted, and the new boot ID is accepted.
+ *   <li>There is no reply in {@value #TIMEOUT_MS} ms: the accepted process is gone, and a new boot ID is accepted. A
+ *       boot ID that was accepted earlier must first send many frames in a row, because a single one may be a late
+ *       frame of a dead process. It can still win, since a receiver that has just started may have accepted such a late
+ *       frame.
  * </ul>
  *
- * <p>Each question has a number of its own, so that a late answer proves nothing. Time is told by the caller.
+ * <p>Each challenge has its own number, so a late reply proves nothing. The caller supplies the time.
  */
 final class BootIdTracker {
     static final int EARLIER_BOOT_IDS_MAX = 64;
@@ -26,7 +26,7 @@ final class BootIdTracker {
     private static final long TIMEOUT_NS = TIMEOUT_MS * NS_PER_MS;
     private static final long ASK_INTERVAL_NS = 50 * NS_PER_MS;
 
-    /** Times that the believed one must have answered since another one spoke before that one is told to go. */
+    /** How many replies the accepted process must send, after another has appeared, to prove the other a duplicate. */
     private static final int ANSWERS_TO_REFUTE = 2;
 
     private final long[] earlierBootIds = new long[EARLIER_BOOT_IDS_MAX];
@@ -44,13 +44,15 @@ final class BootIdTracker {
     private long askedNs;
     private boolean hasAsked;
 
-    /** @param firstChallenge not the same in another life of the asking one */
+    /**
+     * @param firstChallenge must differ between runs of this process
+     */
     BootIdTracker(long firstChallenge) {
         challenge = firstChallenge;
         settledChallenge = firstChallenge;
     }
 
-    /** The life that is believed; 0 if none has been heard yet. */
+    /** The accepted boot ID; 0 before the first frame. */
     long acceptedBootId() {
         return bootId;
     }
@@ -64,12 +66,12 @@ final class BootIdTracker {
         return false;
     }
 
-    /** The believed life has said something. */
+    /** A frame has arrived from the accepted process. */
     void onAcceptedFrame() {
         claimPieces = 0;
     }
 
-    /** Another life than the believed one has said something; whether it is believed from now on. */
+    /** A frame has arrived with another boot ID. Returns whether that is accepted from now on. */
     boolean onClaim(long claimant, long nowNs) {
         if (bootId == 0) {
             begin(claimant);
@@ -91,22 +93,22 @@ final class BootIdTracker {
         return false;
     }
 
-    /** Whether a question is due, after a claim. */
+    /** Whether a challenge should be sent, after a claim. */
     boolean isChallengeDue(long nowNs) {
         return !hasAsked || challenge - claimChallenge < 0 || nowNs - askedNs >= ASK_INTERVAL_NS;
     }
 
-    /** The number of the question that is put now. */
+    /** Returns the number for the challenge that is being sent. */
     long nextChallenge(long nowNs) {
         hasAsked = true;
         askedNs = nowNs;
         return ++challenge;
     }
 
-    /** A life has answered from where the member lives; whether it is another one, which is believed from now on. */
+    /** A process has replied from the member's address. Returns whether its boot ID replaces the accepted one. */
     boolean onChallengeReply(long answering, long answered, long nowNs) {
         if (answered - settledChallenge <= 0 || answered - challenge > 0) {
-            return false; // late, or never asked
+            return false; // late, or never sent
         }
         if (answering != bootId) {
             settledChallenge = challenge;

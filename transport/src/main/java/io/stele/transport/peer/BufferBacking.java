@@ -19,7 +19,7 @@ import org.agrona.IoUtil;
  * the polling thread does not wait for them, but touching a missing page on a full file system stops the process.
  */
 final class BufferBacking {
-    /** Two streams in each direction, and as many that are about to end. More may come from forged packets. */
+    /** Two streams in each direction, and as many that are about to end. Forged packets could create more. */
     private static final int FILES_PER_PEER_MAX = 8;
 
     private final BackgroundTask task;

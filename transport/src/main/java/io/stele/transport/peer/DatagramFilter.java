@@ -15,7 +15,9 @@ import org.agrona.concurrent.UnsafeBuffer;
  * streams, authenticated if that peer must authenticate them. Used by the driver's thread only.
  */
 final class DatagramFilter {
-    /** Far more than are alive. The map is then cleared, and each stream's next heartbeat enters it again. */
+    /**
+     * Far more than the live streams. At the limit the map is cleared, and each stream's next heartbeat restores it.
+     */
     private static final int REPLY_KEYS_MAX = 1024;
 
     /** Takes the packets that have passed. */

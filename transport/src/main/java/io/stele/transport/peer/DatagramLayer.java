@@ -11,12 +11,12 @@ import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.ManyToOneConcurrentArrayQueue;
 
 /**
- * What the sockets beneath Aeron share. They batch datagrams, and with peer TLS authenticate them: see
- * {@link PeerSendEndpoint} and {@link PeerReceiveEndpoint}. The polling thread adds and removes peers and takes the
- * absences; the rest is used by the driver's thread, which may be the same one.
+ * The state that the sockets beneath Aeron share. They batch datagrams, and with peer TLS authenticate them: see
+ * {@link PeerSendEndpoint} and {@link PeerReceiveEndpoint}. The polling thread adds and removes peers and collects the
+ * port-unreachable reports. The driver's thread, which may be the same one, uses the rest.
  */
 final class DatagramLayer {
-    private static final int ABSENCES_MAX = 64; // one that finds no room shows again
+    private static final int ABSENCES_MAX = 64; // a report that is dropped will recur
 
     private final PeerLinkContext context;
     private final PeerCounters counters;
@@ -32,7 +32,9 @@ final class DatagramLayer {
     private boolean hasReceived;
     private boolean hasLoggedFallback;
 
-    /** @param onSetup told of a setup frame that has passed, on the driver's thread */
+    /**
+     * @param onSetup called for each accepted setup frame, on the driver's thread
+     */
     DatagramLayer(
             PeerLinkContext context,
             PeerCounters counters,
@@ -88,7 +90,7 @@ final class DatagramLayer {
         return context.offload;
     }
 
-    /** Has a socket watched for arrivals; returns what must run before it is closed. */
+    /** Watches a socket for arrivals. Returns a task that must run before the socket is closed. */
     Runnable watch(DatagramChannel socket, SocketReads.Socket state) {
         Runnable end = context.sockets.watch(socket, state::onArrival);
         return () -> {

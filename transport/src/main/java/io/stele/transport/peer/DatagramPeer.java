@@ -5,7 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import org.agrona.DirectBuffer;
 
-/** What the driver's thread knows of a peer. */
+/** The driver thread's state for one peer. */
 final class DatagramPeer {
     private final long memberId;
     private final PeerKeys keys;
@@ -48,7 +48,7 @@ final class DatagramPeer {
         datagramLength = mtu;
     }
 
-    /** How many of the peer's datagrams carry so many adjacent bytes of a stream. */
+    /** The number of the peer's datagrams that carry this many adjacent bytes of a stream. */
     int datagramCount(int length) {
         return 1 + (length - 1) / datagramLength;
     }

@@ -24,9 +24,9 @@ final class DatagramWriter implements AutoCloseable {
     /** A route that refused a batch may change. */
     static final long RETRY_NS = TimeUnit.MINUTES.toNanos(1);
 
-    /** The socket, and what is to be done about its errors. */
+    /** The socket, and the handling of its errors. */
     interface Socket {
-        /** Writes all that remains, or returns false if there is no room for it now. */
+        /** Writes all remaining bytes, or returns false if the socket is full. */
         boolean write(ByteBuffer bytes) throws IOException;
 
         /** See {@link UdpOffload#segment}. */
@@ -67,7 +67,7 @@ final class DatagramWriter implements AutoCloseable {
      * @param keys null to send it without a tag
      * @return false if it was not taken, and is to be offered again
      */
-    @SuppressWarnings("ReferenceEquality") // the same memory is meant, not the same bytes
+    @SuppressWarnings("ReferenceEquality") // compares identity, not contents
     boolean send(ByteBuffer payload, int at, int length, DatagramKeys keys) {
         int overhead = keys == null ? 0 : OVERHEAD;
         boolean joins = batch != null

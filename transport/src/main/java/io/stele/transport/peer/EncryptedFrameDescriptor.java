@@ -9,7 +9,7 @@ package io.stele.transport.peer;
  *   +---------------------------------------------------------------+
  *  0|      frame number: the same in all pieces of one frame        |
  *   +---------------+---------------+-------------------------------+
- *  4|       0       |     lane      |       magic: 'S' 'e'          |
+ *  4|       0       |  stream kind  ||       magic: 'S' 'e'          |
  *   +---------------+---------------+-------------------------------+
  *  8|                    sender, 8 bytes                            |
  * 16|                    key ID, 8 bytes                            |

@@ -26,13 +26,13 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * What every piece from the network has to pass: form, checksum, version, cluster, receiver, sender, life. Long frames
- * are put together here, one at a time for each member and lane.
+ * Validates every incoming piece: format, checksum, version, cluster, receiver, sender and boot ID. It also assembles
+ * long frames, one at a time for each member and stream kind.
  *
- * <p>Memory: per known member and lane at most one frame of the longest length; nothing for anybody else.
+ * <p>It holds at most one maximum-length frame per known member and stream kind, and nothing for unknown senders.
  *
- * <p>A frame of another life of a member than the one that is believed is refused; which one that is,
- * {@link BootIdTracker} finds out. Its questions and answers go between gates, and nobody behind them sees any.
+ * <p>A frame is refused unless it has the member's accepted boot ID, which {@link BootIdTracker} determines. Its
+ * challenges and replies pass between gates, and are not delivered to the handler.
  */
 public final class FrameGate {
     private static final ByteOrder LITTLE = ByteOrder.LITTLE_ENDIAN;
@@ -47,22 +47,22 @@ public final class FrameGate {
     private final Crc32c checksum = new Crc32c();
     private final Long2ObjectHashMap<Sender> senders = new Long2ObjectHashMap<>();
 
-    /** Told of each refused piece. */
+    /** Receives each refused piece. */
     @FunctionalInterface
     public interface RefusalListener {
         void onRefused(PeerRefusal reason, long claimedSender, long claimedCluster);
     }
 
-    /** How the gate itself speaks. What is lost on the way will be said again. */
+    /** Sends the gate's own messages. Lost ones are repeated. */
     public interface Outlet {
         /**
-         * Sends a question of the gate, or an answer, to where the member lives.
+         * Sends a challenge, or the reply to one, to the member's address.
          *
-         * @param kind goes into the frame's header instead of a lane; see {@link FrameSealer#sealChallenge}
+         * @param kind replaces the stream kind in the frame's header; see {@link FrameSealer#sealChallenge}
          */
         void send(long memberId, byte kind, long challenge);
 
-        /** The piece that is just being taken is of a process that is not the member: it should know. */
+        /** Tells the sender of the current piece that it is a duplicate of this member. */
         void refuse(long memberId);
     }
 
@@ -95,7 +95,7 @@ public final class FrameGate {
         return senders.get(memberId).claims.acceptedBootId();
     }
 
-    /** Takes a piece; delivers the frame that it completes. Returns whether it did. */
+    /** Processes a piece, and delivers the frame if it is complete. Returns whether it delivered one. */
     public boolean onPiece(DirectBuffer buffer, int offset, int length, long nowNs, PeerHandler handler) {
         return onPiece(buffer, offset, length, 0, nowNs, handler);
     }
@@ -232,7 +232,7 @@ public final class FrameGate {
         }
     }
 
-    /** One long frame in the making. Its pieces come in order; if one is missing the frame is lost. */
+    /** One long frame being assembled. Its pieces arrive in order; if one is missing, the frame is lost. */
     private static final class Assembly {
         private final UnsafeBuffer frame = new UnsafeBuffer(0, 0);
         private int frameLength;

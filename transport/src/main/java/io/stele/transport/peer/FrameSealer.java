@@ -22,7 +22,7 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Makes the headers of outgoing pieces: {@link #header()} goes in front of the piece. */
+/** Builds the headers of outgoing pieces. Send {@link #header()} in front of the piece. */
 public final class FrameSealer {
     private static final ByteOrder LITTLE = ByteOrder.LITTLE_ENDIAN;
 
@@ -38,7 +38,7 @@ public final class FrameSealer {
         header.putLong(BOOT_OFFSET, identity.bootId(), LITTLE);
     }
 
-    /** Makes {@link #header()} for the piece {@code [offset, offset + length)} of a frame. */
+    /** Builds {@link #header()} for the piece {@code [offset, offset + length)} of a frame. */
     public void seal(
             long receiver,
             StreamKind streamKind,
@@ -50,7 +50,7 @@ public final class FrameSealer {
         seal(receiver, (byte) streamKind.code(), frameLength, pieceAt, buffer, offset, length);
     }
 
-    /** Makes {@link #header()} for a gate's question or answer, and {@link #challenge()}, which goes behind it. */
+    /** Builds {@link #header()} for a challenge or its reply, and {@link #challenge()}, which follows it. */
     public void sealChallenge(long receiver, byte kind, long number) {
         challenge.putLong(0, number, LITTLE);
         seal(receiver, kind, CHALLENGE_LENGTH, 0, challenge, 0, CHALLENGE_LENGTH);

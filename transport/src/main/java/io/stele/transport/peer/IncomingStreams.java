@@ -29,7 +29,7 @@ final class IncomingStreams implements FragmentHandler {
     /** The longest message of 32 streams. */
     static final int ASSEMBLY_BYTES_MAX = 16 * 1024 * 1024;
 
-    /** Three seconds, in which a lost datagram has been asked for many times. A process pause has no ticks. */
+    /** Three seconds, in which a lost datagram has been requested many times. A process pause has no ticks. */
     static final int STALLED_TICKS_MAX = 30;
 
     private final FragmentHandler pieces;
@@ -38,7 +38,9 @@ final class IncomingStreams implements FragmentHandler {
     private final UnsafeBuffer message = new UnsafeBuffer(0, 0);
     private int assemblyBytes;
 
-    /** @param resets told of each stream that is reset, and why */
+    /**
+     * @param resets receives each stream that is reset, with the reason
+     */
     IncomingStreams(FragmentHandler pieces, BiConsumer<Image, String> resets) {
         this.pieces = pieces;
         this.resets = resets;
@@ -77,7 +79,7 @@ final class IncomingStreams implements FragmentHandler {
         boolean begins = (header.flags() & BEGIN_FRAG_FLAG) != 0;
         boolean ends = (header.flags() & END_FRAG_FLAG) != 0;
         if (begins == stream.isInMessage) {
-            if (stream.hasBegun) { // else it was joined in the middle of a message
+            if (stream.hasBegun) { // otherwise the stream was joined in the middle of a message
                 stream.fail("fragments out of order");
             }
             return;
@@ -146,10 +148,10 @@ final class IncomingStreams implements FragmentHandler {
             return true;
         }
 
-        /** The driver's positions, so that a lane which is not being polled does not count as stalled. */
+        /** Uses the driver's positions, so that a stream that is not being polled does not count as stalled. */
         void checkProgress() {
             if (completeCounter == CountersReader.NULL_COUNTER_ID || highestCounter == CountersReader.NULL_COUNTER_ID) {
-                return; // it had ended when this client heard of it
+                return; // the stream ended before Aeron's client learned of it
             }
             long complete = counters.getCounterValue(completeCounter);
             boolean isStalled = complete == completePosition && complete != counters.getCounterValue(highestCounter);

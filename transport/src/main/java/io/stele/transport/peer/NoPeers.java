@@ -3,7 +3,7 @@ package io.stele.transport.peer;
 import io.stele.transport.SendResult;
 import org.agrona.DirectBuffer;
 
-/** The link of a node that is alone. */
+/** The link of a single member without peers. */
 final class NoPeers implements PeerLink {
     @Override
     public void addPeer(long memberId, PeerAddress address) {

@@ -5,7 +5,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.MutableLong;
 
-/** What a link counts, written by the polling thread, and by the driver's thread for datagrams. */
+/**
+ * A link's counters. The polling thread writes them, except for the datagram counts, which the driver's thread writes.
+ */
 public final class PeerCounters {
     private final EnumMap<PeerRefusal, MutableLong> refused = new EnumMap<>(PeerRefusal.class);
     private final Long2ObjectHashMap<OfPeer> peers = new Long2ObjectHashMap<>();

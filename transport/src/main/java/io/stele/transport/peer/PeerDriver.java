@@ -34,14 +34,16 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 
 /**
- * The embedded media driver and its client, set up for members that send heartbeats every few dozen milliseconds.
+ * The embedded media driver and its client, configured for members that send heartbeats every few dozen milliseconds.
  *
- * <p>Times: a peer that has fallen silent is given up after one second, and one that comes back under the same address
- * is heard at once, whatever is left of its earlier life. A pause of this process of any length ends nothing: only we
- * use the driver, so its patience with its client is a day.
+ * <p>A silent peer's streams end after one second. A peer that restarts at the same address is received at once, even
+ * if its old streams still exist. A pause of this process ends nothing: the driver has no other client, so its client
+ * timeout is a day.
  */
 final class PeerDriver implements AutoCloseable {
-    /** Streams of one kind that may come in: two lives of each of the most members there may be. */
+    /**
+     * The limit of incoming streams of one kind: an old and a new process for each of the maximum number of members.
+     */
     static final int SESSIONS_MAX = 64;
 
     private static final long TIMEOUT_MS = TimeUnit.DAYS.toMillis(1);
@@ -54,10 +56,10 @@ final class PeerDriver implements AutoCloseable {
     private static final int SOCKET_BUFFER_MAX = 2 * 1024 * 1024;
     private static final int CONTROL_BUFFER_LENGTH = 1024 * 1024;
 
-    /** The least there may be, for 8192 counters; five times as much goes to files. */
+    /** Aeron's minimum, for 8,192 counters. Their files take five times as much. */
     private static final int COUNTERS_LENGTH = 1024 * 1024;
 
-    /** The driver's own files, which it maps and writes to without asking whether there is room. */
+    /** Space for the driver's own files, which it maps and writes without checking for free space. */
     private static final long ROOM_MIN = 16L * 1024 * 1024;
 
     /** The most duty cycles of the driver in one run. */
@@ -85,17 +87,17 @@ final class PeerDriver implements AutoCloseable {
             ErrorHandler errorHandler,
             PublicationErrorFrameHandler refusals)
             throws IOException {
-        // What finds no room in the driver's log would go to the standard error, each time that it happens. We log it.
+        // Errors that overflow the driver's log would go to standard error each time. The link logs them itself.
         if (System.getProperty(CommonContext.FALLBACK_LOGGER_PROP_NAME) == null) {
             System.setProperty(CommonContext.FALLBACK_LOGGER_PROP_NAME, "no_op");
         }
-        delete(context.directory); // what a killed process has left
+        delete(context.directory); // left by a killed process
         long room = context.directory.toAbsolutePath().getParent().toFile().getUsableSpace();
         if (room < ROOM_MIN) {
             throw new StorageSpaceException("not enough space for peer buffers in " + context.directory + ": " + room
                     + " bytes free, " + ROOM_MIN + " needed");
         }
-        PrivateFiles.createDirectory(context.directory); // fails if another user has made it since
+        PrivateFiles.createDirectory(context.directory); // fails if another user has created it meanwhile
         Map<Integer, DatagramChannel> wildcards = new HashMap<>();
         EpochClock clock = steadyClock();
         MediaDriver driver = null;
@@ -113,7 +115,7 @@ final class PeerDriver implements AutoCloseable {
                     .epochClock(clock)
                     .errorHandler(errorHandler)
                     .publicationErrorFrameHandler(refusals)
-                    .driverTimeoutMs(TIMEOUT_MS) // it sees an old sign of life right after a pause of the process
+                    .driverTimeoutMs(TIMEOUT_MS) // the driver's heartbeat looks stale right after a process pause
                     .useConductorAgentInvoker(true);
             if (!context.dedicated) {
                 clientContext.driverAgentInvoker(driver.sharedAgentInvoker());
@@ -149,7 +151,7 @@ final class PeerDriver implements AutoCloseable {
         return () -> startMs + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
     }
 
-    /** It is mapped without having been written: on a full disk the first loss of a packet would end the process. */
+    /** The file is mapped but sparse, so on a full disk the first packet loss would end the process. */
     private static void fillLossReport(PeerLinkContext context) {
         Path report = buffersIn(context.directory).resolve(LossReportUtil.LOSS_REPORT_FILE_NAME);
         try (FileChannel file = FileChannel.open(report, StandardOpenOption.WRITE)) {
@@ -173,7 +175,8 @@ final class PeerDriver implements AutoCloseable {
                 .asyncExecutorEnabled(false)
                 .errorHandler(errorHandler)
                 .streamSessionLimit(SESSIONS_MAX)
-                .termBufferSparseFile(context.inMemory) // a dozen megabytes cost the node's thread as many milliseconds
+                // Allocating them would stall the node thread for a millisecond per megabyte.
+                .termBufferSparseFile(context.inMemory)
                 .performStorageChecks(true)
                 .lowStorageWarningThreshold(0)
                 .counterValuesBufferLength(COUNTERS_LENGTH)
@@ -192,7 +195,7 @@ final class PeerDriver implements AutoCloseable {
                 .publicationUnblockTimeoutNs(TimeUnit.DAYS.toNanos(2));
     }
 
-    /** What the system gives of what we should like: the window may not be larger. */
+    /** The receive buffer that the kernel grants, which bounds the window. */
     private static int grantedReceiveBuffer() {
         try (DatagramChannel probe = DatagramChannel.open()) {
             probe.setOption(StandardSocketOptions.SO_RCVBUF, SOCKET_BUFFER_MAX);
@@ -219,7 +222,7 @@ final class PeerDriver implements AutoCloseable {
         return FIRST_STREAM_ID + streamKind.code();
     }
 
-    /** Null if the stream is no lane's. */
+    /** Null for an unknown stream ID. */
     static StreamKind streamKind(int streamId) {
         return StreamKind.of(streamId - FIRST_STREAM_ID);
     }
@@ -238,7 +241,7 @@ final class PeerDriver implements AutoCloseable {
         return aeron;
     }
 
-    /** Moves packets; returns how much was done, {@link #ROUNDS_MAX} or more if there may be others. */
+    /** Moves packets and returns the work count. {@link #ROUNDS_MAX} or more means that work may remain. */
     int drive(SocketReads.Scope scope) {
         layer.reads().beginRun(driverInvoker == null ? null : scope);
         try {
@@ -258,8 +261,8 @@ final class PeerDriver implements AutoCloseable {
     }
 
     /**
-     * Whether it is of no use any more. Without its directory it serves the streams that it has and can begin no other:
-     * the system clears shared memory away when a user logs out, for one.
+     * Whether the driver must be relaunched. Without its directory it cannot start new streams, and the system may
+     * delete that, for example when it clears a user's shared memory at logout.
      */
     boolean isDead() {
         return aeron.isClosed() || !driver.context().aeronDirectory().exists();

@@ -1,16 +1,16 @@
 package io.stele.transport.peer;
 
 /**
- * How frames are laid out between members. Little endian. A frame that is longer than the network takes at once goes
- * in pieces, each with a header of its own; most frames are one piece.
+ * The layout of frames between members. Little endian. A frame that exceeds Aeron's message limit is sent in pieces,
+ * each with its own header. Most frames are one piece.
  *
  * <pre>
  *    0                   1                   2                   3
  *    0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
  *   +---------------------------------------------------------------+
- *  0|             CRC32C of everything behind it                    |
+ *  0|             CRC32C of everything after it                     |
  *   +---------------+---------------+-------------------------------+
- *  4|    version    |     lane      |       magic: 'S' 'p'          |
+ *  4|    version    |  stream kind  ||       magic: 'S' 'p'          |
  *   +---------------+---------------+-------------------------------+
  *  8|                        cluster id                             |
  *   |                                                               |
@@ -26,23 +26,23 @@ package io.stele.transport.peer;
  *   +---------------------------------------------------------------+
  * 40|                 length of the whole frame                     |
  *   +---------------------------------------------------------------+
- * 44|                 where in it this piece begins                 |
+ * 44|                 offset of this piece in it                    |
  *   +---------------------------------------------------------------+
  * 48|                        piece ...
  * </pre>
  *
  * <p>A {@link #CHALLENGE} or {@link #CHALLENGE_REPLY} may replace the stream kind; its 8 bytes are its number.
  *
- * <p>Every piece says who speaks to whom, so there is no handshake whose outcome could be lost or out of date.
+ * <p>Every piece names its sender and receiver, so there is no handshake whose result could be lost or outdated.
  */
 final class PeerFrameDescriptor {
     static final byte VERSION = 1;
     static final short MAGIC = 0x7053;
 
-    /** Who listens where this member lives? Put when two processes claim to be it; see {@link BootIdTracker}. */
+    /** Sent to a member's address when two processes claim its ID; see {@link BootIdTracker}. */
     static final byte CHALLENGE = 2;
 
-    /** This life does. */
+    /** The reply of the process that listens at that address. */
     static final byte CHALLENGE_REPLY = 3;
 
     static final int CHALLENGE_LENGTH = 8;

@@ -2,35 +2,35 @@ package io.stele.transport.peer;
 
 import org.agrona.DirectBuffer;
 
-/** What arrives from peers, delivered on the polling thread. */
+/** Receives peer events on the polling thread. */
 public interface PeerHandler {
     /**
-     * A member speaks for the first time in its life: what was sent to an earlier life may be lost, and what that one
-     * promised to remember only in memory is.
+     * The first frame of a member's new process has arrived. Frames sent to its earlier process may be lost, and so is
+     * the state that that process kept only in memory.
      */
     void onPeerRestarted(long memberId);
 
-    /** A whole frame of a known member of this cluster, its checksum right. Valid during the call only. */
+    /** A complete, verified frame from a known member of this cluster. Valid only during the call. */
     void onFrame(long memberId, DirectBuffer buffer, int offset, int length);
 
-    /** A member of this cluster that is not known here speaks; at most now and then. */
+    /** An unknown member of this cluster has sent a frame. Rate-limited. */
     void onUnknownPeer(long memberId);
 
     /**
-     * A member's host has said that nobody listens on its port: its process has ended, or has not begun. Said again
-     * whenever that shows. It is no proof, for anybody may say so; and not every host says anything.
+     * A member's host reports that its port is closed: the process has stopped, or has not started. Called for each
+     * report. It is only a hint, because such reports can be forged and not every host sends them.
      */
     default void onPeerStopped(long memberId) {}
 
     /**
-     * A member has asked whether this process is what it claims to be, and has been answered. If this is a new life,
-     * nothing that it has said to that member before was heard.
+     * This process has replied to a member's challenge. If it has just started, that member has dropped its earlier
+     * frames.
      */
     default void onChallenged(long memberId) {}
 
     /**
-     * A member does not take this process for what it claims to be: another process answers from this member's own
-     * address. Said again as long as this one goes on.
+     * A member rejects this process as a duplicate, because another process replies from this member's address.
+     * Repeated while this process keeps sending.
      */
     default void onRejectedAsDuplicate(long memberId) {}
 }

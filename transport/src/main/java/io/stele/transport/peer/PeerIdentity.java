@@ -1,11 +1,11 @@
 package io.stele.transport.peer;
 
 /**
- * Who speaks: every frame says it.
+ * The sender's identity, which every frame carries.
  *
- * @param clusterId the same for all members of a cluster; others are refused
- * @param memberId unique within it
- * @param bootId drawn anew in each life of a member, so that a clone or an old image that speaks beside it is noticed
+ * @param clusterId the same for all members of a cluster; frames of other clusters are refused
+ * @param memberId unique within the cluster
+ * @param bootId random for each run of a member, so that a clone or an old image running beside it is detected
  */
 public record PeerIdentity(long clusterId, long memberId, long bootId) {
     public PeerIdentity {

@@ -38,10 +38,10 @@ final class PeerKeys {
     static final long SWITCH_NS = TimeUnit.SECONDS.toNanos(5);
     static final int SESSIONS_MAX = 8;
 
-    /** After an exchange, frames under earlier keys are still on their way and show nothing. */
+    /** For this long after an exchange, frames under earlier keys may still be in flight, and prompt no new one. */
     private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** When a pair begins to authenticate its datagrams, earlier ones are still on their way. */
+    /** When a pair starts to authenticate its datagrams, untagged ones may be in flight for this long. */
     private static final long DATAGRAM_SWITCH_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final boolean hasCertificate;
@@ -51,7 +51,7 @@ final class PeerKeys {
     /** Newest first. */
     private final List<SessionKeys> sessions = new ArrayList<>();
 
-    /** By lane, whether the last accepted piece was plaintext. */
+    /** By stream kind, whether the last accepted piece was plaintext. */
     private final boolean[] isStreamPlaintext = new boolean[StreamKind.values().length];
 
     private boolean isOwnUrlSecure;

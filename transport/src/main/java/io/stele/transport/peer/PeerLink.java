@@ -4,18 +4,18 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 
 /**
- * The node's side of what members say to each other: the peer port. Used by one thread, the node's.
+ * The node's interface to the other members. Only the node thread uses it.
  *
- * <p>Frames are opaque. They may be lost; frames of one lane from one life of a peer arrive in order and at most once
- * with a real network below, though nothing may depend on it. Only frames whose checksum is right, which come from a
- * known member of the same cluster and are meant for this one are delivered; everything else is counted.
+ * <p>Frames are opaque, and may be lost. On a real network, the frames of one stream kind from one peer process arrive
+ * in order and at most once, but callers must not depend on that. A frame is delivered only if its checksum is valid,
+ * it comes from a known member of this cluster and it is addressed to this member. All others are counted.
  */
 public interface PeerLink extends AutoCloseable {
     /** For a node that has no peers. */
     @SuppressWarnings("ClassInitializationDeadlock") // NoPeers is initialized only from here
     PeerLink NONE = new NoPeers();
 
-    /** Makes a member known, or known under another address. Frames to it are refused until the link has found it. */
+    /** Adds a member, or changes its address. Frames to it are refused until the link has connected. */
     void addPeer(long memberId, PeerAddress address);
 
     /**
@@ -33,26 +33,26 @@ public interface PeerLink extends AutoCloseable {
     /** Lets pairs that encrypt their frames authenticate their datagrams too. Needs feature level 3. */
     default void authenticateDatagrams() {}
 
-    /** Forgets a member: nothing is taken from it any more. */
+    /** Removes a member. Its frames are no longer accepted. */
     void removePeer(long memberId);
 
     /**
-     * Moves what is under way and delivers at most so many frames, URGENT ones first; returns how much was done. What
-     * the handler throws comes out here, and nothing is delivered after it. Frames that were encrypted together
+     * Does pending I/O and delivers at most {@code limit} frames, URGENT ones first. Returns the work count. An
+     * exception from the handler is rethrown, and nothing is delivered after it. Frames that were encrypted together
      * count as one.
      */
     int poll(PeerHandler handler, int limit);
 
-    /** Like {@link #poll}, but delivers URGENT frames only: those of the BULK lane stay where they are. */
+    /** Like {@link #poll}, but delivers only URGENT frames. BULK frames stay queued. */
     int pollUrgent(PeerHandler handler, int limit);
 
-    /** Whether something has come since the last poll that it is worth polling for at once; a hint. */
+    /** A hint that packets have arrived since the last poll, so that polling again at once is worthwhile. */
     boolean hasArrivals();
 
     /**
-     * Sends a frame; never blocks. Returns a {@link io.stele.transport.SendResult}: {@code QUEUED}, {@code
-     * BACK_PRESSURED} (nothing was taken; later it will be), {@code NOT_CONNECTED} (the peer is not there), {@code
-     * CLOSED} (it is not known, or the frame is longer than {@link #frameLengthMax}).
+     * Sends a frame without blocking. Returns a {@link io.stele.transport.SendResult}: {@code QUEUED},
+     * {@code BACK_PRESSURED} (retry later), {@code NOT_CONNECTED} (the peer is unreachable), or {@code CLOSED} (the
+     * peer is unknown, or the frame is longer than {@link #frameLengthMax}).
      */
     int send(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length);
 
@@ -61,16 +61,16 @@ public interface PeerLink extends AutoCloseable {
         return false;
     }
 
-    /** Puts on the wire what was sent since the last flush. Called once a duty cycle. */
+    /** Transmits the frames sent since the last flush. Called once per duty cycle. */
     void flush();
 
-    /** Whether frames to the member have a chance to arrive; true for some time after it has gone. */
+    /** Whether the streams to the member are connected. It stays true for a short time after the member has gone. */
     boolean isConnected(long memberId);
 
-    /** Whether what the member sends in answer has a chance to arrive; likewise. */
+    /** Whether the streams from the member are connected, so that its replies can arrive. It lags in the same way. */
     boolean isHeard(long memberId);
 
-    /** Longest frame that is taken and delivered. */
+    /** The longest frame that can be sent and delivered. */
     int frameLengthMax();
 
     PeerCounters counters();

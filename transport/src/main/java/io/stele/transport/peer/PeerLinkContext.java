@@ -9,9 +9,9 @@ import java.util.function.Predicate;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
 
-/** What an {@link AeronPeerLink} is told once. Identity, address and directory must be set. */
+/** The settings of an {@link AeronPeerLink}. The identity, address and directory are required. */
 public final class PeerLinkContext {
-    /** The least that IPv6 allows, which tunnels and overlay networks therefore carry. */
+    /** The minimum that IPv6 allows, which tunnels and overlay networks therefore carry. */
     public static final int PATH_MTU_DEFAULT = 1280;
 
     PeerIdentity identity;
@@ -26,10 +26,10 @@ public final class PeerLinkContext {
     int pathMtu = PATH_MTU_DEFAULT;
     int frameLengthMax = 16 * 1024 * 1024;
     boolean dedicated;
-    /** How long a stream outlives its last packet, and what is on its way with it. */
-    long livenessNs = TimeUnit.SECONDS.toNanos(1); // tests have more
+    /** How long a stream, and the frames in it, outlive its last packet. */
+    long livenessNs = TimeUnit.SECONDS.toNanos(1); // tests raise it
 
-    long patienceNs = TimeUnit.SECONDS.toNanos(10); // tests have less
+    long patienceNs = TimeUnit.SECONDS.toNanos(10); // tests lower it
     Consumer<String> log = line -> {};
     Consumer<String> info = line -> {};
     UdpOffload offload = UdpOffload.NONE;
@@ -40,7 +40,7 @@ public final class PeerLinkContext {
         return this;
     }
 
-    /** Where to listen; one port does for all peers. */
+    /** The addresses to listen on. One port serves all peers. */
     public PeerLinkContext listen(List<PeerAddress> value) {
         listen = value;
         return this;
@@ -60,8 +60,8 @@ public final class PeerLinkContext {
     }
 
     /**
-     * Where the buffers are; best in memory. It is deleted at the start and the end, so it must be this process's
-     * alone. Other users cannot enter it.
+     * The directory for Aeron's buffers, preferably in memory. It is deleted at start and close, so it must belong to
+     * this process alone. Other users cannot enter it.
      */
     public PeerLinkContext directory(Path value) {
         directory = value;
@@ -69,8 +69,8 @@ public final class PeerLinkContext {
     }
 
     /**
-     * Whether the directory is in memory. There buffers take up space as they are written to. A disk may be full by
-     * then, which would end the process: there they take all of it when a stream begins, or the stream has to wait.
+     * Whether the directory is in memory, where buffers are sparse. On a disk they are allocated when a stream starts,
+     * or the stream waits, because writing to a sparse buffer on a full disk would end the process.
      */
     public PeerLinkContext inMemory(boolean value) {
         inMemory = value;
@@ -100,7 +100,7 @@ public final class PeerLinkContext {
         return this;
     }
 
-    /** Told of every socket, so that a thread can sleep until something comes. */
+    /** Receives every socket, so that a thread can sleep until a packet arrives. */
     public PeerLinkContext sockets(SocketWatcher value) {
         sockets = value;
         return this;

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * The incoming streams: a subscription for each lane on each listen address.
+ * The incoming streams: a subscription for each stream kind on each listen address.
  *
  * <p>A wildcard UDP socket replies from the address that the routing table prefers. If that is not the advertised
  * address, the sender's connected socket or a firewall drops the reply. So each advertised address that this host has
@@ -127,7 +127,7 @@ final class PeerListeners {
         bound.add(address);
     }
 
-    /** Polls the lanes up to {@code last}, URGENT first. */
+    /** Polls the stream kinds up to {@code last}, URGENT first. */
     int poll(StreamKind last, int limit) {
         int workCount = 0;
         for (int i = 0; i < listeners.size(); i++) {

@@ -2,7 +2,7 @@ package io.stele.transport.peer;
 
 /** Why a frame is rejected. */
 public enum PeerRefusal {
-    /** Shorter than a header, a length that does not fit, an unknown lane, or longer than anything may be. */
+    /** Shorter than a header, an inconsistent length, an unknown stream kind, or longer than the frame limit. */
     MALFORMED(false, "malformed or oversized frame"),
     CHECKSUM(false, "checksum mismatch; check the network hardware"),
     VERSION(false, "unsupported peer protocol version"),

@@ -7,17 +7,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The way to one peer: where its host is, and a stream for each lane.
+ * The route to one peer: its address, and a stream of each kind.
  *
- * <p>An open stream looks for its peer all the time, so one that comes back is found at once. What is not answered for
- * long gives way to another stream nevertheless, for it may never be: a peer that was short of files or of space when
- * it first saw a stream takes no further notice of that one, and a socket keeps the address that this host had when it
- * was opened.
+ * <p>An open stream keeps trying to connect, so a returning peer is found at once. A stream that stays unanswered is
+ * still replaced, because it may never connect: a peer that lacked descriptors or space when it first saw a stream
+ * ignores it from then on, and a socket keeps the address that this host had when it was opened.
  */
 final class PeerRoute {
     /**
-     * Opens those of the streams anew that are not connected, on a socket that nothing has used before. What cannot be
-     * opened stays as it was, and throws {@link AeronException}.
+     * Reopens the unconnected streams on a fresh socket. If a stream cannot be opened, it stays as it was and
+     * {@link AeronException} is thrown.
      */
     interface Opener {
         void open(PeerStream[] streams, InetSocketAddress address);
@@ -29,10 +28,10 @@ final class PeerRoute {
     /** Searches that must find TCP open before UDP is blamed: a starting member opens its TCP port first. */
     private static final int OPEN_COUNT_MIN = 3;
 
-    /** Each attempt that fails is written down by the driver, which has room for so many. */
+    /** The driver logs each failed attempt, and its log has limited space. */
     private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Buffers are made for each attempt, and most peers that do not answer are simply down. */
+    /** The longest wait before a stream is replaced. Each attempt allocates buffers, and most silent peers are down. */
     private static final long PATIENCE_NS_MAX = TimeUnit.MINUTES.toNanos(1);
 
     private final long memberId;
@@ -51,7 +50,9 @@ final class PeerRoute {
     private long nextSearchNs;
     private long connectedNs;
 
-    /** @param streams by lane */
+    /**
+     * @param streams by stream kind
+     */
     PeerRoute(PeerStream[] streams, Opener opener, PeerLinkContext context, Consumer<Throwable> errors) {
         this.streams = streams;
         this.opener = opener;
@@ -123,7 +124,7 @@ final class PeerRoute {
         return streams[0].isConnected() && streams[1].isConnected();
     }
 
-    /** Sends more of what is unfinished; returns how many pieces. */
+    /** Continues sending unfinished frames. Returns the number of pieces sent. */
     int resume() {
         return streams[0].resume() + streams[1].resume();
     }
@@ -176,7 +177,7 @@ final class PeerRoute {
             trouble = "";
             dueNs = nowNs + patienceNs;
             patienceNs = Math.min(2 * patienceNs, PATIENCE_NS_MAX);
-        } catch (AeronException e) { // no route to there, for one: there may be one later
+        } catch (AeronException e) { // for example no route to the host, which may change
             trouble = "; " + e.getMessage();
             dueNs = nowNs + RETRY_INTERVAL_NS;
         }

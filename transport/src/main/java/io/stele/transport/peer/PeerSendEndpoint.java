@@ -49,7 +49,7 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
     private boolean hasSent;
     private Runnable closing = () -> {};
 
-    /** Of the process that last replied; 0 if the reply had no tag. */
+    /** The boot ID of the process that last replied; 0 if the reply had no tag. */
     private long replierBootId;
 
     private long repliedNs;

@@ -1,17 +1,17 @@
 package io.stele.transport.peer;
 
 /**
- * Which streams may come in: a stream costs memory before its first frame is seen, so it is looked at before.
+ * Filters incoming streams by session ID, because a stream costs memory before its first frame can be checked.
  *
- * <p>A sender chooses its session id so that its upper bits follow from cluster, sender, receiver and lane; a receiver
- * knows the ids that its peers may choose and drops the packets of any other. That keeps out what strays, and makes
- * guessing costly; it is no secret.
+ * <p>A sender derives the upper bits of its session ID from the cluster, sender, receiver and stream kind. A receiver
+ * knows the IDs that its peers can choose, and drops all other packets. That keeps out stray packets and makes guessing
+ * costly, but the IDs are not secret.
  *
  * <pre>
  *    31          12 11           0
  *   +--------------+--------------+
- *   |  tag         |  differs     |
- *   |              |  in each life|
+ *   |  tag         |  differs for ||
+ *   |              |  each boot   ||
  *   +--------------+--------------+
  * </pre>
  */
@@ -24,7 +24,7 @@ final class PeerSessions {
         this.identity = identity;
     }
 
-    /** A session id for the stream to a peer. */
+    /** A session ID for the stream to a peer. */
     int outgoing(long receiver, StreamKind streamKind, int attempt) {
         int boot = (int) mix(identity.bootId() + attempt);
         return tag(identity.memberId(), receiver, streamKind) | (boot & ~TAG_MASK);
@@ -40,7 +40,7 @@ final class PeerSessions {
         return mixed ^ (mixed >>> 29);
     }
 
-    /** Whether a peer has chosen the id for its stream to this member. */
+    /** Whether this peer could have chosen the ID for its stream to this member. */
     boolean isFrom(long memberId, StreamKind streamKind, int sessionId) {
         return (sessionId & TAG_MASK) == tag(memberId, identity.memberId(), streamKind);
     }

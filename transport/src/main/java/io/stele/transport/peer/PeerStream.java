@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** One lane to one peer. A frame that is too long for one message goes in pieces, as fast as they are taken. */
+/** One outgoing stream to one peer. A frame that is too long for one message is sent in pieces, as capacity allows. */
 final class PeerStream {
     private static final int ATTEMPTS = 4;
 
@@ -63,12 +63,12 @@ final class PeerStream {
         return !keys.canSend() && !keys.allowsUnauthenticatedDatagrams();
     }
 
-    /** Whether the peer is there and nothing can be sent to it now. */
+    /** Whether the peer is connected but the stream is full. */
     boolean isBackPressured() {
         return isUnfinished || (isConnected() && publication.availableWindow() <= 0);
     }
 
-    /** Goes on with another publication; the one before it, if there is one, has ended. */
+    /** Switches to a new publication. The previous one, if any, has ended. */
     void open(ExclusivePublication newPublication) {
         close();
         publication = newPublication;
@@ -140,8 +140,8 @@ final class PeerStream {
     }
 
     /**
-     * Sends a gate's question or answer, if it can go at once. It is not known which process listens at the member's
-     * address, so there is a copy that each can read.
+     * Sends a challenge or its reply, if there is capacity now. It is not known which process listens at the member's
+     * address, so each candidate gets a copy that it can decrypt.
      */
     void sendChallenge(byte kind, long number) {
         if (publication == null) {
@@ -174,7 +174,7 @@ final class PeerStream {
             sent += length;
             pieces++;
             if (result != SendResult.QUEUED || sent == frameLength) {
-                forget(); // sent, or the peer is gone and with it the beginning of the frame
+                forget(); // sent, or the peer is gone and has lost the frame's start
             }
         }
         return pieces;
@@ -204,7 +204,7 @@ final class PeerStream {
                 return SendResult.BACK_PRESSURED;
             }
             if (result != Publication.ADMIN_ACTION) {
-                close(); // it has reached its end; another will be opened
+                close(); // the publication has reached its maximum position; another will be opened
                 return SendResult.NOT_CONNECTED;
             }
         }

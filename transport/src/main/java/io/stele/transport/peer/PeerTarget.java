@@ -19,7 +19,7 @@ record PeerTarget(PeerAddress url, InetSocketAddress address) {
         return resolve(urls.stream().filter(url -> isLiteral(url.host())).toList());
     }
 
-    /** An address as an Aeron channel has it. */
+    /** An address in the form of an Aeron channel endpoint. */
     static String endpoint(InetSocketAddress address) {
         String host = address.getAddress().getHostAddress();
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + address.getPort();

@@ -42,7 +42,7 @@ final class SessionKeys {
     private final BooleanSupplier isRevoked;
     private final long createdNs;
 
-    /** By lane: each lane is ordered, but one may overtake the other. */
+    /** By stream kind: each stream is ordered, but one may overtake the other. */
     private final long[] receivedSequences = new long[StreamKind.values().length];
 
     private long sentSequence;
@@ -118,7 +118,7 @@ final class SessionKeys {
         return true;
     }
 
-    /** Encrypts to behind the header that {@code piece} already holds. */
+    /** Encrypts into {@code piece}, after the header that it already holds. */
     void encrypt(byte[] plaintext, int length, byte[] piece) {
         try {
             encryption.init(Cipher.ENCRYPT_MODE, sendKey, parameters(piece));

@@ -2,14 +2,14 @@ package io.stele.transport.peer;
 
 import java.nio.channels.DatagramChannel;
 
-/** Lets a thread sleep until a packet comes to one of a link's sockets. */
+/** Lets a thread sleep until a packet arrives on one of a link's sockets. */
 @FunctionalInterface
 public interface SocketWatcher {
     /**
-     * Watches a socket. It may call back when a packet has come, on the polling thread: the link need not look for
-     * itself all the time then.
+     * Watches a socket. It may call back on the polling thread when a packet arrives, which saves the link from reading
+     * the socket in every cycle.
      *
-     * @return what ends it; run before the socket is closed, for its number may be another's after that
+     * @return a task that stops watching; run it before closing the socket, whose descriptor may then be reused
      */
     Runnable watch(DatagramChannel channel, Runnable onPacket);
 }

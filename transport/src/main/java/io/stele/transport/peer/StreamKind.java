@@ -1,11 +1,11 @@
 package io.stele.transport.peer;
 
 /**
- * The streams to a peer. They never wait for each other: what must arrive within a fraction of an election timeout
- * does not queue behind bulk.
+ * The two streams to a peer. They are independent, so that messages which must arrive within a fraction of an election
+ * timeout do not queue behind bulk data.
  */
 public enum StreamKind {
-    /** Votes, heartbeats, read indices, acknowledgements: small, and late is as bad as lost. */
+    /** Votes, heartbeats, read indexes and acknowledgements: small, and useless if late. */
     URGENT(0),
     /** Entries, forwarded requests, snapshots. */
     BULK(1);
@@ -18,12 +18,12 @@ public enum StreamKind {
         this.code = code;
     }
 
-    /** What goes over the wire. */
+    /** The value in frame headers. */
     public int code() {
         return code;
     }
 
-    /** The lane of a code, null if there is none. */
+    /** The kind with this code, or null. */
     static StreamKind of(int code) {
         return code >= 0 && code < BY_CODE.length ? BY_CODE[code] : null;
     }

@@ -52,7 +52,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
         return new Member(identity, new AeronPeerLink(context(identity, address)), address);
     }
 
-    /** What is on its way is not to be lost because the machine stood still. */
+    /** A long liveness timeout, so that a stall of the machine loses no frames. */
     private PeerLinkContext context(PeerIdentity identity, PeerAddress address) {
         PeerLinkContext context = new PeerLinkContext()
                 .identity(identity)
@@ -64,7 +64,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
         return context;
     }
 
-    /** One that soon loses patience with streams that nobody answers. */
+    /** A member that replaces unanswered streams quickly. */
     private Member openImpatient(PeerIdentity identity) {
         PeerAddress address = new PeerAddress(LOOPBACK, freePort(LOOPBACK));
         PeerLinkContext context = context(identity, address);
@@ -93,7 +93,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
     }
 
     @Test
-    void shouldTakeNothingBeforeThereIsAPeerAndLeaveNothingBehind() throws IOException {
+    void shouldAllocateNothingBeforeTheFirstPeerAndCleanUpOnClose() throws IOException {
         Member one = open(new PeerIdentity(CLUSTER, 1, 11));
         Path buffers = directory.resolve("aeron-0");
         assertFalse(Files.exists(buffers));
@@ -103,9 +103,9 @@ class AeronPeerLinkTest extends PeerLinkContract {
         assertFalse(Files.exists(buffers));
     }
 
-    /** Whoever writes to a page that has none ends when the disk is full. */
+    /** Writing to an unallocated page would end the process on a full disk. */
     @Test
-    void shouldHaveAllItsSpaceOnTheDiskFromTheBeginning() throws IOException {
+    void shouldPreallocateItsBuffersOnDisk() throws IOException {
         Member one = open(new PeerIdentity(CLUSTER, 1, 11));
         one.link.addPeer(2, new PeerAddress(LOOPBACK, freePort(LOOPBACK)));
         try (one.link;
@@ -120,7 +120,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
     }
 
     @Test
-    void shouldSayWhereItCannotListen() throws IOException {
+    void shouldNameTheAddressThatItCannotListenOn() throws IOException {
         try (DatagramSocket taken = new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
             PeerAddress address = new PeerAddress("127.0.0.1", taken.getLocalPort());
             Member one = open(new PeerIdentity(CLUSTER, 1, 11), address);
@@ -153,12 +153,12 @@ class AeronPeerLinkTest extends PeerLinkContract {
     }
 
     @Test
-    void shouldHearFromThePeersHostThatItsProcessHasEnded() {
+    void shouldDetectAStoppedPeerByPortUnreachable() {
         hearThatAProcessHasEnded(LOOPBACK);
     }
 
     @Test
-    void shouldHearTheSameOverIpv6() {
+    void shouldDetectAStoppedPeerOverIpv6() {
         assumeTrue(hasAddress(LOOPBACK_6), "no IPv6 here");
         hearThatAProcessHasEnded(LOOPBACK_6);
     }
@@ -183,7 +183,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
                 one.link.poll(one.received, 100);
                 two.link.poll(two.received, 100);
             }
-            one.received.gone.clear(); // it may have come first
+            one.received.gone.clear(); // a report may have arrived earlier
             two.link.close();
             for (long round = 0; !one.received.gone.contains(2L); round++) {
                 assertFalse(isTimeUp(round), "nobody says so");
@@ -195,7 +195,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
     }
 
     @Test
-    void shouldReachOthersWhileThereIsNoWayToOne() {
+    void shouldReachOtherPeersWhileOneHasNoRoute() {
         Member one = open(new PeerIdentity(CLUSTER, 1, 11));
         Member two = open(new PeerIdentity(CLUSTER, 2, 22));
         try (one.link;
@@ -213,8 +213,8 @@ class AeronPeerLinkTest extends PeerLinkContract {
     }
 
     /**
-     * What comes back to a socket that sends says that there is room again. A socket keeps the address that its host
-     * had, so one that nobody answers gives way to another.
+     * Sending sockets must be watched too, because their status messages reopen the window. An unanswered one is
+     * replaced, since a socket keeps its host's old address.
      */
     @Test
     void shouldHaveAllItsSocketsWatchedAsLongAsTheyAreOpen() {
@@ -240,9 +240,9 @@ class AeronPeerLinkTest extends PeerLinkContract {
         assertEquals(List.of(), watched);
     }
 
-    /** As when it has no file or no space left: its driver takes no notice of such a stream ever after. */
+    /** A peer that lacks descriptors or space when it first sees a stream ignores that stream from then on. */
     @Test
-    void shouldReachAPeerThatCouldNotTakeItsStreamsUpAtFirst() throws IOException {
+    void shouldReachAPeerThatFirstFailedToAcceptItsStreams() throws IOException {
         Member one = openImpatient(new PeerIdentity(CLUSTER, 1, 11));
         Member two = open(new PeerIdentity(CLUSTER, 2, 22));
         try (one.link;
@@ -266,9 +266,9 @@ class AeronPeerLinkTest extends PeerLinkContract {
         }
     }
 
-    /** The system clears shared memory away when its user logs out. */
+    /** The system clears a user's shared memory at logout. */
     @Test
-    void shouldTakeUpNewStreamsAfterItsBuffersWereDeleted() throws IOException {
+    void shouldAcceptNewStreamsAfterItsBuffersWereDeleted() throws IOException {
         Path memory = Files.createDirectory(directory.resolve("memory"));
         PeerAddress address = new PeerAddress(LOOPBACK, freePort(LOOPBACK));
         PeerIdentity identity = new PeerIdentity(CLUSTER, 1, 11);
@@ -294,9 +294,9 @@ class AeronPeerLinkTest extends PeerLinkContract {
         }
     }
 
-    /** A member that has just started asks its leader for something: the answer must have a way back. */
+    /** A member that has just started must not send its leader a request before the reply can reach it. */
     @Test
-    void shouldNotHearAPeerBeforeItsStreamsHaveCome() {
+    void shouldNotReportAPeerAsHeardBeforeItsStreamsConnect() {
         Member one = open(new PeerIdentity(CLUSTER, 1, 11));
         Member two = open(new PeerIdentity(CLUSTER, 2, 22));
         try (one.link;
@@ -321,7 +321,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
     }
 
     @Test
-    void shouldTellACloneThatItIsNone() {
+    void shouldRejectADuplicateMember() {
         Member one = open(new PeerIdentity(CLUSTER, 1, 11));
         Member two = open(new PeerIdentity(CLUSTER, 2, 22));
         Member clone = open(new PeerIdentity(CLUSTER, 2, 33));

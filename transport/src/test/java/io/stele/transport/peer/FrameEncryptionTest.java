@@ -68,7 +68,7 @@ class FrameEncryptionTest {
     }
 
     @Test
-    void shouldRejectReplaysButLetOneLaneOvertakeTheOther() {
+    void shouldRejectReplaysButLetOneStreamOvertakeTheOther() {
         SessionKeys two = exchange(TWO);
         byte[] bulk = encrypted(two, StreamKind.BULK, "entry");
         byte[] urgent = encrypted(two, StreamKind.URGENT, "vote");
@@ -150,7 +150,7 @@ class FrameEncryptionTest {
     }
 
     @Test
-    void shouldSwitchARunningPairLaneByLaneAndWithinALimit() {
+    void shouldSwitchARunningPairStreamByStreamAndWithinALimit() {
         keys.onUrls(true, false, nowNs);
         deliver(plaintext(StreamKind.URGENT, "before"));
 

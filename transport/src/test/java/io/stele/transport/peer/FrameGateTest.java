@@ -58,7 +58,7 @@ class FrameGateTest {
     }
 
     @Test
-    void shouldPutLongFramesTogether() {
+    void shouldAssembleLongFrames() {
         gate.addPeer(9);
         byte[] frame = new byte[LENGTH_MAX];
         new Random(1).nextBytes(frame);
@@ -103,14 +103,14 @@ class FrameGateTest {
     }
 
     @Test
-    void shouldNotRoomForFramesThatAreTooLong() {
+    void shouldNotAllocateForOversizedFrames() {
         gate.addPeer(9);
         take(piece(new byte[LENGTH_MAX + 1], 0, 100));
         assertEquals(1, counters.refused(PeerRefusal.MALFORMED));
     }
 
     @Test
-    void shouldSayNowAndThenThatAStrangerSpeaks() {
+    void shouldReportAnUnknownPeerAtALimitedRate() {
         for (int i = 0; i < 100; i++) {
             take(piece(new byte[] {1}, 0, 1));
         }
@@ -131,7 +131,7 @@ class FrameGateTest {
     }
 
     @Test
-    void shouldBelieveANewLifeAsSoonAsItAnswersFromTheMembersAddress() {
+    void shouldAcceptANewBootIdThatRepliesFromTheMembersAddress() {
         gate.addPeer(9);
         say(sealer);
         say(laterBoot);
@@ -146,7 +146,7 @@ class FrameGateTest {
     }
 
     @Test
-    void shouldBelieveANewLifeWhereNobodyAnswers() {
+    void shouldAcceptANewBootIdWhenTheChallengeTimesOut() {
         gate.addPeer(9);
         say(sealer);
         for (nowMs = 0; nowMs < BootIdTracker.TIMEOUT_MS; nowMs += 50) {
@@ -159,7 +159,7 @@ class FrameGateTest {
     }
 
     @Test
-    void shouldTellACloneToGoAndNeverHearIt() {
+    void shouldRejectADuplicateAndDeliverNoneOfItsFrames() {
         gate.addPeer(9);
         say(sealer);
         for (nowMs = 0; nowMs < 10_000; nowMs += 50) {
@@ -171,9 +171,9 @@ class FrameGateTest {
         assertEquals(List.of("ask 9", "ask 9", "ask 9", "refuse 9"), said.subList(0, 4));
     }
 
-    /** The one that was believed first stood still, and another was started in its place: it must give way. */
+    /** The accepted process was paused and another was started at its address, so the first is now the duplicate. */
     @Test
-    void shouldTellTheEarlierLifeToGoWhereTheLaterOneLivesAtTheMembersAddress() {
+    void shouldRejectTheEarlierProcessWhenTheLaterOneHasTheMembersAddress() {
         gate.addPeer(9);
         say(sealer);
         say(laterBoot);
@@ -188,7 +188,7 @@ class FrameGateTest {
     }
 
     @Test
-    void shouldTakeNoLateAnswerForAProof() {
+    void shouldIgnoreALateChallengeReply() {
         gate.addPeer(9);
         say(sealer);
         say(laterBoot);
@@ -207,7 +207,7 @@ class FrameGateTest {
     }
 
     @Test
-    void shouldAnswerQuestionsOfKnownMembers() {
+    void shouldReplyToChallengesOfKnownMembers() {
         sealer.sealChallenge(2, PeerFrameDescriptor.CHALLENGE, 77);
         UnsafeBuffer piece = new UnsafeBuffer(new byte[sealer.headerLength() + 8]);
         piece.putBytes(0, sealer.header(), 0, sealer.headerLength());
@@ -221,9 +221,9 @@ class FrameGateTest {
         assertEquals(0, received.frames.size());
     }
 
-    /** A gate that has just been opened cannot know that the frame came late. */
+    /** A gate that has just opened cannot know that the frame is a late one. */
     @Test
-    void shouldFindBackToTheLifeThatALateFrameHasReplaced() {
+    void shouldReturnToTheBootIdThatALateFrameReplaced() {
         gate.addPeer(9);
         say(laterBoot);
         say(sealer);
@@ -242,7 +242,7 @@ class FrameGateTest {
     }
 
     @Test
-    void shouldNotLetTwoThatClaimToBeAMemberTakeTurns() {
+    void shouldNotAlternateBetweenTwoProcessesWithOneId() {
         gate.addPeer(9);
         for (int i = 0; i < 10 * BootIdTracker.INSISTENT_PIECES; i++) {
             nowMs += 10;
@@ -253,7 +253,7 @@ class FrameGateTest {
     }
 
     @Test
-    void shouldSurviveAnything() {
+    void shouldSurviveRandomBytes() {
         gate.addPeer(9);
         Random random = new Random(42);
         for (int i = 0; i < 50_000; i++) {
@@ -263,7 +263,7 @@ class FrameGateTest {
             for (int j = 0; j < changes; j++) {
                 piece.putByte(random.nextInt(Math.min(64, piece.capacity())), (byte) random.nextInt());
             }
-            if (random.nextBoolean()) { // a checksum that is right, so that the rest is looked at
+            if (random.nextBoolean()) { // a valid checksum, so that the other fields are checked
                 Crc32c checksum = new Crc32c();
                 piece.putInt(
                         0,

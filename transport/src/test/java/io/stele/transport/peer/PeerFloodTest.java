@@ -24,13 +24,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What anybody may send to the peer port as raw datagrams costs a bounded amount, and keeps no peer out for long. */
+/** Raw datagrams to the peer port cost bounded resources, and do not lock out a peer for long. */
 final class PeerFloodTest {
     private static final long CLUSTER = 0x5e1ec7;
     private static final int FORGED = 3_000;
     private static final int LANES = 2;
 
-    /** A stream from which nothing comes ends after a second; its sparse buffers go some seconds later. */
+    /** A silent stream ends after a second, and its sparse buffers are deleted a few seconds later. */
     private static final int GENERATIONS = 8;
 
     private static final long TIME_NS = TimeUnit.SECONDS.toNanos(60);
@@ -42,7 +42,7 @@ final class PeerFloodTest {
     private final Received received = new Received();
 
     @Test
-    void shouldDropTheSetupsOfStrangersBeforeTheyCostAnything() throws IOException {
+    void shouldDropTheSetupsOfUnknownSendersBeforeAllocating() throws IOException {
         Random random = new Random(5);
         PeerAddress address = new PeerAddress("127.0.0.1", freePort());
         try (AeronPeerLink link = open(new PeerIdentity(CLUSTER, 1, 11), address, "one")) {
@@ -54,7 +54,7 @@ final class PeerFloodTest {
     }
 
     @Test
-    void shouldLetInSoManyStreamsAndNoMoreThoughTheyNameAPeer() throws IOException {
+    void shouldLimitTheStreamsThatNameAKnownPeer() throws IOException {
         PeerAddress address = new PeerAddress("127.0.0.1", freePort());
         PeerAddress other = new PeerAddress("127.0.0.1", freePort());
         PeerIdentity two = new PeerIdentity(CLUSTER, 2, 22);
@@ -137,7 +137,7 @@ final class PeerFloodTest {
     }
 
     @Test
-    void shouldGoOnAfterAnyGarbage() throws IOException {
+    void shouldKeepWorkingAfterRandomDatagrams() throws IOException {
         Random random = new Random(6);
         PeerAddress address = new PeerAddress("127.0.0.1", freePort());
         try (AeronPeerLink link = open(new PeerIdentity(CLUSTER, 1, 11), address, "one");
@@ -148,7 +148,7 @@ final class PeerFloodTest {
                 random.nextBytes(garbage);
                 if (garbage.length >= HeaderFlyweight.MIN_HEADER_LENGTH && i % 2 == 0) {
                     garbage[4] = HeaderFlyweight.CURRENT_VERSION;
-                    garbage[6] = (byte) random.nextInt(16); // what the driver takes for one of its own frames
+                    garbage[6] = (byte) random.nextInt(16); // an Aeron frame type, so that the driver parses it
                     garbage[7] = 0;
                 }
                 send(socket, address, garbage, garbage.length);
@@ -159,7 +159,7 @@ final class PeerFloodTest {
         }
     }
 
-    /** Session ids of a flood. */
+    /** Generates the session IDs of a flood. */
     private interface Forgery {
         int sessionId(int i);
     }

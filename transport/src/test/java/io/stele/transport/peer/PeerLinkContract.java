@@ -18,11 +18,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What every peer link promises. */
+/** The behaviour that every {@link PeerLink} must have. */
 public abstract class PeerLinkContract {
     protected static final long CLUSTER = 0x5e1ec7;
 
-    /** A link and what came through it. */
+    /** A link and the events that it has delivered. */
     protected static final class Member {
         final PeerIdentity identity;
         final PeerLink link;
@@ -46,10 +46,10 @@ public abstract class PeerLinkContract {
 
     private final List<Member> members = new ArrayList<>();
 
-    /** A member that listens somewhere. */
+    /** Opens a member on a free address. */
     protected abstract Member open(PeerIdentity identity);
 
-    /** A new life of a member, under its old address; the old one is closed. */
+    /** Restarts a member at its old address, closing the old link. */
     protected abstract Member reopen(Member member, PeerIdentity identity);
 
     protected abstract boolean isTimeUp(long rounds);
@@ -100,7 +100,7 @@ public abstract class PeerLinkContract {
     }
 
     @Test
-    void shouldCarryFramesBothWaysOnBothLanes() {
+    void shouldCarryFramesBothWaysOnBothStreams() {
         Member one = member(1);
         Member two = member(2);
         connect(one, two);
@@ -114,7 +114,7 @@ public abstract class PeerLinkContract {
     }
 
     @Test
-    void shouldKeepTheOrderWithinALane() {
+    void shouldKeepTheOrderWithinAStream() {
         Member one = member(1);
         Member two = member(2);
         connect(one, two);
@@ -150,7 +150,7 @@ public abstract class PeerLinkContract {
         assertEquals(SendResult.CLOSED, one.send(2, StreamKind.BULK, tooLong));
     }
 
-    /** It may be a force that has failed: nobody may go on as if nothing had happened. */
+    /** The exception may be a failed fsync, after which the node must not continue. */
     @Test
     void shouldThrowWhatItsHandlerThrowsAndDeliverNothingAfterIt() {
         Member one = member(1);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** When streams are opened; the time is the test's. */
+/** When a route opens its streams. The test controls the clock. */
 class PeerRouteTest {
     private final List<Long> openedS = new ArrayList<>();
     private final List<String> said = new ArrayList<>();
@@ -68,9 +68,9 @@ class PeerRouteTest {
         assertTrue(said.get(0).startsWith("member b (2) at 10.0.0.2:2380 has been unreachable"), said.get(0));
     }
 
-    /** Each failure takes room in the driver's log, and what finds none there went to the standard error at once. */
+    /** Each failure takes space in the driver's log, and the overflow would go to standard error. */
     @Test
-    void shouldNotTryAllTheTimeWhereThereIsNoWay() {
+    void shouldBackOffWhileThereIsNoRoute() {
         hasWay = false;
         start();
         takeCareUntil(21);

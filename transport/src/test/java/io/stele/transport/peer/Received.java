@@ -10,13 +10,13 @@ public final class Received implements PeerHandler {
     public final List<String> events = new ArrayList<>();
     public final List<byte[]> frames = new ArrayList<>();
 
-    /** Members of which it was said that they are gone. */
+    /** The members that were reported as stopped. */
     public final List<Long> gone = new ArrayList<>();
 
-    /** Members that say that another process is this one. */
+    /** The members that have rejected this process as a duplicate. */
     public final List<Long> takenForCloneBy = new ArrayList<>();
 
-    /** What it throws when it has taken a frame; null for nothing. */
+    /** Thrown after receiving a frame, unless it is null. */
     public RuntimeException failure;
 
     @Override

@@ -7,7 +7,7 @@ import io.stele.transport.peer.PeerLink;
 import io.stele.transport.peer.StreamKind;
 import org.agrona.DirectBuffer;
 
-/** Does all that another link does. Who listens in, or changes what is said, overrides what that takes. */
+/** Delegates every call to another link. Subclasses override methods to observe or alter the traffic. */
 public abstract class ForwardingPeerLink implements PeerLink {
     protected final PeerLink link;
 

@@ -2,33 +2,33 @@ package io.stele.transport.peer.sim;
 
 import io.stele.transport.peer.StreamKind;
 
-/** What a simulated network does to frames. The simulator answers from its seed. */
+/** The faults that a simulated network applies to frames. The simulator derives them from its seed. */
 public interface SimPeerFaults {
-    /** All frames arrive at once, once and whole. */
+    /** No faults: every frame arrives immediately, once and intact. */
     SimPeerFaults FAIR = new SimPeerFaults() {};
 
-    /** How long a frame is under way, in nanoseconds; negative: it is lost. */
+    /** A frame's transit time in nanoseconds; negative if it is lost. */
     default long delayNs(long from, long to, StreamKind streamKind, int length) {
         return 0;
     }
 
-    /** Whether a frame arrives a second time; that copy is then asked about anew with {@link #delayNs}. */
+    /** Whether a frame is duplicated. The copy gets its own {@link #delayNs}. */
     default boolean repeats(long from, long to, StreamKind streamKind, int length) {
         return false;
     }
 
-    /** A bit of the frame, header included, that turns over; negative: none. */
+    /** The bit of the frame, header included, to flip; negative for none. */
     default int flippedBit(long from, long to, int bits) {
         return -1;
     }
 
-    /** Whether the sender takes the receiver to be there, given that it is. */
+    /** Whether the sender sees a running receiver as connected. */
     default boolean isConnected(long from, long to) {
         return true;
     }
 
     /**
-     * Whether the receiver's host says, rightly or not, that nobody listens there: see
+     * Whether the receiver's host reports, rightly or not, that the port is closed: see
      * {@code PeerHandler.onPeerStopped}.
      */
     default boolean reportsPortUnreachable(long from, long to, boolean isThere) {

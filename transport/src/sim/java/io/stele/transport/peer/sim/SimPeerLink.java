@@ -18,8 +18,8 @@ import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The peer port in memory: the frames, their headers and what is checked of them are the real ones, the network is a
- * {@link SimPeerNetwork}. Addresses mean nothing here: members are found by their ids.
+ * An in-memory peer link. Frames, headers and their validation are the real ones, and the network is a
+ * {@link SimPeerNetwork}. Addresses are ignored: members are found by ID.
  */
 public final class SimPeerLink implements PeerLink {
     private static final int FRAME_LENGTH_MAX = 16 * 1024 * 1024;
@@ -176,7 +176,7 @@ public final class SimPeerLink implements PeerLink {
                 new Arrival(network.nowNs() + delayNs, streamKind.code(), network.nextSequence(), piece, this));
     }
 
-    /** All that is on its way to this member arrives now. */
+    /** Makes all frames in flight to this member arrive now. */
     void hurry() {
         long nowNs = network.nowNs();
         List<Arrival> all = List.copyOf(arrivals);

@@ -7,20 +7,20 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The network between simulated members: one thread, no chance of its own. What becomes of a frame is asked of the
- * {@link SimPeerFaults}, once for each frame in the order of sending; time is the clock's.
+ * The network between simulated members. It is single-threaded and has no randomness of its own: {@link SimPeerFaults}
+ * decides each frame's fate, once and in the order of sending. Time comes from the clock.
  *
  * <pre>
- *   SimPeerNetwork network = new SimPeerNetwork(clock, weather);
- *   context.peers(identity -&gt; network.open(identity));       a life of a node begins
- *   network.drop(memberId);                  it ends: what was on its way to it is lost
+ *   SimPeerNetwork network = new SimPeerNetwork(clock, faults);
+ *   context.peers(identity -&gt; network.open(identity));       a node starts
+ *   network.drop(memberId);                  it stops: frames in flight to it are lost
  * </pre>
  */
 public final class SimPeerNetwork {
     private final NanoClock clock;
     private final SimPeerFaults networkFaults;
     private final Long2ObjectHashMap<SimPeerLink> links = new Long2ObjectHashMap<>();
-    /** In the order of opening: never iterate the map. */
+    /** In the order of opening. Iterating the map instead would not be deterministic. */
     private final List<SimPeerLink> open = new ArrayList<>();
 
     private long lastSequence;
@@ -30,7 +30,7 @@ public final class SimPeerNetwork {
         this.networkFaults = networkFaults;
     }
 
-    /** The link of one life of a member. There may be only one at a time; for clones see {@link #openBeside}. */
+    /** The link of a member's process. A member has one at a time; for duplicates see {@link #openBeside}. */
     public SimPeerLink open(PeerIdentity identity) {
         drop(identity.memberId());
         SimPeerLink link = new SimPeerLink(this, identity);
@@ -39,12 +39,12 @@ public final class SimPeerNetwork {
         return link;
     }
 
-    /** A second process that claims to be a member, or one of another cluster: it can speak but hears nothing. */
+    /** A second process with a member's ID, or one of another cluster. It can send but receives nothing. */
     public SimPeerLink openBeside(PeerIdentity identity) {
         return new SimPeerLink(this, identity);
     }
 
-    /** Ends a member's life without a word. */
+    /** Ends a member's process abruptly. */
     public void drop(long memberId) {
         SimPeerLink link = links.remove(memberId);
         if (link != null) {
@@ -53,7 +53,7 @@ public final class SimPeerNetwork {
         }
     }
 
-    /** When the next frame arrives anywhere; {@code Long.MAX_VALUE} if none is on its way. */
+    /** The time of the next arrival; {@code Long.MAX_VALUE} if no frame is in flight. */
     public long nextArrivalNs() {
         long earliest = Long.MAX_VALUE;
         for (SimPeerLink link : open) {
@@ -62,7 +62,7 @@ public final class SimPeerNetwork {
         return earliest;
     }
 
-    /** Nothing stays on its way any longer: what has not arrived arrives now. */
+    /** Makes all frames in flight arrive now. */
     public void deliverAll() {
         open.forEach(SimPeerLink::hurry);
     }

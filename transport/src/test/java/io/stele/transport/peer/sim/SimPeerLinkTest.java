@@ -24,7 +24,7 @@ class SimPeerLinkTest extends PeerLinkContract {
     private final Storm storm = new Storm();
     private final SimPeerNetwork network = new SimPeerNetwork(() -> nowNs, storm);
 
-    /** Bad weather, as each test wants it. */
+    /** Network faults that each test configures. */
     private static final class Storm implements SimPeerFaults {
         private long delayNs;
         private boolean repeats;
@@ -85,7 +85,7 @@ class SimPeerLinkTest extends PeerLinkContract {
     }
 
     @Test
-    void shouldDoToFramesWhatTheWeatherSays() {
+    void shouldApplyTheConfiguredFaults() {
         PeerLink one = link(1, 2);
         PeerLink two = link(2, 1);
         Received received = new Received();
@@ -124,7 +124,7 @@ class SimPeerLinkTest extends PeerLinkContract {
     }
 
     @Test
-    void shouldRefuseWhatTheWeatherRefuses() {
+    void shouldRefuseSendsAsTheFaultsDictate() {
         PeerLink one = link(1, 2);
         PeerLink two = link(2, 1);
         storm.full = true;
@@ -137,7 +137,7 @@ class SimPeerLinkTest extends PeerLinkContract {
     }
 
     @Test
-    void shouldTellACloneThatItIsNone() {
+    void shouldRejectADuplicateMember() {
         PeerLink one = link(1, 2);
         PeerLink clone = network.openBeside(new PeerIdentity(CLUSTER, 1, 77));
         clone.addPeer(2, NOWHERE);
