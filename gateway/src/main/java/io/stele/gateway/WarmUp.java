@@ -47,7 +47,7 @@ import java.util.List;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // an embedded channel completes its writes at once
 final class WarmUp {
-    /** Reaches the first JIT threshold, 200 invocations, for what all calls share. */
+    /** Enough for the code that all calls share to reach the first JIT threshold of 200 invocations. */
     static final int ROUNDS = 80;
 
     private static final int BUDGET_BYTES = 1 << 20;

@@ -5,14 +5,14 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * One method of the API and what does it.
+ * One API method and its handler.
  *
- * @param descriptor its name and how its messages are written
- * @param opener begins one call
+ * @param descriptor the method's name and message marshallers
+ * @param opener starts one call
  */
 public record Method<Q, R>(MethodDescriptor<Q, R> descriptor, Function<ResponseSink<R>, Requests<Q>> opener) {
 
-    /** One request. */
+    /** A method that takes one request. */
     public static <Q, R> Method<Q, R> of(MethodDescriptor<Q, R> descriptor, BiConsumer<Q, ResponseSink<R>> handler) {
         return new Method<>(descriptor, answer -> new OneRequest<>(answer, handler, false));
     }
@@ -23,13 +23,13 @@ public record Method<Q, R>(MethodDescriptor<Q, R> descriptor, Function<ResponseS
         return new Method<>(descriptor, answer -> new OneRequest<>(answer, handler, true));
     }
 
-    /** Any number of requests. */
+    /** A method that takes a stream of requests. */
     public static <Q, R> Method<Q, R> streaming(
             MethodDescriptor<Q, R> descriptor, Function<ResponseSink<R>, Requests<Q>> opener) {
         return new Method<>(descriptor, opener);
     }
 
-    /** Begins with the request: who never ends his call would else have it kept here. */
+    /** Runs the handler when the request arrives: waiting for the half-close would let a client pin the request. */
     private static final class OneRequest<Q, R> implements Requests<Q> {
         private final ResponseSink<R> answer;
         private final BiConsumer<Q, ResponseSink<R>> handler;

@@ -15,12 +15,12 @@ import io.stele.transport.codec.Access;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
-/** What one thread needs to ask the node: a connection, a writer and a reader. */
+/** One gateway thread's access to the node: a shared connection, a request writer and a reply reader. */
 public final class NodeCalls {
-    /** Memory of long answers, all threads together. */
+    /** Budget for assembling long responses, over all threads. */
     private static final long ASSEMBLED_BYTES_MAX = DirectMemory.budget(128 * 1024 * 1024);
 
-    /** Memory of requests that the node has no room for, all threads together. */
+    /** Budget for requests that wait because the node's queue is full, over all threads. */
     private static final int WAITING_BYTES_MAX = (int) DirectMemory.budget(128 * 1024 * 1024);
 
     private final FrontEndContext context;
@@ -31,7 +31,7 @@ public final class NodeCalls {
     private final RequestWriter writer = new RequestWriter();
     private final ReplyReader reader;
 
-    /** {@code threadCount}: threads that share the memory for long answers and waiting requests. */
+    /** {@code threadCount}: the number of threads that share the two budgets. */
     public NodeCalls(FrontEndContext context, EventLoop eventLoop, int threadCount) {
         this.context = context;
         this.eventLoop = eventLoop;
@@ -41,12 +41,12 @@ public final class NodeCalls {
         reader = new ReplyReader(context.clusterId(), context.memberId());
     }
 
-    /** A connection for one call that may be long, so that it can be held back alone. The caller closes it. */
+    /** A connection for one long call, so that it can be paused without delaying others. The caller closes it. */
     public NodeConnection openDedicatedConnection() {
         return new NodeConnection(context.link(), eventLoop, waiting);
     }
 
-    /** The same for one that the node pushes to. */
+    /** A dedicated connection that also receives pushed messages, such as watch events. */
     public NodeConnection openDedicatedConnection(LocalHandler pushes) {
         return new NodeConnection(context.link(), eventLoop, waiting, pushes);
     }
@@ -59,12 +59,12 @@ public final class NodeCalls {
         return budget;
     }
 
-    /** The thread that this belongs to. */
+    /** The thread that owns this object. */
     public EventLoop eventLoop() {
         return eventLoop;
     }
 
-    /** The one that all short calls share. */
+    /** The connection that all short calls share. */
     public NodeConnection connection() {
         return connection;
     }
@@ -77,7 +77,7 @@ public final class NodeCalls {
         return reader;
     }
 
-    /** Asks what the writer holds, and answers what the reader makes of the reply. */
+    /** Sends the request, translates the node's reply and sends it to the client. */
     public <R> void ask(
             RequestWriter request, ResponseSink<R> answer, BiFunction<ReplyReader, MessageSequence, R> read) {
         ask(request, ByteString.EMPTY, answer, read);

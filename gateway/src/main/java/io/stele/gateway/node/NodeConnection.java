@@ -35,9 +35,9 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Requests to the node and their replies, told apart by correlation ids. Belongs to one thread.
+ * An in-memory connection to the node, which matches replies to requests by correlation ID. Not thread-safe.
  *
- * <p>Requests that the node has no room for wait here, in their order, as long as there is memory for it.
+ * <p>While the node's queue is full, requests wait here in order, up to the {@link WaitingBudget}.
  */
 public final class NodeConnection implements LocalHandler {
     private static final System.Logger LOG = System.getLogger(NodeConnection.class.getName());
@@ -45,10 +45,10 @@ public final class NodeConnection implements LocalHandler {
     private static final DirectBuffer NO_TAIL = new UnsafeBuffer(new byte[0]);
     private static final Status UNAVAILABLE = Statuses.of(ApiError.STOPPED);
     private static final Status BUSY = Statuses.of(ApiError.TOO_MANY_REQUESTS);
-    /** Clients try again to watch only where a member is unavailable. */
+    /** etcd's clients retry a watch only on UNAVAILABLE. */
     private static final Status BUSY_FOR_WATCHES = Status.UNAVAILABLE.withDescription(BUSY.getDescription());
 
-    /** Longest answer that is put together here: transactions end at 20 MiB and a long value, leases do not. */
+    /** The longest reply that is assembled here. The node limits transaction replies, but not lease replies. */
     private static final int PARTS_LENGTH_MAX = 48 * 1024 * 1024;
 
     private static final Status TOO_LONG =
@@ -68,7 +68,7 @@ public final class NodeConnection implements LocalHandler {
 
         @Override
         public void onClosed(String reason) {
-            // those who wait hear of it by themselves
+            // pending requests are failed one by one
         }
     };
 
@@ -91,7 +91,7 @@ public final class NodeConnection implements LocalHandler {
     private static final class Pending {
         final Caller caller;
         final ReplyHandler handler;
-        /** The frames so far of a reply in parts. */
+        /** The frames received so far, if the reply has several. */
         MutableDirectBuffer parts;
 
         int partsLength;
@@ -106,7 +106,7 @@ public final class NodeConnection implements LocalHandler {
         this(link, eventLoop, budget, NO_PUSHES);
     }
 
-    /** {@code pushes}: takes what the node sends without being asked, and hears of the connection's end. */
+    /** {@code pushes} receives unsolicited messages, such as watch events, and is told when the connection closes. */
     NodeConnection(LocalLink link, EventLoop eventLoop, WaitingBudget budget, LocalHandler pushes) {
         this.pushes = pushes;
         this.link = link;
@@ -152,7 +152,7 @@ public final class NodeConnection implements LocalHandler {
         return correlationId;
     }
 
-    /** Connects unless that was done; what speaks against it, or null. */
+    /** Connects if necessary. Returns the reason if that fails, else null. */
     private Status open() {
         if (connection != null && !connection.isClosed()) {
             return null;
@@ -200,7 +200,7 @@ public final class NodeConnection implements LocalHandler {
         connection.flush();
     }
 
-    /** Nobody waits for this reply any more. {@code range}: it may be one that goes on. */
+    /** Drops the reply to this request. With {@code range}, also tells the node to stop sending further frames. */
     public void forget(long correlationId, boolean range) {
         Pending call = pending.remove(correlationId);
         if (call == null || !range || connection.isClosed()) {
@@ -223,7 +223,7 @@ public final class NodeConnection implements LocalHandler {
         return pending.isEmpty();
     }
 
-    /** Holds the node's replies back. */
+    /** Stops the delivery of replies, which applies back pressure to the node. */
     public void pause() {
         if (connection != null) {
             connection.pause();
@@ -274,7 +274,7 @@ public final class NodeConnection implements LocalHandler {
         }
         try {
             take(call, templateId, buffer, offset, length, partial);
-        } catch (RuntimeException | Error e) { // one who cannot take his reply does not keep the others from theirs
+        } catch (RuntimeException | Error e) { // one failing handler must not block other replies
             LOG.log(System.Logger.Level.ERROR, "failed to build a response; the request fails with INTERNAL", e);
             forget(correlationId, partial);
             fail(call, NOT_TAKEN);

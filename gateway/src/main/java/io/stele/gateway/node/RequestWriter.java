@@ -55,9 +55,9 @@ import org.agrona.ExpandableArrayBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;
 
-/** Writes etcd's requests as the node's. What is written last is in {@link #buffer}; one for each thread. */
+/** Encodes etcd's requests as native ones. {@link #buffer} holds the last request. Each thread has one writer. */
 public final class RequestWriter {
-    /** What a MemberChangeRequest may do. */
+    /** The operations of a MemberChangeRequest. */
     public enum MemberChange {
         ADD(1),
         ADD_LEARNER(2),
@@ -84,7 +84,7 @@ public final class RequestWriter {
         CompareTarget.VERSION, CompareTarget.CREATE, CompareTarget.MOD, CompareTarget.VALUE, CompareTarget.LEASE
     };
 
-    /** More than any member takes. An operation has some bytes in what comes, and many here. */
+    /** Above any member's limit. It bounds the buffer, since an operation is much longer here than in protobuf. */
     private static final int OPERATIONS_MAX = 100_000;
 
     private static final int FIRST_LENGTH = 4096;
@@ -104,7 +104,7 @@ public final class RequestWriter {
         return buffer;
     }
 
-    /** The request has been copied or refused. A long one's memory is not kept. */
+    /** Call once the request has been copied or refused. Frees the buffer if a long request has grown it. */
     void release() {
         buffer = reused;
     }
@@ -134,7 +134,7 @@ public final class RequestWriter {
         return this;
     }
 
-    /** Null when it is nested deeper than the node allows, or has far too many operations. */
+    /** Returns null if the transaction is nested deeper than the node allows, or has far too many operations. */
     public RequestWriter txn(TxnRequest request) {
         limit = 0;
         operationCount = 0;
@@ -207,7 +207,7 @@ public final class RequestWriter {
         return this;
     }
 
-    /** A question about users and roles. */
+    /** A read of users and roles. */
     public RequestWriter auth(AuthQuestion question, String name) {
         AuthReadRequestEncoder encoder = new AuthReadRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.correlationId(0).question(question);
@@ -223,7 +223,7 @@ public final class RequestWriter {
         return this;
     }
 
-    /** As etcd's numbers have it: 0 asks, 1 raises, 2 lifts. */
+    /** {@code action} has etcd's values: 0 GET, 1 ACTIVATE, 2 DEACTIVATE. */
     public RequestWriter alarm(int action, long memberId, int alarm) {
         AlarmRequestEncoder encoder = new AlarmRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.correlationId(0).sessionId(0).sequence(0).memberId(memberId);
@@ -232,7 +232,7 @@ public final class RequestWriter {
         return this;
     }
 
-    /** As etcd's numbers have it: 0 asks whether it may be, 1 announces it, 2 takes it back. */
+    /** {@code action} has etcd's values: 0 VALIDATE, 1 ENABLE, 2 CANCEL. */
     public RequestWriter downgrade(int action, String targetVersion) {
         DowngradeRequestEncoder encoder = new DowngradeRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.correlationId(0).sessionId(0).sequence(0).action((short) action);
@@ -308,7 +308,7 @@ public final class RequestWriter {
         return this;
     }
 
-    /** Of all watches of the connection. */
+    /** Requests a progress notification for all watches of the connection. */
     public RequestWriter watchProgress() {
         WatchProgressRequestEncoder encoder = new WatchProgressRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.correlationId(0).putWatchIds(new byte[0], 0, 0);
@@ -447,7 +447,7 @@ public final class RequestWriter {
         writeBytes(condition.getValue());
     }
 
-    /** What stands for another field than the target compares as 0. */
+    /** As in etcd, an operand that belongs to another target than the compare's counts as 0. */
     private static long number(Compare condition) {
         return switch (condition.getTarget()) {
             case VERSION -> condition.getVersion();

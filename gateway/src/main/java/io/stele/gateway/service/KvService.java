@@ -21,7 +21,7 @@ import io.stele.transport.ApiError;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The key space. */
+/** etcd's KV service. */
 public final class KvService {
     private final Supplier<NodeCalls> calls;
 
@@ -46,7 +46,7 @@ public final class KvService {
     private void rangeStream(RangeRequest request, ResponseSink<WireMessage> answer) {
         NodeCalls node = calls.get();
         Runnable start = () -> new RangeStreamCall(node, answer).start(request);
-        if (request.getSerializable()) { // others are the node's to refuse
+        if (request.getSerializable()) { // a learner's node refuses linearizable reads itself
             LearnerGate.pass(node, answer, start);
         } else {
             start.run();
