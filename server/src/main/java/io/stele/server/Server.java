@@ -78,6 +78,7 @@ public final class Server implements AutoCloseable {
     private final PeerNetwork peers;
     private final ServerTls tls;
     private final WarmUp warmUp;
+    private boolean isClosed;
 
     private Server(Launch launch, Node node, NodeThreads threads) {
         warmUp = launch.warmUp;
@@ -180,9 +181,13 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    /** Transfers leadership, stops serving, writes a checkpoint and closes everything. */
+    /** Transfers leadership, stops serving, writes a checkpoint and closes everything. A second call does nothing. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        if (isClosed) { // the files are unmapped, so another checkpoint would crash the JVM
+            return;
+        }
+        isClosed = true;
         removal.close();
         transferLeadership();
         warmUp.close();
