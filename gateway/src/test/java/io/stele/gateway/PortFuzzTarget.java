@@ -231,9 +231,10 @@ public final class PortFuzzTarget extends Handler implements FuzzTarget {
     public void close() {
         log.removeHandler(this);
         try (secured) {
+            // A new login, because a token expires sooner than a long run ends.
             long revision = KVGrpc.newBlockingStub(secured.node.channel())
                     .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(
-                            V3Calls.header("token", secured.token(Role.ROOT))))
+                            V3Calls.header("token", secured.login(Role.ROOT.user()))))
                     .put((PutRequest) V3Calls.request("Put", "key:'first'"))
                     .getHeader()
                     .getRevision();

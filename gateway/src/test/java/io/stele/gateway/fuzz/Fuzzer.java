@@ -54,7 +54,11 @@ public final class Fuzzer {
         target.accept(input);
     }
 
-    public static void fuzzerTearDown() throws IOException {
-        target.close();
+    /** Jazzer calls this twice. */
+    public static synchronized void fuzzerTearDown() throws IOException {
+        if (target != null) {
+            target.close();
+            target = null;
+        }
     }
 }
