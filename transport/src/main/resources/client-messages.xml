@@ -17,9 +17,9 @@
   group, so lists are not bounded by a 16 bit count.
 
   LIMITS. Before the handshake a frame has at most 16 KiB and the handshake must be over within 5 s. Afterwards
-  ServerHello says the longest frame that the server takes and how many requests may be in flight on the connection,
-  and ClientHello says the longest frame the client takes. A length that is zero, negative or beyond the limit, an
-  unknown message, or a sequence that does not add up ends the connection with Goodbye{reason, text}.
+  ServerHello gives the longest frame that the server accepts and how many requests may be in flight on the connection,
+  and ClientHello the longest frame that the client accepts. A length that is zero, negative or beyond the limit, an
+  unknown message, or an inconsistent sequence ends the connection with Goodbye{reason, text}.
 
   HANDSHAKE
       client                                   server
@@ -28,17 +28,17 @@
         | <==============            ServerHello  |   or Goodbye, then end of stream
         |                                         |
         | requests                ==============> |   any number up to maxInFlight, in any mixture
-        | <==============                replies  |   in any order; told apart by correlationId
+        | <==============                replies  |   in any order, matched by correlationId
         | Goodbye{CLOSING}        ==============> |   optional, then end of stream
 
   ONE REQUEST, ONE REPLY
         | PutRequest                        ====> |
         | <====  PutReply                         |
-        | <====  PutReply{previous} KeyValue      |   the pair that was there before, when asked for and present
-        | <====  ErrorReply                       |   the answer to any request may be an ErrorReply
+        | <====  PutReply{previous} KeyValue      |   the previous pair, if requested and present
+        | <====  ErrorReply                       |   any request may get an ErrorReply
 
   RANGE: any number of frames of one correlationId. All but the last are flagged `partial`. The pairs of all of
-  them, one after the other, are the result, all at one revision. `count` and `more` count in the last one.
+  them, in order, are the result, all at one revision. `count` and `more` are valid only in the last one.
         | RangeRequest                                   ====> |
         | <====  RangeReply{partial, kvCount=n} KeyValue * n   |
         | <====  RangeReply{partial, kvCount=n} KeyValue * n   |
@@ -62,13 +62,13 @@
         | <====  Continuation{partial}                KeyValue * 4     |
         | <====  Continuation{}                       KeyValue * 1     |
 
-  WATCH. Any number of watches share a connection, told apart by their watchId. Once a WatchCreateRequest has its
-  WatchCreatedReply, the server pushes without being asked: pushed messages carry correlationId 0 and are flagged `partial`.
+  WATCH. Any number of watches share a connection, identified by their watchId. Once a WatchCreateRequest has its
+  WatchCreatedReply, the server pushes its events: pushed messages carry correlationId 0 and are flagged `partial`.
         | WatchCreateRequest                             ====> |
         | <====  WatchCreatedReply{watchId, revision}          |   from startRevision on, or from revision + 1
-        | <====  WatchCanceledReply{reason}                    |   instead: it cannot be; no watch has come to be
+        | <====  WatchCanceledReply{reason}                    |   instead: the watch was refused
         | <====  WatchEvents{watchIds, n} WatchEvent * n       |   once for all the watches that these events are for
-        | <====  WatchEvents{watchIds, 1} WatchEvent KeyValue  |   the pair before the change follows its event if asked
+        | <====  WatchEvents{watchIds, 1} WatchEvent KeyValue  |   the previous pair follows its event if requested
         | <====  WatchProgressReply{watchId, revision}         |   all up to this revision was delivered
         | <====  WatchCanceledReply{watchId, compactRevision}  |   ended by the server: compacted, or as reason says
         | WatchCancelRequest                             ====> |
@@ -77,24 +77,24 @@
         | <====  WatchProgressReply{watchId -1, synced}        |
       A watch gets each event once, in the order of revisions. Events of one revision that do not share a frame are flagged
       `fragment`: more of the last revision in the frame are to come for these watches, until a frame without the flag
-      (which may be empty), or one that begins with a later revision, ends it. Who wants revisions whole, waits for that.
+      (which may be empty), or one that begins with a later revision, ends it. A client that needs whole revisions waits for that.
 
   TIMINGS. When a request has the flag `timings`, one Timings message ends the last frame of its reply, unless that is an
-  ErrorReply. It tells of the member that carried the request out: for writes the leader, whoever was asked.
+  ErrorReply. It describes the member that executed the request: for writes the leader, even if they were forwarded.
 
-  EXACTLY ONCE. Writes carry (sessionId, sequence). Both 0: the client makes no use of it. Otherwise a write that is
-  sent again, over whatever connection and to whatever member, is not done again: it is answered as it was before.
+  EXACTLY ONCE. Writes carry (sessionId, sequence). If both are 0, there is no deduplication. Otherwise a write that is
+  sent again, over any connection and to any member, is not applied again: it gets the original reply.
         | OpenSessionRequest                             ====> |
         | <====  OpenSessionReply{sessionId, slotCount=n}      |
-        | PutRequest{sessionId, sequence=7}              ====> |   done
-        | PutRequest{sessionId, sequence=7}              ====> |   not done again
+        | PutRequest{sessionId, sequence=7}              ====> |   applied
+        | PutRequest{sessionId, sequence=7}              ====> |   not applied again
         | <====  PutReply                                      |   the same for both
-  A session has n slots; sequence s, from 1, has slot s mod n. A slot remembers its highest sequence and the answer to
-  it. So a client may have n writes under way: it uses a sequence when it has heard of, or has given up for good, the
-  one before in the same slot, and never uses one again for another write. Sessions live in the replicated state. When
-  there are too many, those go that were used longest ago. A write of an unknown session is not done: ErrorReply
-  {ABORTED, notApplied}. Has it been sent before, nobody can say whether it was done then. A reply of more than 2 KiB is
-  not remembered: ErrorReply{ABORTED, applied} is the answer to the write that is sent again.
+  A session has n slots; sequence s, from 1, has slot s mod n. A slot stores its highest sequence and the reply to
+  it. So a client may have n writes in flight: it uses a sequence once it has the reply to, or has abandoned, the
+  previous one in the same slot, and never reuses one for another write. Sessions live in the replicated state. When
+  there are too many, the least recently used are evicted. A write in an unknown session is not applied: ErrorReply
+  {ABORTED, notApplied}. If it was sent before, the outcome of that attempt is unknown. A reply of more than 2 KiB is
+  not stored: a repetition of its write gets ErrorReply{ABORTED, applied}.
 
   AUTHENTICATION (version 2). A connection has one token at a time: ClientHello.credentials, until SetCredentials replaces
   it for the requests that follow. Without a token, the common name of a verified client certificate is the user.
@@ -178,16 +178,16 @@
             <validValue name="UNAUTHENTICATED">16</validValue>
         </enum>
         <enum name="GoodbyeReason" encodingType="uint8" description="Why a connection ends">
-            <validValue name="CLOSING" description="The sender closes in good order">0</validValue>
-            <validValue name="BAD_PREFACE" description="The first bytes are no protocol's">1</validValue>
+            <validValue name="CLOSING" description="The sender is closing normally">0</validValue>
+            <validValue name="BAD_PREFACE" description="The first bytes match no protocol">1</validValue>
             <validValue name="BAD_LENGTH" description="A frame's length is not within the limits">2</validValue>
-            <validValue name="MALFORMED" description="The messages of a frame do not add up">3</validValue>
+            <validValue name="MALFORMED" description="The lengths or counts in a frame are inconsistent">3</validValue>
             <validValue name="UNKNOWN_MESSAGE" description="Template or schema not known, or not allowed here">4</validValue>
             <validValue name="HANDSHAKE_TIMEOUT" description="No ClientHello in time">5</validValue>
             <validValue name="FRAME_TIMEOUT" description="A started frame was not finished in time">6</validValue>
             <validValue name="TOO_MANY_CONNECTIONS" description="The server's limit is reached">7</validValue>
             <validValue name="SLOW_READER" description="The peer did not read its replies in time">8</validValue>
-            <validValue name="IDLE" description="Nothing was heard for too long">9</validValue>
+            <validValue name="IDLE" description="Nothing was received for too long">9</validValue>
             <validValue name="UNSUPPORTED_VERSION" description="No common wire version">10</validValue>
             <validValue name="OVERLOADED" description="The server has no memory left for unfinished frames">11</validValue>
             <validValue name="UNAUTHENTICATED" description="The credentials were refused">12</validValue>
@@ -218,8 +218,8 @@
             <validValue name="NOT_EQUAL">3</validValue>
         </enum>
         <enum name="AuthChange" encodingType="uint8" description="What an AuthChangeRequest does; unknown values are refused">
-            <validValue name="ENABLE" description="Requests are checked from now on">1</validValue>
-            <validValue name="DISABLE" description="They are not any more">2</validValue>
+            <validValue name="ENABLE" description="Enables authentication">1</validValue>
+            <validValue name="DISABLE" description="Disables authentication">2</validValue>
             <validValue name="USER_ADD" description="name, passwordHash or noPassword">3</validValue>
             <validValue name="USER_DELETE" description="name">4</validValue>
             <validValue name="USER_PASSWORD" description="name, passwordHash">5</validValue>
@@ -230,8 +230,8 @@
             <validValue name="ROLE_GRANT" description="name gets permission for key and rangeEnd">10</validValue>
             <validValue name="ROLE_REVOKE" description="name loses what it has for exactly key and rangeEnd">11</validValue>
         </enum>
-        <enum name="AuthQuestion" encodingType="uint8" description="What an AuthReadRequest asks; unknown values are refused">
-            <validValue name="STATUS" description="Whether requests are checked">1</validValue>
+        <enum name="AuthQuestion" encodingType="uint8" description="What an AuthReadRequest reads; unknown values are refused">
+            <validValue name="STATUS" description="Whether authentication is enabled">1</validValue>
             <validValue name="USER" description="A user's roles">2</validValue>
             <validValue name="USERS" description="All users">3</validValue>
             <validValue name="ROLE" description="A role's permissions">4</validValue>
@@ -249,7 +249,7 @@
             <validValue name="RENEW" description="Restarts the TTL of the token issued at logIndex">2</validValue>
             <validValue name="EXPIRE" description="Removes tokens last issued or renewed at or before logIndex">3</validValue>
         </enum>
-        <enum name="PermissionType" encodingType="uint8" description="What may be done with keys; NULL_VAL: none was given">
+        <enum name="PermissionType" encodingType="uint8" description="The access to a key range; NULL_VAL: none was given">
             <validValue name="READ">0</validValue>
             <validValue name="WRITE">1</validValue>
             <validValue name="READWRITE">2</validValue>
@@ -265,7 +265,7 @@
         </enum>
 
         <set name="PutFlags" encodingType="uint8" description="Options of a put">
-            <choice name="previous" description="Reply with the pair that was there before">0</choice>
+            <choice name="previous" description="Reply with the previous pair">0</choice>
             <choice name="ignoreValue" description="Keep the key's value; the value sent must be empty">1</choice>
             <choice name="ignoreLease" description="Keep the key's lease; the lease sent must be 0">2</choice>
             <choice name="timings" description="End the reply with Timings">7</choice>
@@ -297,11 +297,11 @@
             <choice name="keys" description="Reply with the keys attached">0</choice>
         </set>
         <set name="AuthFlags" encodingType="uint8" description="Options of a change of users">
-            <choice name="noPassword" description="The user has none, and can be known by a certificate only">0</choice>
+            <choice name="noPassword" description="The user has no password, and authenticates only by certificate">0</choice>
         </set>
         <set name="WatchFlags" encodingType="uint8" description="Options of a watch">
             <choice name="previous" description="Each event with the pair as it was before the change">0</choice>
-            <choice name="progressNotify" description="Push WatchProgressReply from time to time while nothing happens">1</choice>
+            <choice name="progressNotify" description="Push WatchProgressReply periodically while the watch is idle">1</choice>
             <choice name="noPut" description="Leave out puts">2</choice>
             <choice name="noDelete" description="Leave out deletions">3</choice>
             <choice name="requireLeader" description="End the watch when the member has been without a leader for long">4</choice>
@@ -312,51 +312,51 @@
             <choice name="entered" description="Selector watch: the key matches now and did not before">2</choice>
             <choice name="left" description="Selector watch: the key matched and no longer does; a put, or with `deleted` a deletion">3</choice>
         </set>
-        <set name="ReplyFlags" encodingType="uint8" description="What any reply may say with one bit">
+        <set name="ReplyFlags" encodingType="uint8" description="The flags of all replies">
             <choice name="partial" description="More frames follow for this correlationId">0</choice>
             <choice name="more" description="RangeReply: the limit left keys out">1</choice>
             <choice name="succeeded" description="TxnReply: all comparisons held">2</choice>
             <choice name="previous" description="PutReply: the previous pair follows as one KeyValue">3</choice>
             <choice name="notApplied" description="ErrorReply: had no effect and never will; safe to retry">4</choice>
             <choice name="learner" description="StatusReply: the member is a learner">5</choice>
-            <choice name="applied" description="ErrorReply: was carried out, once; only its reply is lost">6</choice>
+            <choice name="applied" description="ErrorReply: was applied once; only its reply is lost">6</choice>
         </set>
     </types>
 
     <!-- Handshake -->
 
     <sbe:message name="ClientHello" id="1" semanticType="HANDSHAKE" description="First message of a client, after the preface">
-        <field name="wireVersion" id="1" type="uint16" description="Highest version of this schema the client speaks"/>
-        <field name="frameLengthMax" id="2" type="uint32" description="Bytes: longest frame the client takes"/>
-        <data name="clientName" id="3" type="varText" description="Product and version, for people: stele-java/0.1"/>
+        <field name="wireVersion" id="1" type="uint16" description="Highest version of this schema the client supports"/>
+        <field name="frameLengthMax" id="2" type="uint32" description="Bytes: longest frame the client accepts"/>
+        <data name="clientName" id="3" type="varText" description="Product and version, for logs: stele-java/0.1"/>
         <data name="credentials" id="4" type="varBytes" description="Authentication token; empty: none"/>
     </sbe:message>
     <sbe:message name="ServerHello" id="2" semanticType="HANDSHAKE" description="The server accepts the connection">
-        <field name="wireVersion" id="1" type="uint16" description="Version of this schema both will speak"/>
+        <field name="wireVersion" id="1" type="uint16" description="Version of this schema that both sides use"/>
         <field name="clusterId" id="2" type="uint64" description="Cluster that the member belongs to"/>
         <field name="memberId" id="3" type="uint64" description="Member that answers"/>
-        <field name="frameLengthMax" id="4" type="uint32" description="Bytes: longest frame the server takes"/>
+        <field name="frameLengthMax" id="4" type="uint32" description="Bytes: longest frame the server accepts"/>
         <field name="inFlightMax" id="5" type="uint32" description="Unanswered requests on one connection before the server stops reading it"/>
-        <field name="idleTimeoutMs" id="6" type="uint32" description="ms of silence after which the server hangs up; 0: never"/>
+        <field name="idleTimeoutMs" id="6" type="uint32" description="ms of silence after which the server disconnects; 0: never"/>
         <data name="serverVersion" id="7" type="varText" description="Version of the server: 0.1.0"/>
         <data name="memberName" id="8" type="varText" description="Configured name of the member"/>
     </sbe:message>
     <sbe:message name="Goodbye" id="3" semanticType="HANDSHAKE" description="Last message before the sender closes; either side">
         <field name="reason" id="1" type="GoodbyeReason" description="Kind of reason"/>
-        <data name="text" id="2" type="varText" description="One line for people"/>
+        <data name="text" id="2" type="varText" description="A one-line explanation"/>
     </sbe:message>
     <sbe:message name="SetCredentials" id="5" semanticType="HANDSHAKE" sinceVersion="2" description="Replaces the connection's token for the requests that follow; no reply">
         <data name="credentials" id="1" type="varBytes" description="Authentication token; empty: none"/>
     </sbe:message>
-    <sbe:message name="PingRequest" id="4" semanticType="REQUEST" description="Asks whether the connection lives; answered by the network layer">
+    <sbe:message name="PingRequest" id="4" semanticType="REQUEST" description="Checks that the connection is alive; answered by the network layer">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client"/>
     </sbe:message>
 
-    <sbe:message name="OpenSessionRequest" id="6" semanticType="REQUEST" description="Opens a session for writes exactly once">
+    <sbe:message name="OpenSessionRequest" id="6" semanticType="REQUEST" description="Opens a session for exactly-once writes">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="nonce" id="2" type="int64" description="A random number"/>
     </sbe:message>
-    <sbe:message name="CloseSessionRequest" id="7" semanticType="REQUEST" description="Ends a session: it is forgotten">
+    <sbe:message name="CloseSessionRequest" id="7" semanticType="REQUEST" description="Closes a session">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="closedSessionId" id="2" type="int64" description="Session"/>
     </sbe:message>
@@ -384,7 +384,7 @@
         <field name="sortTarget" id="9" type="SortTarget" description="Field to sort by"/>
         <field name="flags" id="10" type="RangeFlags" description="Options"/>
         <data name="key" id="11" type="varBytes" description="First key; must not be empty"/>
-        <data name="rangeEnd" id="12" type="varBytes" description="First key beyond; empty: the one key; one zero byte: no end"/>
+        <data name="rangeEnd" id="12" type="varBytes" description="Exclusive end; empty: the single key; one zero byte: no end"/>
     </sbe:message>
     <sbe:message name="DeleteRangeRequest" id="12" semanticType="OPERATION" description="Deletes a key or a range of keys">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
@@ -394,7 +394,7 @@
         <data name="key" id="5" type="varBytes" description="First key; must not be empty"/>
         <data name="rangeEnd" id="6" type="varBytes" description="As in RangeRequest"/>
     </sbe:message>
-    <sbe:message name="TxnRequest" id="13" semanticType="OPERATION" description="Does one list of operations or another, atomically; its parts follow">
+    <sbe:message name="TxnRequest" id="13" semanticType="OPERATION" description="Executes one of two lists of operations, atomically; its parts follow">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="sessionId" id="2" type="int64" description="Exactly-once session; 0: none"/>
         <field name="sequence" id="3" type="int64" description="Number of the write within its session; 0: none"/>
@@ -411,27 +411,27 @@
         <data name="rangeEnd" id="5" type="varBytes" description="As in RangeRequest: must hold for every key in it"/>
         <data name="value" id="6" type="varBytes" description="Right side for VALUE"/>
     </sbe:message>
-    <sbe:message name="CompactRequest" id="15" semanticType="REQUEST" description="Gives up the history before a revision">
+    <sbe:message name="CompactRequest" id="15" semanticType="REQUEST" description="Discards the history before a revision">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="sessionId" id="2" type="int64" description="Exactly-once session; 0: none"/>
         <field name="sequence" id="3" type="int64" description="Number of the write within its session; 0: none"/>
         <field name="revision" id="4" type="int64" description="Oldest revision that stays readable"/>
         <field name="flags" id="5" type="CompactFlags" description="Options"/>
     </sbe:message>
-    <sbe:message name="StatusRequest" id="16" semanticType="REQUEST" description="Asks a member how it is; answered without a quorum">
+    <sbe:message name="StatusRequest" id="16" semanticType="REQUEST" description="Requests a member's status; answered without a quorum">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
     </sbe:message>
-    <sbe:message name="CancelRequest" id="17" semanticType="ONE_WAY" description="Stops a range under way; has no reply of its own">
+    <sbe:message name="CancelRequest" id="17" semanticType="ONE_WAY" description="Stops a range in progress; has no reply of its own">
         <field name="correlationId" id="1" type="int64" description="The request to stop"/>
     </sbe:message>
-    <sbe:message name="NoOperation" id="18" semanticType="OPERATION" description="An operation of a transaction that names none: refused as etcd does">
+    <sbe:message name="NoOperation" id="18" semanticType="OPERATION" description="An empty operation of a transaction, which is refused as in etcd">
         <field name="correlationId" id="1" type="int64" description="0"/>
     </sbe:message>
     <sbe:message name="LeaseGrantRequest" id="20" semanticType="REQUEST" description="Creates a lease">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="sessionId" id="2" type="int64" description="Exactly-once session; 0: none"/>
         <field name="sequence" id="3" type="int64" description="Number of the write within its session; 0: none"/>
-        <field name="leaseId" id="4" type="int64" description="Wanted id; 0: the server picks one"/>
+        <field name="leaseId" id="4" type="int64" description="Requested ID; 0: the server picks one"/>
         <field name="ttl" id="5" type="int64" description="Seconds to live"/>
     </sbe:message>
     <sbe:message name="LeaseRevokeRequest" id="21" semanticType="REQUEST" description="Ends a lease and deletes its keys">
@@ -440,7 +440,7 @@
         <field name="sequence" id="3" type="int64" description="Number of the write within its session; 0: none"/>
         <field name="leaseId" id="4" type="int64" description="Lease"/>
     </sbe:message>
-    <sbe:message name="LeaseTimeToLiveRequest" id="22" semanticType="REQUEST" description="Asks how long a lease has to live">
+    <sbe:message name="LeaseTimeToLiveRequest" id="22" semanticType="REQUEST" description="Requests a lease's remaining TTL">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="leaseId" id="2" type="int64" description="Lease"/>
         <field name="flags" id="3" type="LeaseFlags" description="Options"/>
@@ -453,7 +453,7 @@
         <field name="leaseId" id="2" type="int64" description="Lease"/>
     </sbe:message>
 
-    <!-- What a leader proposes by itself; from a client it is an unknown message -->
+    <!-- Entries that only members propose; from a client they are unknown messages -->
 
     <sbe:message name="FeatureLevelRequest" id="28" semanticType="INTERNAL" sinceVersion="2" description="Raises the cluster's feature level; never lowers it">
         <field name="correlationId" id="1" type="int64" description="0"/>
@@ -467,74 +467,74 @@
         <data name="name" id="5" type="varBytes" description="ISSUE: user"/>
         <data name="tokenHash" id="6" type="varBytes" description="ISSUE: SHA-256 of the secret part of the token"/>
     </sbe:message>
-    <sbe:message name="LeaseExpireRequest" id="26" semanticType="INTERNAL" description="Ends a lease whose time is up">
+    <sbe:message name="LeaseExpireRequest" id="26" semanticType="INTERNAL" description="Revokes an expired lease">
         <field name="correlationId" id="1" type="int64" description="0"/>
         <field name="sessionId" id="2" type="int64" description="0"/>
         <field name="sequence" id="3" type="int64" description="0"/>
-        <field name="term" id="4" type="int64" description="In which the proposer leads; void in any other"/>
+        <field name="term" id="4" type="int64" description="The proposing leader's term; the entry has no effect in another"/>
         <field name="leaseId" id="5" type="int64" description="Lease"/>
-        <field name="epoch" id="6" type="int64" description="Log index of what was last said of it; void after any later one"/>
+        <field name="epoch" id="6" type="int64" description="Log index of the lease's last entry; no effect after a later one"/>
     </sbe:message>
-    <sbe:message name="LeaseCheckpointRequest" id="27" semanticType="INTERNAL" description="Says how long leases have to live, for a later leader">
+    <sbe:message name="LeaseCheckpointRequest" id="27" semanticType="INTERNAL" description="Records the remaining TTL of leases, for a later leader">
         <field name="correlationId" id="1" type="int64" description="0"/>
         <field name="sessionId" id="2" type="int64" description="0"/>
         <field name="sequence" id="3" type="int64" description="0"/>
-        <field name="term" id="4" type="int64" description="In which the proposer leads; void in any other"/>
-        <data name="leases" id="5" type="varBytes" description="For each: lease id, log index of its grant, seconds left (0: all of them); int64"/>
+        <field name="term" id="4" type="int64" description="The proposing leader's term; the entry has no effect in another"/>
+        <data name="leases" id="5" type="varBytes" description="For each: lease id, log index of its grant, seconds left (0: the full TTL); int64"/>
     </sbe:message>
 
-    <sbe:message name="MemberListRequest" id="30" semanticType="REQUEST" description="Asks who the members are">
+    <sbe:message name="MemberListRequest" id="30" semanticType="REQUEST" description="Lists the members">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
-        <field name="linearizable" id="2" type="uint8" description="1: as of now; 0: as the member asked knows it"/>
+        <field name="linearizable" id="2" type="uint8" description="1: linearizable; 0: from this member's state"/>
     </sbe:message>
-    <sbe:message name="MemberChangeRequest" id="31" semanticType="REQUEST" description="Changes who the members are">
+    <sbe:message name="MemberChangeRequest" id="31" semanticType="REQUEST" description="Changes the membership">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="memberId" id="2" type="int64" description="Member; 0 when it is to be added"/>
-        <field name="operation" id="3" type="uint8" description="1 add, 2 add as learner, 3 promote, 4 remove, 5 update its peer URLs, 6 make its name and client URLs known; from feature level 3: 7 add as a learner that the leader promotes once it has caught up, 8 replace it with a learner, whose ID the reply has"/>
+        <field name="operation" id="3" type="uint8" description="1 add, 2 add as learner, 3 promote, 4 remove, 5 update its peer URLs, 6 publish its name and client URLs; from feature level 3: 7 add as a learner that the leader promotes once it has caught up, 8 replace it with a learner, whose ID the reply has"/>
         <data name="name" id="4" type="varText" description="6: name"/>
         <data name="peerUrls" id="5" type="varText" description="1, 2, 5, 7, 8: comma-separated"/>
         <data name="clientUrls" id="6" type="varText" description="6, 8: comma-separated"/>
     </sbe:message>
-    <sbe:message name="MoveLeaderRequest" id="32" semanticType="REQUEST" description="Asks the leader to hand over">
+    <sbe:message name="MoveLeaderRequest" id="32" semanticType="REQUEST" description="Requests a leadership transfer">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
-        <field name="targetId" id="2" type="int64" description="Member that is to lead"/>
+        <field name="targetId" id="2" type="int64" description="The new leader"/>
     </sbe:message>
-    <sbe:message name="AlarmRequest" id="33" semanticType="REQUEST" description="Asks for alarms, raises one or lifts one; the same for the whole cluster">
+    <sbe:message name="AlarmRequest" id="33" semanticType="REQUEST" description="Lists, raises or disarms alarms, which are replicated">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="sessionId" id="2" type="int64" description="0"/>
         <field name="sequence" id="3" type="int64" description="0"/>
         <field name="memberId" id="4" type="int64" description="Member that it is about; 0: none in particular"/>
-        <field name="action" id="5" type="uint8" description="0 asks, 1 raises, 2 lifts"/>
-        <field name="alarm" id="6" type="uint8" description="1 NOSPACE, 2 CORRUPT; when asking, 0: all"/>
-        <field name="cause" id="7" type="uint8" description="0: lifted by operators alone; 1: the leader lifts it when a majority of the members agrees"/>
+        <field name="action" id="5" type="uint8" description="0 lists, 1 raises, 2 disarms"/>
+        <field name="alarm" id="6" type="uint8" description="1 NOSPACE, 2 CORRUPT; when listing, 0: all"/>
+        <field name="cause" id="7" type="uint8" description="0: only an operator disarms it; 1: the leader disarms it when a majority of the members agrees"/>
     </sbe:message>
-    <sbe:message name="SnapshotRequest" id="34" semanticType="REQUEST" description="Wants the member's state as a file; CancelRequest stops it">
+    <sbe:message name="SnapshotRequest" id="34" semanticType="REQUEST" description="Requests a snapshot file of the member's state; CancelRequest stops it">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the replies"/>
     </sbe:message>
-    <sbe:message name="DefragmentRequest" id="36" semanticType="REQUEST" description="Asks for space to be given back, which it is all the time">
+    <sbe:message name="DefragmentRequest" id="36" semanticType="REQUEST" description="Has no effect, because space is reclaimed continuously">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
     </sbe:message>
-    <sbe:message name="DowngradeRequest" id="37" semanticType="REQUEST" description="Announces that the members are to be of an earlier version, or takes it back">
+    <sbe:message name="DowngradeRequest" id="37" semanticType="REQUEST" description="etcd's downgrade request">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="sessionId" id="2" type="int64" description="0"/>
         <field name="sequence" id="3" type="int64" description="0"/>
-        <field name="action" id="4" type="uint8" description="0 only asks whether it may be, 1 announces it, 2 takes it back"/>
+        <field name="action" id="4" type="uint8" description="0 validates, 1 enables, 2 cancels"/>
         <data name="targetVersion" id="5" type="varText" description="0, 1: major.minor, with or without a patch"/>
     </sbe:message>
     <sbe:message name="HashKvRequest" id="38" semanticType="REQUEST" description="Asks the member for a checksum of its history; CancelRequest stops it">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
-        <field name="atRevision" id="2" type="int64" description="Last revision that is in it; 0: the newest"/>
+        <field name="atRevision" id="2" type="int64" description="Last revision to include; 0: the newest"/>
     </sbe:message>
-    <sbe:message name="MetricsRequest" id="35" semanticType="REQUEST" description="Asks for all that the member counts and measures">
+    <sbe:message name="MetricsRequest" id="35" semanticType="REQUEST" description="Requests the member's metrics">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
     </sbe:message>
     <sbe:message name="DiagnosticsRequest" id="39" semanticType="REQUEST" sinceVersion="2" description="Asks for the data of the status page; needs root">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
     </sbe:message>
-    <sbe:message name="WatchCreateRequest" id="40" semanticType="REQUEST" description="Wants to be told of changes">
+    <sbe:message name="WatchCreateRequest" id="40" semanticType="REQUEST" description="Creates a watch">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
-        <field name="watchId" id="2" type="int64" description="Wanted id, unique on the connection; 0: the server counts from 0"/>
-        <field name="startRevision" id="3" type="int64" description="First revision to be told of; 0: the next one"/>
+        <field name="watchId" id="2" type="int64" description="Requested ID, unique on the connection; 0: the server counts from 0"/>
+        <field name="startRevision" id="3" type="int64" description="First revision to deliver; 0: the next one"/>
         <field name="flags" id="4" type="WatchFlags" description="Options"/>
         <data name="key" id="5" type="varBytes" description="First key; empty: from the very first"/>
         <data name="rangeEnd" id="6" type="varBytes" description="As in RangeRequest"/>
@@ -548,9 +548,9 @@
         <data name="watchIds" id="2" type="varBytes" description="int64 each; empty: all watches of the connection"/>
     </sbe:message>
 
-    <!-- Users and roles. A password never crosses the wire in a change: who asks for it has made the bcrypt hash. -->
+    <!-- Users and roles. A change never carries a password: the sender computes the bcrypt hash. -->
 
-    <sbe:message name="AuthChangeRequest" id="60" semanticType="REQUEST" description="Changes users, roles and what they may do">
+    <sbe:message name="AuthChangeRequest" id="60" semanticType="REQUEST" description="Changes users, roles and permissions">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client, unique among what is in flight"/>
         <field name="sessionId" id="2" type="int64" description="Session for exactly-once; 0: none"/>
         <field name="sequence" id="3" type="int64" description="Number within the session; 0: none"/>
@@ -574,9 +574,9 @@
         <data name="key" id="3" type="varBytes" description="First key, for READ, WRITE and READWRITE"/>
         <data name="rangeEnd" id="4" type="varBytes" description="As in RangeRequest"/>
     </sbe:message>
-    <sbe:message name="AuthReadRequest" id="61" semanticType="REQUEST" description="Asks about users and roles, as of now">
+    <sbe:message name="AuthReadRequest" id="61" semanticType="REQUEST" description="Reads users and roles, linearizably">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client, unique among what is in flight"/>
-        <field name="question" id="2" type="AuthQuestion" description="What is asked"/>
+        <field name="question" id="2" type="AuthQuestion" description="What to read"/>
         <data name="name" id="3" type="varBytes" description="The user or role, for USER and ROLE"/>
     </sbe:message>
 
@@ -612,7 +612,7 @@
     <sbe:message name="SelectWatchRequest" id="74" semanticType="REQUEST" sinceVersion="2" description="Watches the keys of a range whose labels match">
         <field name="correlationId" id="1" type="int64" description="Chosen by the client; comes back in the reply"/>
         <field name="watchId" id="2" type="int64" description="As in WatchCreateRequest"/>
-        <field name="startRevision" id="3" type="int64" description="First revision to be told of; 0: the next one"/>
+        <field name="startRevision" id="3" type="int64" description="First revision to deliver; 0: the next one"/>
         <field name="flags" id="4" type="WatchFlags" description="Options; for noPut and noDelete, an event flagged `left` is a deletion"/>
         <data name="key" id="5" type="varBytes" description="First key; empty: from the very first"/>
         <data name="rangeEnd" id="6" type="varBytes" description="As in RangeRequest"/>
@@ -650,9 +650,9 @@
         <data name="peerUrls" id="4" type="varText" description="Comma-separated"/>
         <data name="clientUrls" id="5" type="varText" description="Comma-separated"/>
     </sbe:message>
-    <sbe:message name="Timings" id="52" semanticType="REPLY_PART" description="Where the time of a request went; last message of its reply">
-        <field name="queuedNs" id="1" type="int64" description="ns from received to taken up by the node"/>
-        <field name="durableNs" id="2" type="int64" description="ns from taken up to committed (reads: to confirmed)"/>
+    <sbe:message name="Timings" id="52" semanticType="REPLY_PART" description="A request's latency by stage; last message of its reply">
+        <field name="queuedNs" id="1" type="int64" description="ns from received to dequeued by the node"/>
+        <field name="durableNs" id="2" type="int64" description="ns from dequeued to committed (reads: to confirmed)"/>
         <field name="appliedNs" id="3" type="int64" description="ns from committed to executed"/>
         <field name="repliedNs" id="4" type="int64" description="ns from executed to handed to the network"/>
     </sbe:message>
@@ -675,7 +675,7 @@
 
     <!-- Replies: id = request's id + 100 -->
 
-    <sbe:message name="PingReply" id="104" semanticType="REPLY" description="The connection lives">
+    <sbe:message name="PingReply" id="104" semanticType="REPLY" description="The connection is alive">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="0"/>
         <field name="raftTerm" id="3" type="int64" description="0"/>
@@ -687,9 +687,9 @@
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
         <field name="sessionId" id="5" type="int64" description="Session"/>
-        <field name="slotCount" id="6" type="int32" description="Writes that may be under way at once"/>
+        <field name="slotCount" id="6" type="int32" description="Writes that may be in flight at once"/>
     </sbe:message>
-    <sbe:message name="CloseSessionReply" id="107" semanticType="REPLY" description="The session is forgotten">
+    <sbe:message name="CloseSessionReply" id="107" semanticType="REPLY" description="The session is closed">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
@@ -743,13 +743,13 @@
         <field name="dbQuota" id="10" type="int64" description="Bytes allowed; 0: no limit"/>
         <field name="compactRevision" id="11" type="int64" description="Oldest revision that is readable"/>
         <field name="keyCount" id="12" type="int64" description="Live keys"/>
-        <field name="downgradeMajor" id="16" type="uint8" description="Version that the members are to go back to; 0: none"/>
-        <field name="downgradeMinor" id="17" type="uint8" description="Likewise"/>
+        <field name="downgradeMajor" id="16" type="uint8" description="Major version of a downgrade's target; 0: none"/>
+        <field name="downgradeMinor" id="17" type="uint8" description="Its minor version"/>
         <field name="memberFeatureLevel" id="18" type="uint16" sinceVersion="2" description="Highest feature level of this member; absent: 1"/>
         <field name="clusterFeatureLevel" id="19" type="uint16" sinceVersion="2" description="Feature level of the cluster; absent: 1"/>
         <data name="serverVersion" id="13" type="varText" description="Version of the server"/>
         <data name="storageVersion" id="14" type="varText" description="Version of the data directory's layout"/>
-        <data name="errors" id="15" type="varText" description="What is wrong, one line each; empty: nothing"/>
+        <data name="errors" id="15" type="varText" description="Alarms and other problems, one line each"/>
     </sbe:message>
     <sbe:message name="LeaseGrantReply" id="120" semanticType="REPLY" description="The lease exists">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
@@ -782,7 +782,7 @@
         <field name="flags" id="4" type="ReplyFlags" description="partial"/>
         <field name="leaseCount" id="5" type="uint32" description="Leases that follow"/>
     </sbe:message>
-    <sbe:message name="LeaseKeepAliveReply" id="124" semanticType="REPLY" description="The lease's time starts anew">
+    <sbe:message name="LeaseKeepAliveReply" id="124" semanticType="REPLY" description="The lease was renewed">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
@@ -790,7 +790,7 @@
         <field name="leaseId" id="5" type="int64" description="Lease"/>
         <field name="ttl" id="6" type="int64" description="Seconds to live; 0: no such lease"/>
     </sbe:message>
-    <sbe:message name="MemberListReply" id="130" semanticType="REPLY" description="Who the members are, after a change too; memberCount MemberItem messages follow">
+    <sbe:message name="MemberListReply" id="130" semanticType="REPLY" description="The member list, also after a change; memberCount MemberItem messages follow">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="0"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
@@ -805,7 +805,7 @@
         <field name="raftTerm" id="3" type="int64" description="Raft term"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
     </sbe:message>
-    <sbe:message name="AlarmReply" id="133" semanticType="REPLY" description="Alarms: those asked for, or the one that was raised or lifted; alarmCount AlarmItem messages follow">
+    <sbe:message name="AlarmReply" id="133" semanticType="REPLY" description="The requested alarms, or the one that was raised or disarmed; alarmCount AlarmItem messages follow">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
@@ -820,29 +820,29 @@
         <field name="remainingBytes" id="5" type="int64" description="Bytes still to come, estimated; 0 with the last piece"/>
         <data name="data" id="6" type="varBytes" description="Piece"/>
     </sbe:message>
-    <sbe:message name="DefragmentReply" id="136" semanticType="REPLY" description="It is, all the time">
+    <sbe:message name="DefragmentReply" id="136" semanticType="REPLY" description="Acknowledges a DefragmentRequest">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
     </sbe:message>
-    <sbe:message name="DowngradeReply" id="137" semanticType="REPLY" description="It may be, or is announced, or taken back">
+    <sbe:message name="DowngradeReply" id="137" semanticType="REPLY" description="The downgrade request has succeeded">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
-        <data name="clusterVersion" id="5" type="varText" description="Version that the cluster speaks"/>
+        <data name="clusterVersion" id="5" type="varText" description="The cluster's etcd API version"/>
     </sbe:message>
-    <sbe:message name="HashKvReply" id="138" semanticType="REPLY" description="The checksum: members of equal histories and equal compactRevision have the same">
+    <sbe:message name="HashKvReply" id="138" semanticType="REPLY" description="The checksum: equal on members with the same history and compactRevision">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
         <field name="hash" id="5" type="uint32" description="Of all versions up to hashRevision that compaction has left"/>
         <field name="compactRevision" id="6" type="int64" description="Revision up to which history is compacted; -1: never was"/>
-        <field name="hashRevision" id="7" type="int64" description="Last revision that is in it"/>
+        <field name="hashRevision" id="7" type="int64" description="Last revision to include"/>
     </sbe:message>
-    <sbe:message name="MetricsReply" id="135" semanticType="REPLY" description="What the member counts and measures">
+    <sbe:message name="MetricsReply" id="135" semanticType="REPLY" description="The member's metrics">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term"/>
@@ -858,26 +858,26 @@
     </sbe:message>
     <sbe:message name="WatchCreatedReply" id="140" semanticType="REPLY" description="The watch exists">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
-        <field name="revision" id="2" type="int64" description="Newest revision of the member: without a startRevision, those after it are told of"/>
+        <field name="revision" id="2" type="int64" description="Newest revision of the member: without a startRevision, events begin after it"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="None"/>
         <field name="watchId" id="5" type="int64" description="Watch"/>
     </sbe:message>
-    <sbe:message name="WatchCanceledReply" id="141" semanticType="REPLY" description="The watch has ended, or never was">
+    <sbe:message name="WatchCanceledReply" id="141" semanticType="REPLY" description="The watch has ended, or was refused">
         <field name="correlationId" id="1" type="int64" description="The request's; 0: pushed"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="partial when pushed"/>
-        <field name="watchId" id="5" type="int64" description="Watch; -1: it never was"/>
+        <field name="watchId" id="5" type="int64" description="Watch; -1: it was refused"/>
         <field name="compactRevision" id="6" type="int64" description="Above 0: events before it are compacted; watch from it on"/>
-        <data name="reason" id="7" type="varText" description="One line, etcd's where etcd has the case; empty: as asked, or compacted"/>
+        <data name="reason" id="7" type="varText" description="One line, with etcd's text if it has one; empty: cancelled by the client, or compacted"/>
     </sbe:message>
     <sbe:message name="WatchProgressReply" id="142" semanticType="REPLY" description="Events up to this revision were delivered, or are not for these watches">
         <field name="correlationId" id="1" type="int64" description="The request's; 0: pushed"/>
         <field name="revision" id="2" type="int64" description="No event up to it is still to come"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="partial when pushed"/>
-        <field name="watchId" id="5" type="int64" description="Watch; -1: those that were asked for"/>
+        <field name="watchId" id="5" type="int64" description="Watch; -1: all that the request named"/>
         <field name="synced" id="6" type="uint8" description="1: they are up to date, and past the start revisions they asked for"/>
     </sbe:message>
     <sbe:message name="WatchEvents" id="143" semanticType="REPLY" description="Pushed: events for one or more watches; eventCount WatchEvent messages follow">
@@ -898,20 +898,20 @@
         <data name="key" id="6" type="varBytes" description="Key"/>
         <data name="value" id="7" type="varBytes" description="Value; empty for a deletion"/>
     </sbe:message>
-    <sbe:message name="AuthReply" id="160" semanticType="REPLY" description="Changed, or what was asked; itemCount AuthName or AuthPermission messages follow">
+    <sbe:message name="AuthReply" id="160" semanticType="REPLY" description="The result of an auth change or read; itemCount AuthName or AuthPermission messages follow">
         <field name="correlationId" id="1" type="int64" description="The request's"/>
         <field name="revision" id="2" type="int64" description="Newest revision"/>
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="partial"/>
         <field name="authRevision" id="5" type="int64" description="Counts the changes of users and roles, from 1"/>
-        <field name="enabled" id="6" type="uint8" description="1: requests are checked"/>
+        <field name="enabled" id="6" type="uint8" description="1: authentication is enabled"/>
         <field name="itemCount" id="7" type="uint32" description="Messages that follow"/>
     </sbe:message>
     <sbe:message name="AuthName" id="161" semanticType="REPLY_PART" description="A user or a role, as part of AuthReply">
         <data name="name" id="1" type="varBytes" description="Its name"/>
     </sbe:message>
-    <sbe:message name="AuthPermission" id="162" semanticType="REPLY_PART" description="What a role may do, as part of AuthReply">
-        <field name="permission" id="1" type="PermissionType" description="What"/>
+    <sbe:message name="AuthPermission" id="162" semanticType="REPLY_PART" description="A role's permission, as part of AuthReply">
+        <field name="permission" id="1" type="PermissionType" description="The access"/>
         <data name="key" id="2" type="varBytes" description="First key"/>
         <data name="rangeEnd" id="3" type="varBytes" description="As in RangeRequest"/>
     </sbe:message>
@@ -941,6 +941,6 @@
         <field name="raftTerm" id="3" type="int64" description="Raft term of the member that replies"/>
         <field name="flags" id="4" type="ReplyFlags" description="notApplied"/>
         <field name="code" id="5" type="ErrorCode" description="Kind of failure"/>
-        <data name="text" id="6" type="varText" description="One line, word for word etcd's where etcd has the case"/>
+        <data name="text" id="6" type="varText" description="One line, with etcd's exact text if it has one"/>
     </sbe:message>
 </sbe:messageSchema>

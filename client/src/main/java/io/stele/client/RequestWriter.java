@@ -33,7 +33,7 @@ import io.stele.transport.codec.TxnRequestEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Encodes requests, with correlation id 0: the connection puts in the real one. One per thread. */
+/** Encodes requests with correlation ID 0, which the connection replaces. Each thread has its own. */
 final class RequestWriter {
     private final HeapBuffer buffer = new HeapBuffer();
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();

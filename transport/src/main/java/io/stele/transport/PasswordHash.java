@@ -6,15 +6,15 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;
 
-/** The only form in which a password is replicated or stored: bcrypt. Slow on purpose. */
+/** bcrypt hashes, the only form in which a password is replicated or stored. Hashing is slow on purpose. */
 public final class PasswordHash {
     /** Each step doubles the time. */
     public static final int COST_DEFAULT = 10;
 
-    /** bcrypt looks at no more bytes. */
+    /** bcrypt ignores any further bytes. */
     public static final int LENGTH_MAX = 72;
 
-    /** What etcd says of a password that is longer. */
+    /** etcd's error text for a longer password. */
     public static final String TOO_LONG = "bcrypt: password length exceeds 72 bytes";
 
     private static final String FORMAT = "\\$2[abxy]\\$(0[4-9]|[12][0-9]|3[01])\\$[./A-Za-z0-9]{53}";
@@ -30,7 +30,7 @@ public final class PasswordHash {
         return hash.matches(FORMAT);
     }
 
-    /** A new hash, with a salt of its own. */
+    /** Hashes the password with a new random salt. */
     public static String of(String password, int cost) {
         byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
         if (bytes.length > LENGTH_MAX) {

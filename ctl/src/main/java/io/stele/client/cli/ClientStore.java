@@ -55,11 +55,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /*
- * The store over the Java client: translates, waits, and words failures. The connection is made by the first call;
- * while none can be made it tries again until the dial timeout is over, so that a server just starting is waited for.
+ * The {@link Store} on the Java client: it translates requests, waits for replies and turns failures into messages. The
+ * first call connects, and retries until the dial timeout, so that a server that is just starting is waited for.
  */
 final class ClientStore implements Store {
-    /** Of a list that is printed more slowly than it comes: a short one is whole however slow its reader is. */
+    /**
+     * The buffer for a list that arrives faster than it is printed. A shorter list completes however slow its reader.
+     */
     private static final int UNTAKEN_KB_MAX = 128 * 1024;
 
     private static final long REDIAL_NS = 50_000_000L;
@@ -95,7 +97,7 @@ final class ClientStore implements Store {
         long deadlineNs = System.nanoTime() + dialTimeoutNs;
         while (true) {
             try {
-                // Java's own selector: loading the native one takes longer than a whole command.
+                // Use the JDK's selector: loading the native one takes longer than a whole command.
                 client = SteleClient.connect(security.context(endpoints)
                         .directCallbacks(true)
                         .connectTimeout(Duration.ofNanos(dialTimeoutNs)
@@ -141,7 +143,7 @@ final class ClientStore implements Store {
 
     private static CliException failure(SteleException e) {
         boolean absent = e.code() == ErrorCode.DEADLINE_EXCEEDED || e.code() == ErrorCode.UNAVAILABLE;
-        boolean forgotten = e.code() == ErrorCode.ABORTED; // a numbered change, or its answer
+        boolean forgotten = e.code() == ErrorCode.ABORTED; // the write's session or its reply was lost
         boolean unknown = e.isOutcomeUnknown() && absent;
         String text = Octets.utf8(String.valueOf(e.getMessage()));
         return new CliException(
@@ -178,7 +180,7 @@ final class ClientStore implements Store {
         CompletableFuture<StreamResult> streamed = client().kv().stream(bytes(range.key()), options(range), view -> {
                     if (!isOver.get()) {
                         Reply.Pair pair = pair(view.copy());
-                        room.acquireUninterruptibly(lengthInKb(pair)); // then the server has to wait
+                        room.acquireUninterruptibly(lengthInKb(pair)); // applies back pressure to the server
                         arrived.add(Optional.of(pair));
                     }
                 })
@@ -193,12 +195,12 @@ final class ClientStore implements Store {
             throw new CliException(CliException.ERROR, "interrupted");
         } finally {
             isOver.set(true);
-            room.release(UNTAKEN_KB_MAX); // nobody takes any more: the network's thread must not wait for that
+            room.release(UNTAKEN_KB_MAX); // the consumer has stopped, and must not block the network thread
         }
         await(streamed);
     }
 
-    /** On the heap, roughly; at least 1. */
+    /** A pair's approximate heap size, at least 1. */
     private static int lengthInKb(Reply.Pair pair) {
         return 1 + (pair.key().length() + pair.value().length()) / 1024;
     }
@@ -395,7 +397,7 @@ final class ClientStore implements Store {
         await(client().watch().requestProgress());
     }
 
-    /** Words what a watch hears. */
+    /** Translates a watch's events into replies. */
     private static final class WatchReplies implements WatchListener {
         private final Operation.Watch operation;
         private final Consumer<Reply.Watched> replies;
@@ -505,7 +507,7 @@ final class ClientStore implements Store {
         return new Reply.Leases(header(leases.header()), leases.leaseIds());
     }
 
-    // ---- there
+    // ---- to the client's types
 
     private static Bytes bytes(String octets) {
         return Bytes.of(Octets.bytes(octets));
@@ -588,7 +590,7 @@ final class ClientStore implements Store {
         };
     }
 
-    // ---- and back
+    // ---- from the client's types
 
     static Reply.Header header(Header header) {
         return new Reply.Header(header.clusterId(), header.memberId(), header.revision(), header.raftTerm());
@@ -634,7 +636,7 @@ final class ClientStore implements Store {
         return new Reply.Delete(header, result.deleted(), pairs(result.previous()));
     }
 
-    /** As etcd has it: the parts' headers say the transaction's revision and nothing else. */
+    /** As in etcd, the headers of a transaction's parts carry only its revision. */
     private static Reply.Txn reply(TxnResult result) {
         Reply.Header inner = new Reply.Header(0, 0, result.header().revision(), 0);
         List<Reply> replies = new ArrayList<>();

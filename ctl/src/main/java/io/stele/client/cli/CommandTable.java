@@ -1,6 +1,6 @@
 package io.stele.client.cli;
 
-/** All commands and all flags, with what help says of them. */
+/** All commands and flags, with their help texts. */
 final class CommandTable {
     static final String ENDPOINTS = "endpoints";
     static final String WRITE_OUT = "write-out";

@@ -1,6 +1,6 @@
 package io.stele.client.cli;
 
-/** The longer texts of help. */
+/** The long help texts. */
 final class Descriptions {
     private Descriptions() {}
 

@@ -3,7 +3,7 @@ package io.stele.client.cli;
 import java.util.ArrayList;
 import java.util.List;
 
-/** member list, add, remove, update, promote; move-leader. */
+/** The commands member list, add, remove, update and promote, and move-leader. */
 final class MemberCommands {
     private MemberCommands() {}
 
@@ -38,7 +38,7 @@ final class MemberCommands {
         return 0;
     }
 
-    /** The name is for what is printed only: the member makes it known itself when it starts. */
+    /** The name is only for the output: a member publishes its own when it starts. */
     static Reply.Members withName(Reply.Members added, String name) {
         List<Reply.Member> members = new ArrayList<>();
         for (Reply.Member member : added.members()) {
@@ -73,7 +73,7 @@ final class MemberCommands {
         return 0;
     }
 
-    /** Finds the leader among the endpoints and asks it. */
+    /** Finds the leader among the endpoints and sends it the request. */
     static int moveLeader(Invocation invocation) {
         if (invocation.arguments().size() != 1) {
             throw Invocation.badArguments("move-leader command needs 1 argument");
@@ -91,7 +91,7 @@ final class MemberCommands {
         throw Invocation.badArguments("no leader endpoint given at [" + String.join(" ", invocation.endpoints()) + "]");
     }
 
-    /** All client URLs that the members have made known. */
+    /** All client URLs that the members advertise. */
     static List<String> clusterEndpoints(Invocation invocation) {
         List<String> endpoints = new ArrayList<>();
         Security security = Security.of(invocation, "");

@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /*
- * The server as commands see it: one call, one answer, or a CliException with one line that says what went wrong and
- * what can be done. Real: ClientStore. In tests: a key space in memory.
+ * The server as commands see it. Each call returns a reply, or throws a {@link CliException} with a one-line message.
+ * {@link ClientStore} implements it, and tests use an in-memory fake.
  */
 interface Store extends AutoCloseable {
     Reply.Put put(Operation.Put operation);
 
     Reply.Range range(Operation.Range operation);
 
-    /** The range's pairs, each as it arrives. In memory is what is not taken yet, up to a limit. */
+    /** Passes on a range's pairs as they arrive, with a bounded buffer. */
     void stream(Operation.Range operation, Consumer<Reply.Pair> pairs);
 
     Reply.Delete delete(Operation.Delete operation);
@@ -21,10 +21,10 @@ interface Store extends AutoCloseable {
 
     Reply.Done compact(long revision, boolean physical);
 
-    /** Tells of changes, in order, one reply at a time, until one says that it has ended; returns at once. */
+    /** Starts a watch and returns at once. Replies arrive in order, one at a time, until one reports the end. */
     void watch(Operation.Watch operation, Consumer<Reply.Watched> replies);
 
-    /** Has all watches told how far they are. */
+    /** Requests a progress notification for all watches. */
     void requestProgress();
 
     Reply.Status status();
@@ -64,10 +64,10 @@ interface Store extends AutoCloseable {
     /** The data of the status page as JSON; needs root. */
     String diagnostics();
 
-    /** All of a snapshot, piece by piece; what the taker throws ends it. */
+    /** Streams a snapshot chunk by chunk. An exception from the sink aborts it. */
     void snapshot(SnapshotTaker taker);
 
-    /** Takes a snapshot: how many bytes have come with these, and about how many are to come. */
+    /** Receives a snapshot's chunks, with the bytes so far and an estimate of the rest. */
     @FunctionalInterface
     interface SnapshotTaker {
         void take(byte[] bytes, long length, long remaining);
@@ -83,21 +83,21 @@ interface Store extends AutoCloseable {
 
     Reply.Leases leases();
 
-    /** Asks for a lock. */
+    /** Creates a claim on a lock. */
     Claim lock(String name, long ttl);
 
-    /** Asks for the lead. */
+    /** Creates a claim on an election's leadership. */
     Claim campaign(String election, String proposal, long ttl);
 
-    /** Tells of every leader from now on, and of what it says. */
+    /** Reports each leader and each of its proclamations from now on. */
     void observe(String election, Consumer<Reply.Range> leaders);
 
     @Override
     void close();
 
     /**
-     * Makes the connection to servers; it may be made when it is first needed. Where changes are numbered, one that was
-     * given up has no effect any more once a later one has had its own; that costs a session, which the first opens.
+     * Creates a store, which may connect on first use. With numbered writes, an abandoned write cannot take effect
+     * after a later one. That costs a session, which the first write opens.
      */
     @FunctionalInterface
     interface Connector {

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /*
- * etcd's key space in memory, as far as the recorded scripts go: all revisions of all keys, leases without time. Its
- * cluster, member and term are those of the etcd that the scripts were recorded with.
+ * An in-memory key space with all revisions, and leases that never expire: enough for the recorded scripts. Its cluster
+ * ID, member ID and term are those of the etcd that the scripts were recorded with.
  */
 final class FakeStore implements Store {
     private static final long CLUSTER_ID = 0xcdf818194e3a8c32L;
@@ -18,7 +18,7 @@ final class FakeStore implements Store {
     private static final long RAFT_TERM = 2;
     static final long FIRST_LEASE = 0x694da203dc5eec63L;
 
-    /** A version of a key; version 0 is a deletion. */
+    /** The versions of each key by revision. Version 0 is a deletion. */
     private final TreeMap<String, TreeMap<Long, Reply.Pair>> history = new TreeMap<>();
 
     private final TreeMap<Long, Long> leases = new TreeMap<>();
@@ -28,10 +28,10 @@ final class FakeStore implements Store {
     int closedCount;
     Indexes indexes;
 
-    /** Takes whoever watches, when the past has been told. */
+    /** Receives each watch's listener, after its past events were delivered. */
     Consumer<Consumer<Reply.Watched>> watchers = replies -> {};
 
-    /** Takes whoever wants to hear of leaders. */
+    /** Receives the listener of each election observer. */
     Consumer<Consumer<Reply.Range>> observers = leaders -> {};
 
     final List<Reply.Member> memberList = new ArrayList<>(List.of(
@@ -41,10 +41,10 @@ final class FakeStore implements Store {
     final FakeUsers users = new FakeUsers(this::header);
     private String downgradeTarget = "";
 
-    /** What a snapshot consists of. */
+    /** The chunks of the snapshot. */
     List<byte[]> snapshot = List.of();
 
-    /** Transactions and renewals that fail because nobody is there. */
+    /** The number of transactions and renewals that fail as if the server were unreachable. */
     int absentCount;
 
     private static CliException refused(String text) {
@@ -118,7 +118,7 @@ final class FakeStore implements Store {
         }
     }
 
-    /** Tells of the past alone: nobody changes anything while it is watched, unless a test does. */
+    /** Delivers only past events. A test adds later ones through {@link #watchers}. */
     @Override
     public void watch(Operation.Watch watch, Consumer<Reply.Watched> replies) {
         watchPast(watch, replies);
@@ -233,7 +233,7 @@ final class FakeStore implements Store {
         return new Reply.Done(header());
     }
 
-    /** Any number that another history does not have. */
+    /** An arbitrary number that differs between histories. */
     @Override
     public Reply.HashKv hashKv(long at) {
         checkRevision(at);
@@ -500,7 +500,7 @@ final class FakeStore implements Store {
         return new Reply.Leases(header(), List.copyOf(leases.keySet()));
     }
 
-    /** Nobody else is there, so that every turn comes at once. */
+    /** There are no competitors, so every claim is granted at once. */
     @Override
     public Claim lock(String name, long ttl) {
         long id = leaseGrant(ttl).id();

@@ -15,7 +15,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** Reads a snapshot's file and believes nothing: what does not add up is a {@link SnapshotException}. */
+/** Reads and verifies a snapshot file. Any inconsistency is a {@link SnapshotException}. */
 public final class SnapshotReader implements AutoCloseable {
     private static final int BBOLT_MAGIC = 0xED0CDAED;
     private static final int BBOLT_MAGIC_OFFSET = 16;
@@ -43,8 +43,8 @@ public final class SnapshotReader implements AutoCloseable {
     }
 
     /**
-     * Opens a file, and reads all of it once to check its hash, unless that is not to be. Chunks have checksums of
-     * their own, which are checked in any case.
+     * Opens a file and, with {@code checksHash}, reads it once to verify its SHA-256. The chunks' checksums are always
+     * verified.
      */
     public static SnapshotReader open(Path file, boolean checksHash) {
         try {
@@ -93,7 +93,7 @@ public final class SnapshotReader implements AutoCloseable {
         return SnapshotDescriptor.header(buffer, 0);
     }
 
-    /** The hash of the whole content; where the file has none, what its header says. */
+    /** The file's SHA-256, or a description of its header if it has no hash. */
     public String fingerprint() {
         if (hash != null) {
             return HexFormat.of().formatHex(hash);
@@ -124,7 +124,7 @@ public final class SnapshotReader implements AutoCloseable {
                         : " is not a Stele snapshot"));
     }
 
-    /** The hash that the file ends with; null where there is none and none is wanted. */
+    /** The hash at the end of the file; null if it has none and none is required. */
     private static byte[] hash(Path file, boolean checks) throws IOException {
         long length = Files.size(file);
         if (length % SnapshotDescriptor.BLOCK_LENGTH != SnapshotDescriptor.HASH_LENGTH) {
@@ -166,12 +166,12 @@ public final class SnapshotReader implements AutoCloseable {
         return header;
     }
 
-    /** The first bytes of the hash, to tell snapshots apart; 0 where there is none. */
+    /** The first bytes of the hash, to identify a snapshot; 0 if it has none. */
     public int shortHash() {
         return hash == null ? 0 : new UnsafeBuffer(hash).getInt(0, ByteOrder.BIG_ENDIAN);
     }
 
-    /** Reads the next chunk; false after the last one, when all of them have come. */
+    /** Reads the next chunk. Returns false at the END chunk. */
     public boolean next() {
         try {
             byte[] head = in.readNBytes(SnapshotDescriptor.CHUNK_HEADER_LENGTH);
@@ -220,7 +220,7 @@ public final class SnapshotReader implements AutoCloseable {
         }
     }
 
-    /** After the last chunk: whether so many entries were to come as have come. */
+    /** Checks the number of entries found against the number that the snapshot declares. */
     public void checkEnd(long found) {
         long said = chunk.getLong(offset(), ByteOrder.LITTLE_ENDIAN);
         if (chunkType != SnapshotDescriptor.END || found != said || found != header.entryCount()) {
@@ -237,7 +237,7 @@ public final class SnapshotReader implements AutoCloseable {
         return chunkType;
     }
 
-    /** Where the chunk's bytes are, from {@link #offset} on. */
+    /** The buffer with the chunk's bytes, from {@link #offset} on. */
     public UnsafeBuffer buffer() {
         return chunk;
     }

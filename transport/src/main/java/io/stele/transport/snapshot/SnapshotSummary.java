@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a snapshot's file holds, once all of it was verified; and how etcdutl would print that.
+ * The summary of a verified snapshot file, printed as etcdutl prints it.
  *
- * @param hash tells snapshots apart
- * @param revision newest revision
- * @param keyCount live keys
- * @param length bytes of the file
- * @param version of its format
+ * @param hash identifies the snapshot
+ * @param revision the newest revision
+ * @param keyCount the number of live keys
+ * @param length the file's length in bytes
+ * @param version the version of its format
  */
 public record SnapshotSummary(int hash, long revision, long keyCount, long length, int version) {
     public static final List<String> FORMATS = List.of("simple", "json", "fields", "table");
@@ -23,11 +23,11 @@ public record SnapshotSummary(int hash, long revision, long keyCount, long lengt
     private static final int KILO = 1000;
     private static final String[] TITLES = {"HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE", "VERSION"};
 
-    /** Reads and verifies all of it; throws {@link SnapshotException} if anything is wrong. */
+    /** Reads and verifies the whole file, or throws {@link SnapshotException}. */
     public static SnapshotSummary of(Path file) {
         try (SnapshotReader reader = SnapshotReader.open(file, true)) {
             while (reader.next()) {
-                // each chunk is verified
+                // next() verifies each chunk
             }
             SnapshotHeader header = reader.header();
             return new SnapshotSummary(
@@ -37,7 +37,7 @@ public record SnapshotSummary(int hash, long revision, long keyCount, long lengt
         }
     }
 
-    /** As lines of one of {@link #FORMATS}. */
+    /** The output lines in one of {@link #FORMATS}. */
     public List<String> lines(String format) {
         return switch (format) {
             case "json" ->
@@ -85,7 +85,7 @@ public record SnapshotSummary(int hash, long revision, long keyCount, long lengt
         return List.of(rule.toString(), titles.toString(), rule.toString(), row.toString(), rule.toString());
     }
 
-    /** As etcd's tools round: 1.2 MB, 25 kB. */
+    /** Rounded as etcd's tools do: 1.2 MB, 25 kB. */
     private String size() {
         if (length < KILO) {
             return length + " B";
