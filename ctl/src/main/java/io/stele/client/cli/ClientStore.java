@@ -175,12 +175,12 @@ final class ClientStore implements Store {
     @Override
     public void stream(Operation.Range range, Consumer<Reply.Pair> pairs) {
         LinkedBlockingQueue<Optional<Reply.Pair>> arrived = new LinkedBlockingQueue<>();
-        Semaphore room = new Semaphore(UNTAKEN_KB_MAX);
+        Semaphore permits = new Semaphore(UNTAKEN_KB_MAX);
         AtomicBoolean isOver = new AtomicBoolean();
         CompletableFuture<StreamResult> streamed = client().kv().stream(bytes(range.key()), options(range), view -> {
                     if (!isOver.get()) {
                         Reply.Pair pair = pair(view.copy());
-                        room.acquireUninterruptibly(lengthInKb(pair)); // applies back pressure to the server
+                        permits.acquireUninterruptibly(lengthInKb(pair)); // applies back pressure to the server
                         arrived.add(Optional.of(pair));
                     }
                 })
@@ -188,14 +188,14 @@ final class ClientStore implements Store {
         try {
             for (var next = arrived.take(); next.isPresent(); next = arrived.take()) {
                 pairs.accept(next.get());
-                room.release(lengthInKb(next.get()));
+                permits.release(lengthInKb(next.get()));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CliException(CliException.ERROR, "interrupted");
         } finally {
             isOver.set(true);
-            room.release(UNTAKEN_KB_MAX); // the consumer has stopped, and must not block the network thread
+            permits.release(UNTAKEN_KB_MAX); // the consumer has stopped, and must not block the network thread
         }
         await(streamed);
     }
@@ -344,7 +344,7 @@ final class ClientStore implements Store {
     }
 
     @Override
-    public void snapshot(SnapshotTaker taker) {
+    public void snapshot(SnapshotSink taker) {
         AtomicReference<RuntimeException> refused = new AtomicReference<>();
         AtomicLong taken = new AtomicLong();
         CompletableFuture<SnapshotResult> all = client().maintenance().snapshot((buffer, offset, length, remaining) -> {

@@ -65,11 +65,11 @@ interface Store extends AutoCloseable {
     String diagnostics();
 
     /** Streams a snapshot chunk by chunk. An exception from the sink aborts it. */
-    void snapshot(SnapshotTaker taker);
+    void snapshot(SnapshotSink taker);
 
     /** Receives a snapshot's chunks, with the bytes so far and an estimate of the rest. */
     @FunctionalInterface
-    interface SnapshotTaker {
+    interface SnapshotSink {
         void take(byte[] bytes, long length, long remaining);
     }
 

@@ -264,7 +264,7 @@ final class FakeStore implements Store {
     }
 
     @Override
-    public void snapshot(SnapshotTaker taker) {
+    public void snapshot(SnapshotSink taker) {
         long length = 0;
         for (byte[] piece : snapshot) {
             length += piece.length;

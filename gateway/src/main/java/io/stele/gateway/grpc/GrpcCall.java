@@ -35,7 +35,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     private final Routes.Route<Q, R> route;
     private final Http2Headers headers;
     private final Caller caller;
-    private final UnreadResponses.Reservation room;
+    private final UnreadResponses.Reservation responseBudget;
     private final boolean isGzip;
     private final long startedNs;
 
@@ -65,7 +65,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
         this.route = route;
         this.headers = headers;
         caller = GrpcHeaders.caller(connection.channel(), headers);
-        room = connection.budgets().unread().open();
+        responseBudget = connection.budgets().unread().open();
         isGzip = GrpcHeaders.GZIP.contentEquals(headers.get(GrpcHeaders.ENCODING));
         startedNs = route.counts().onStarted(headers.get(GrpcHeaders.CLIENT_VERSION));
     }
@@ -221,7 +221,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
 
     /** The stream has closed, and its unsent data was dropped. */
     void onClosed() {
-        room.end();
+        responseBudget.end();
         cancel();
     }
 
@@ -293,7 +293,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
     public void reply(R message) {
         int length = WireMessage.lengthOf(message);
         if (!isOver) {
-            room.hold(length);
+            responseBudget.hold(length);
         }
         if (isOver || hasSentHeaders || !connection.canBatch(stream, length)) {
             ResponseSink.super.reply(message);
@@ -322,7 +322,7 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
                     ? GrpcHeaders.trailers(status)
                     : GrpcHeaders.trailersOnly(HttpResponseStatus.OK, status);
             hasSentHeaders = true;
-            connection.writeHeaders(stream, last, true).addListener(written -> room.end());
+            connection.writeHeaders(stream, last, true).addListener(written -> responseBudget.end());
             if (isPaused) { // the client may still be sending
                 connection.channel().eventLoop().execute(() -> connection.returnWindow(stream, takeWindow()));
             }
@@ -388,6 +388,6 @@ final class GrpcCall<Q, R> implements ResponseSink<R> {
 
     @Override
     public UnreadResponses.Reservation reservation() {
-        return room;
+        return responseBudget;
     }
 }

@@ -28,9 +28,9 @@ class UnreadBudgetTest {
     }
 
     private static UnreadResponses.Reservation hold(UnreadResponses responses, int length) {
-        UnreadResponses.Reservation room = responses.open();
-        room.hold(length);
-        return room;
+        UnreadResponses.Reservation reservation = responses.open();
+        reservation.hold(length);
+        return reservation;
     }
 
     private boolean suffices(UnreadResponses responses, int length, String name) {

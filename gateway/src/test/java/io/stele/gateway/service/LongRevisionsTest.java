@@ -225,7 +225,7 @@ class LongRevisionsTest implements ClientHandler {
 
     /** Reads one message at a time. */
     private final class Reader extends StubSink {
-        private final UnreadResponses.Reservation room =
+        private final UnreadResponses.Reservation responseBudget =
                 new UnreadBudget(1).open(new EmbeddedChannel()).open();
         private boolean isReady = true;
         private Runnable onReady;
@@ -274,7 +274,7 @@ class LongRevisionsTest implements ClientHandler {
 
         @Override
         public UnreadResponses.Reservation reservation() {
-            return room;
+            return responseBudget;
         }
     }
 }

@@ -32,7 +32,7 @@ final class PacedPuts {
     Histogram until(Future<?> over) throws InterruptedException {
         ConcurrentHistogram times = new ConcurrentHistogram(1_000, LATENCY_MAX_NS, 3);
         AtomicReference<Throwable> failure = new AtomicReference<>();
-        Semaphore room = new Semaphore(PACED_IN_FLIGHT);
+        Semaphore permits = new Semaphore(PACED_IN_FLIGHT);
         Bytes value = Bytes.of("v".repeat(VALUE_LENGTH));
         long beginNs = System.nanoTime();
         for (long i = 0; !over.isDone() && failure.get() == null; i++) {
@@ -40,17 +40,17 @@ final class PacedPuts {
             for (long nowNs = System.nanoTime(); nowNs < dueNs; nowNs = System.nanoTime()) {
                 LockSupport.parkNanos(dueNs - nowNs);
             }
-            room.acquire();
+            permits.acquire();
             var unused = client.kv().put(Bytes.of("paced/" + i % KEYS), value).whenComplete((result, thrown) -> {
                 if (thrown == null) {
                     times.recordValue(System.nanoTime() - dueNs);
                 } else {
                     failure.compareAndSet(null, thrown);
                 }
-                room.release();
+                permits.release();
             });
         }
-        room.acquire(PACED_IN_FLIGHT);
+        permits.acquire(PACED_IN_FLIGHT);
         check(failure.get());
         return times.copy();
     }
@@ -58,17 +58,17 @@ final class PacedPuts {
     /** Loads a range of key numbers as fast as the cluster accepts them. */
     void load(String prefix, long from, long to, Bytes value) throws InterruptedException {
         AtomicReference<Throwable> failure = new AtomicReference<>();
-        Semaphore room = new Semaphore(LOAD_IN_FLIGHT);
+        Semaphore permits = new Semaphore(LOAD_IN_FLIGHT);
         for (long i = from; i < to && failure.get() == null; i++) {
-            room.acquire();
+            permits.acquire();
             var unused = client.kv().put(Bytes.of(prefix + i), value).whenComplete((result, thrown) -> {
                 if (thrown != null) {
                     failure.compareAndSet(null, thrown);
                 }
-                room.release();
+                permits.release();
             });
         }
-        room.acquire(LOAD_IN_FLIGHT);
+        permits.acquire(LOAD_IN_FLIGHT);
         check(failure.get());
     }
 

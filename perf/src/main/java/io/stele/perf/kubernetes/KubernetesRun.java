@@ -66,7 +66,7 @@ public final class KubernetesRun implements AutoCloseable {
     private final List<ObjectWatch> watches = new ArrayList<>();
     private final ObjectLists lists;
     private final ServerMemory memory;
-    private final Semaphore room;
+    private final Semaphore permits;
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final AtomicLong lastRevision = new AtomicLong();
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -104,7 +104,7 @@ public final class KubernetesRun implements AutoCloseable {
         this.memory = memory;
         bytes = new ObjectBytes(plan.prefix(), plan.valueLength());
         log = new WriteLog(plan.objects());
-        room = new Semaphore(plan.inFlight());
+        permits = new Semaphore(plan.inFlight());
         writer = new ApiServer(endpoint, access);
         reader = new ApiServer(endpoint, access);
         lists = new ObjectLists(reader, bytes, plan.objects(), differences);
@@ -186,9 +186,9 @@ public final class KubernetesRun implements AutoCloseable {
     }
 
     private void write(int object, int generation, String what) throws InterruptedException {
-        room.acquire();
+        permits.acquire();
         if (failure.get() != null) {
-            room.release();
+            permits.release();
             throw new BenchException("a write failed: " + Reason.of(failure.get()), failure.get());
         }
         Histogram times = result.time(what);
@@ -211,7 +211,7 @@ public final class KubernetesRun implements AutoCloseable {
                 times.recordValue(System.nanoTime() - sentNs);
                 onWritten(object, generation, response);
             }
-            room.release();
+            permits.release();
         });
     }
 
@@ -282,8 +282,8 @@ public final class KubernetesRun implements AutoCloseable {
     }
 
     private void drain() throws InterruptedException {
-        room.acquire(plan.inFlight());
-        room.release(plan.inFlight());
+        permits.acquire(plan.inFlight());
+        permits.release(plan.inFlight());
         if (failure.get() != null) {
             throw new BenchException("a write failed: " + Reason.of(failure.get()), failure.get());
         }

@@ -35,7 +35,7 @@ public final class LeaseRun {
     private final ProcessPauses pauses = ProcessPauses.watched();
     private final LeaseLedger ledger;
     private final List<LeaseLink> links = new ArrayList<>();
-    private final Semaphore room;
+    private final Semaphore permits;
     private final AtomicLong failed = new AtomicLong();
     private final AtomicLong ttl = new AtomicLong();
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
@@ -53,7 +53,7 @@ public final class LeaseRun {
         this.factory = factory;
         this.trouble = trouble;
         ledger = new LeaseLedger(plan.leases(), pauses);
-        room = new Semaphore(plan.inFlight());
+        permits = new Semaphore(plan.inFlight());
     }
 
     /** Runs against a store that has none of these leases. The target is {@code stele} or {@code etcd}. */
@@ -148,7 +148,7 @@ public final class LeaseRun {
     private void grantAll() throws InterruptedException {
         for (int i = 0; i < plan.leases(); i++) {
             int lease = i;
-            room.acquire();
+            permits.acquire();
             long sentNs = System.nanoTime();
             var unused = link(lease)
                     .grant(lease, plan.ttl())
@@ -164,7 +164,7 @@ public final class LeaseRun {
                         if (thrown != null) {
                             failure.compareAndSet(null, thrown);
                         }
-                        room.release();
+                        permits.release();
                     });
         }
         drain();
@@ -174,14 +174,14 @@ public final class LeaseRun {
     }
 
     private void drain() throws InterruptedException {
-        room.acquire(plan.inFlight());
-        room.release(plan.inFlight());
+        permits.acquire(plan.inFlight());
+        permits.release(plan.inFlight());
     }
 
     private void renew(int lease, long dueNs) throws InterruptedException {
-        room.acquire();
+        permits.acquire();
         if (ledger.isEnded(lease)) {
-            room.release();
+            permits.release();
             return;
         }
         long sentNs = System.nanoTime();
@@ -196,7 +196,7 @@ public final class LeaseRun {
                 ledger.onRenewed(lease, sentNs, nowNs);
                 latency.recordValue(Math.min(nowNs - dueNs, LATENCY_MAX_NS));
             }
-            room.release();
+            permits.release();
         });
     }
 

@@ -149,18 +149,18 @@ public final class ListsRun {
         }
         byte[] value = new byte[plan.valueLength()];
         new Random(1).nextBytes(value);
-        Semaphore room = new Semaphore(LOAD_IN_FLIGHT);
+        Semaphore permits = new Semaphore(LOAD_IN_FLIGHT);
         AtomicReference<Throwable> failure = new AtomicReference<>();
         for (int i = 0; i < plan.keys(); i++) {
-            room.acquire();
+            permits.acquire();
             put(kv, plan.prefix() + String.format(Locale.ROOT, "%08d", i), value, thrown -> {
                 if (thrown != null) {
                     failure.compareAndSet(null, thrown);
                 }
-                room.release();
+                permits.release();
             });
         }
-        room.acquire(LOAD_IN_FLIGHT);
+        permits.acquire(LOAD_IN_FLIGHT);
         if (failure.get() != null) {
             throw new BenchException("cannot load: " + Reason.of(failure.get()), failure.get());
         }
@@ -183,7 +183,7 @@ public final class ListsRun {
     private Histogram puts(KVGrpc.KVStub kv, CompletableFuture<Void> over) throws InterruptedException {
         ConcurrentHistogram times = new ConcurrentHistogram(1_000, LATENCY_MAX_NS, 3);
         AtomicReference<Throwable> failure = new AtomicReference<>();
-        Semaphore room = new Semaphore(PUTS_IN_FLIGHT);
+        Semaphore permits = new Semaphore(PUTS_IN_FLIGHT);
         long intervalNs = TimeUnit.SECONDS.toNanos(1) / plan.putsPerSecond();
         long beginNs = System.nanoTime();
         byte[] value = new byte[256];
@@ -192,17 +192,17 @@ public final class ListsRun {
             for (long nowNs = System.nanoTime(); nowNs < dueNs; nowNs = System.nanoTime()) {
                 LockSupport.parkNanos(dueNs - nowNs);
             }
-            room.acquire();
+            permits.acquire();
             put(kv, "beside-lists/" + i % 1_000, value, thrown -> {
                 if (thrown == null) {
                     times.recordValue(System.nanoTime() - dueNs);
                 } else {
                     failure.compareAndSet(null, thrown);
                 }
-                room.release();
+                permits.release();
             });
         }
-        room.acquire(PUTS_IN_FLIGHT); // the slowest puts are those that the lists delayed to the end
+        permits.acquire(PUTS_IN_FLIGHT); // the slowest puts are those that the lists delayed to the end
         if (failure.get() != null) {
             throw new BenchException("a put failed: " + Reason.of(failure.get()), failure.get());
         }

@@ -17,7 +17,7 @@ final class PutLoad {
     private final Putter putter;
     private final long keys;
     private final int valueLength;
-    private final Semaphore room = new Semaphore(IN_FLIGHT_MAX);
+    private final Semaphore permits = new Semaphore(IN_FLIGHT_MAX);
     private final BitSet acknowledged = new BitSet();
     private volatile Histogram latency = newHistogram();
     private long nextPut;
@@ -35,11 +35,11 @@ final class PutLoad {
 
     /** A closed loop. */
     void bulk(long count) throws InterruptedException {
-        room.acquire(IN_FLIGHT_MAX - BULK_IN_FLIGHT);
+        permits.acquire(IN_FLIGHT_MAX - BULK_IN_FLIGHT);
         for (long i = 0; i < count; i++) {
             put(System.nanoTime());
         }
-        room.release(IN_FLIGHT_MAX - BULK_IN_FLIGHT);
+        permits.release(IN_FLIGHT_MAX - BULK_IN_FLIGHT);
         drain();
         latency = newHistogram();
     }
@@ -61,7 +61,7 @@ final class PutLoad {
     }
 
     private void put(long dueNs) throws InterruptedException {
-        room.acquire();
+        permits.acquire();
         long number = nextPut++;
         long key = ((number * 0x9E3779B97F4A7C15L) >>> 1) % keys;
         byte[] value = Payload.of(valueLength, System.nanoTime(), number, key);
@@ -69,8 +69,8 @@ final class PutLoad {
     }
 
     private void drain() throws InterruptedException {
-        room.acquire(IN_FLIGHT_MAX);
-        room.release(IN_FLIGHT_MAX);
+        permits.acquire(IN_FLIGHT_MAX);
+        permits.release(IN_FLIGHT_MAX);
     }
 
     long putCount() {
@@ -108,7 +108,7 @@ final class PutLoad {
             synchronized (PutLoad.this) {
                 acknowledged.set((int) number);
             }
-            room.release();
+            permits.release();
         }
 
         @Override
@@ -116,7 +116,7 @@ final class PutLoad {
             synchronized (PutLoad.this) {
                 failed++;
             }
-            room.release();
+            permits.release();
         }
 
         @Override

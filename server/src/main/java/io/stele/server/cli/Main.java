@@ -74,7 +74,7 @@ public final class Main implements Callable<Integer> {
      * The member was removed or another process uses its ID, so supervisors must not restart it. Not 3, with which the
      * JVM exits when it is out of memory, because that does call for a restart.
      */
-    static final int NO_PLACE = 4;
+    static final int REMOVED_OR_DUPLICATE = 4;
 
     /** The data or the cluster is newer than this release. Restarting does not help: run a newer release. */
     static final int UNSUPPORTED_VERSION = 5;
@@ -182,7 +182,7 @@ public final class Main implements Callable<Integer> {
             return OUT_OF_RESOURCES;
         }
         if (e instanceof MemberRejectedException) {
-            return NO_PLACE;
+            return REMOVED_OR_DUPLICATE;
         }
         return e instanceof StorageException storage && storage.kind() != StorageException.Kind.FOREIGN
                 ? FailStop.STORAGE_FAILURE
@@ -314,7 +314,7 @@ public final class Main implements Callable<Integer> {
                     && !stopRequested.await(ENDED_POLL_MS, TimeUnit.MILLISECONDS)) {
                 // poll until the member has to stop
             }
-            exitCode = server.isClone() ? NO_PLACE : 0;
+            exitCode = server.isClone() ? REMOVED_OR_DUPLICATE : 0;
             LOG.info(reason(server));
             SystemdNotifier.send(notifySocket, "STOPPING=1");
         } catch (RuntimeException | Error e) {

@@ -122,10 +122,10 @@ class AuthClusterTest {
     void shouldDenyARevokedUserOnALaggingMember() {
         Caller user = loginAt(follower);
         assertNull(ask(follower, user, GET));
-        follower.standsStillUntilNs = Long.MAX_VALUE;
+        follower.pausedUntilNs = Long.MAX_VALUE;
         admin(revoke("r", "k", ""));
         SimClient client = send(follower, user, GET, PUT);
-        follower.standsStillUntilNs = 0;
+        follower.pausedUntilNs = 0;
         assertEquals(ApiError.PERMISSION_DENIED, AuthRequests.error(next(client)));
         assertEquals(ApiError.PERMISSION_DENIED, AuthRequests.error(next(client)));
     }

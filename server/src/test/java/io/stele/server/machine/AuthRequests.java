@@ -79,8 +79,9 @@ public final class AuthRequests {
 
     /** A request of any type whose fields are zero and whose variable parts are empty. */
     public static UnsafeBuffer blank(RequestType type) {
-        UnsafeBuffer roomy = message(type.templateId(), 64, "", "", "", "", "", "");
-        return new UnsafeBuffer(Arrays.copyOf(roomy.byteArray(), MessageSequence.measure(roomy, 0, roomy.capacity())));
+        UnsafeBuffer padded = message(type.templateId(), 64, "", "", "", "", "", "");
+        return new UnsafeBuffer(
+                Arrays.copyOf(padded.byteArray(), MessageSequence.measure(padded, 0, padded.capacity())));
     }
 
     /** Sets the lowest byte of a field. */

@@ -63,7 +63,7 @@ final class LongEntryTest {
             int[] refused = new int[1];
             cluster.garbler = frame -> refused[0] += isRefusal(frame) ? 1 : 0;
             SimCluster.Member joined = cluster.join("m4", leader.idOf("m4"));
-            joined.standsStillUntilNs = cluster.nowNs + 100 * REMOVAL_NS;
+            joined.pausedUntilNs = cluster.nowNs + 100 * REMOVAL_NS;
             leader.removalNs = REMOVAL_NS;
             assertEquals("ok", deleteAll(leader));
             leader.removalNs = 0;

@@ -91,7 +91,7 @@ final class MemberReplacementTest {
             Member leader = cluster.leader();
             cluster.rounds(500);
             Member healthy = cluster.follower();
-            cluster.beside(leader, healthy).standsStillUntilNs = Long.MAX_VALUE;
+            cluster.beside(leader, healthy).pausedUntilNs = Long.MAX_VALUE;
             assertEquals("etcdserver: unhealthy cluster", leader.change(REPLACE, healthy.id(), URL));
             assertEquals(3, members(leader).voterCount());
         }

@@ -32,14 +32,14 @@ final class MembershipTest {
             List<SimCluster.Member> others =
                     cluster.members.stream().filter(member -> member != leader).toList();
             SimCluster.Member behind = others.get(0);
-            behind.standsStillUntilNs = Long.MAX_VALUE;
+            behind.pausedUntilNs = Long.MAX_VALUE;
             assertEquals(
                     "ok", leader.change(MemberRequests.REMOVE, others.get(1).id(), ""));
             assertEquals(
                     "ok", leader.change(MemberRequests.REMOVE, others.get(2).id(), ""));
             others.forEach(SimCluster.Member::kill);
             leader.kill();
-            behind.standsStillUntilNs = 0;
+            behind.pausedUntilNs = 0;
             behind.start();
             leader.start();
             assertEquals(4, behind.node.raft().membership().voterCount());

@@ -55,7 +55,7 @@ public final class SimCluster implements AutoCloseable {
     private static final long ROUND_NS = 1_000_000;
     private static final int ROUNDS_MAX = 20_000;
 
-    /** One member, through its lives. */
+    /** One member, across its restarts. */
     public final class Member {
         public final String name;
         public final SimDisk disk = new SimDisk();
@@ -65,24 +65,24 @@ public final class SimCluster implements AutoCloseable {
         private int incarnation;
         private Joining joining;
 
-        /** How long its disk takes for a force. */
+        /** The duration of an fsync. */
         public long fsyncNs;
 
-        /** The feature level of the release that it runs from its next start. */
+        /** The feature level of the member's release, from its next start. */
         public int featureLevel = FeatureLevel.CURRENT;
 
-        /** Likewise, its --feature-level-max. */
+        /** Its --feature-level-max, from its next start. */
         public int featureLevelMax = FeatureLevel.CURRENT;
 
         private long nextFsyncNs;
 
-        /** Time that goes by whenever it removes a key, while the others go on. */
+        /** Simulated time per key removal, during which the other members keep running. */
         public long removalNs;
 
-        /** Where it believes that others live. */
+        /** The peer addresses that this member has configured. */
         public final Map<Long, PeerAddress> addresses = new HashMap<>();
 
-        /** Time that goes by whenever it looks for a key. */
+        /** Simulated time per key lookup. */
         public long lookupNs;
 
         /** How long each step of a checkpoint takes until its root is durable. */
@@ -91,7 +91,7 @@ public final class SimCluster implements AutoCloseable {
         private long nextCheckpointStepNs;
 
         /** The process is paused. */
-        public long standsStillUntilNs;
+        public long pausedUntilNs;
 
         /** CPU time of the node's thread. */
         public long cpuNs;
@@ -139,7 +139,7 @@ public final class SimCluster implements AutoCloseable {
         }
 
         void round() {
-            if (node != null && nowNs >= standsStillUntilNs) {
+            if (node != null && nowNs >= pausedUntilNs) {
                 node.nodeAgent().doWork();
                 if (nowNs >= nextFsyncNs && node.syncAgent().doWork() > 0) {
                     nextFsyncNs = nowNs + fsyncNs;
@@ -155,7 +155,7 @@ public final class SimCluster implements AutoCloseable {
             }
         }
 
-        /** The agent that forces does nothing for so long. */
+        /** Stalls the sync agent for this long. */
         public void pauseFsync(long ns) {
             nextFsyncNs = nowNs + ns;
         }
@@ -167,14 +167,14 @@ public final class SimCluster implements AutoCloseable {
             }
         }
 
-        /** The process ends at once. */
+        /** Kills the process. */
         public void kill() {
             network.drop(node.identity().memberId());
             node = null;
             disk.kill();
         }
 
-        /** The process ends in good order. */
+        /** Stops the process cleanly. */
         public void stop() {
             node.nodeAgent().onClose();
             node.closeCleanly();
@@ -182,12 +182,12 @@ public final class SimCluster implements AutoCloseable {
             node = null;
         }
 
-        /** Its client is gone, and does not say so. */
+        /** Drops the member's client without a disconnect. */
         public void cut() {
             client.cut();
         }
 
-        /** One more client of it. */
+        /** Connects another client. */
         public SimClient connect() {
             return clients.connect();
         }
@@ -202,7 +202,7 @@ public final class SimCluster implements AutoCloseable {
             return node.identity().memberId();
         }
 
-        /** As it knows it: the id of the member at this host. */
+        /** The ID of the member at a host, according to this member's list. */
         public long idOf(String host) {
             return node.machine().members().members().stream()
                     .filter(member -> member.peerUrls().get(0).contains(host + ":"))
@@ -244,7 +244,7 @@ public final class SimCluster implements AutoCloseable {
             client.send(buffer, 0, range.limit());
         }
 
-        /** Asks for a change of the membership; the answer is {@code ok} or an error. */
+        /** Requests a membership change; the result is {@code ok} or an error. */
         public String change(int operation, long memberId, String peerUrls) {
             sendChange(++lastCorrelationId, operation, memberId, peerUrls);
             return answer();
@@ -269,7 +269,7 @@ public final class SimCluster implements AutoCloseable {
             return answer();
         }
 
-        /** Asks in plain data and waits for the whole answer. */
+        /** Sends a request and waits for the complete reply. */
         public Reply ask(Request request) {
             RequestCodec codec = new RequestCodec();
             int length = codec.encode(request, ++lastCorrelationId);
@@ -301,7 +301,7 @@ public final class SimCluster implements AutoCloseable {
             return frame == null ? null : describe(frame);
         }
 
-        /** The answer to a put. */
+        /** Puts a key and returns the result. */
         public String putNow(String key, String value) {
             put(++lastCorrelationId, key, value);
             return answer();
@@ -335,45 +335,42 @@ public final class SimCluster implements AutoCloseable {
     private long lastCorrelationId = 1_000_000;
     private long falseAlarms;
 
-    /** Whether members may be fenced; all other tests prove that nobody ever is without need. */
+    /** Whether members may be fenced; otherwise a fenced member fails the test. */
     public boolean expectsFences;
 
     public long nowNs;
 
-    /** What changes frames between members before they leave. */
+    /** Alters peer frames before they are sent. */
     Consumer<UnsafeBuffer> garbler = frame -> {};
 
     /** Called from inside Raft, from a member's next start. */
     RaftTrace trace = RaftTrace.NONE;
 
-    /** As of the next start of a member. */
+    /** This and the following settings apply from a member's next start. */
     AutoCompaction autoCompaction = AutoCompaction.OFF;
 
-    /** Likewise. */
     public MemberRules rules = MemberRules.DEFAULT;
 
-    /** Likewise. */
     int maxRequestBytes = 64 * 1024;
 
-    /** Likewise. */
     int electionTimeoutMs = 50;
 
-    /** Likewise: log that is kept for others. */
+    /** WAL retained for lagging followers. */
     long walRetainedBytes = 1024 * 1024;
 
-    /** Whether members that are started go on alone. */
+    /** Whether members start with --force-new-cluster. */
     boolean forcesNew;
 
-    /** Likewise: free bytes on a disk below which it counts as full. */
+    /** Free bytes below which a disk counts as full. */
     long reserveBytes;
 
-    /** Likewise: kept for what is under way when the disk is found full; -1 for what is usual. */
+    /** Space reserved for writes in progress on a full disk; -1 for the default. */
     long ballastBytes = -1;
 
-    /** Likewise: what the data may take; 0 for no limit. */
+    /** The space quota; 0 for no limit. */
     long quotaBytes;
 
-    /** Likewise: see {@link InlineFsync}. */
+    /** See {@link InlineFsync}. */
     public boolean allowsInlineFsync;
 
     public SimCluster(int count, SimPeerFaults networkFaults) {
@@ -482,7 +479,7 @@ public final class SimCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** The third of three. */
+    /** The member of three that is neither of these two. */
     public Member beside(Member one, Member another) {
         return members.stream()
                 .filter(member -> member != one && member != another)

@@ -60,7 +60,7 @@ final class Administrator {
         variants = world.prng.stream(Decision.ADMIN, 1, 0);
         promotions = new PromotionCheck(world.coverage);
         place = world.scheduler.add(this::turn);
-        nextActionNs = world.time.nanoTime() + ClusterOptions.around(random, world.options.reformNs);
+        nextActionNs = world.time.nanoTime() + ClusterOptions.around(random, world.options.membershipChangeIntervalNs);
         world.scheduler.set(place, nextActionNs);
     }
 
@@ -78,7 +78,7 @@ final class Administrator {
         reconcile();
         listen(nowNs);
         if (asked == null && nowNs >= nextActionNs) {
-            nextActionNs = nowNs + ClusterOptions.around(random, world.options.reformNs);
+            nextActionNs = nowNs + ClusterOptions.around(random, world.options.membershipChangeIntervalNs);
             act();
         }
     }

@@ -75,7 +75,7 @@ final class ClusterClient implements ConnectedClient {
     private boolean isOverdue(long nowNs) {
         return !requiresReply()
                 && !waiting.isEmpty()
-                && nowNs - waiting.values().iterator().next().invokedNs > world.options.patienceNs;
+                && nowNs - waiting.values().iterator().next().invokedNs > world.options.timeoutNs;
     }
 
     /** Connects to a random member unless it is connected; false if no member is up. */

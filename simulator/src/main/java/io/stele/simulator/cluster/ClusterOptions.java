@@ -72,7 +72,7 @@ final class ClusterOptions {
     final long thinkNs;
 
     /** How long a client waits for a reply. */
-    final long patienceNs;
+    final long timeoutNs;
 
     /** Average time between two faults. */
     final long calmNs;
@@ -94,7 +94,7 @@ final class ClusterOptions {
     final NetworkFaultOptions networkFaults;
 
     /** Average time between two changes of the membership; 0: there are none. */
-    final long reformNs;
+    final long membershipChangeIntervalNs;
 
     /** Null if no client watches. */
     final WatchOptions watches;
@@ -143,7 +143,7 @@ final class ClusterOptions {
         electionMs = heartbeatMs * (5 + random.nextInt(6));
         chaosNs = Prng.logUniform(random, 3 * SimTime.SECOND_NS, 60 * SimTime.SECOND_NS);
         thinkNs = Prng.logUniform(random, 5 * SimTime.MS_NS, 500 * SimTime.MS_NS);
-        patienceNs = Prng.logUniform(random, 300 * SimTime.MS_NS, 9 * SimTime.SECOND_NS);
+        timeoutNs = Prng.logUniform(random, 300 * SimTime.MS_NS, 9 * SimTime.SECOND_NS);
         calmNs = Prng.logUniform(random, 150 * SimTime.MS_NS, 5 * SimTime.SECOND_NS);
         faultDurationNs = Prng.logUniform(random, 50 * SimTime.MS_NS, 5 * SimTime.SECOND_NS);
         downNs = Prng.logUniform(random, 20 * SimTime.MS_NS, 8 * SimTime.SECOND_NS);
@@ -153,8 +153,9 @@ final class ClusterOptions {
         walRetainedBytes = random.nextInt(3) == 0 ? 0 : Prng.logUniform(random, 1024, 256 * 1024);
         networkFaults = new NetworkFaultOptions(prng.stream(Decision.OPTIONS, 12, 0));
         workload = workload(prng.stream(Decision.OPTIONS, 11, 0));
-        boolean reforms = random.nextInt(3) == 0 && prng.seed() >= MEMBERSHIP_SEEDS_FROM;
-        reformNs = !reforms ? 0 : Prng.logUniform(random, SimTime.SECOND_NS, 10 * SimTime.SECOND_NS);
+        boolean changesMembership = random.nextInt(3) == 0 && prng.seed() >= MEMBERSHIP_SEEDS_FROM;
+        membershipChangeIntervalNs =
+                !changesMembership ? 0 : Prng.logUniform(random, SimTime.SECOND_NS, 10 * SimTime.SECOND_NS);
         SplittableRandom watching = prng.stream(Decision.OPTIONS, 14, 0);
         boolean watched = watching.nextInt(4) > 0 && prng.seed() >= WATCH_SEEDS_FROM;
         watches = watched ? new WatchOptions(watching) : null;
@@ -183,7 +184,7 @@ final class ClusterOptions {
         }
         // Corruption needs a fixed membership, so that the simulator knows which copies are intact.
         boolean rots = prng.stream(Decision.OPTIONS, 18, 0).nextBoolean() && prng.seed() >= ROT_SEEDS_FROM;
-        rotMax = rots && reformNs == 0 ? (memberCount - 1) / 2 : 0;
+        rotMax = rots && membershipChangeIntervalNs == 0 ? (memberCount - 1) / 2 : 0;
         faultWeights.put(ClusterFault.ROT, rotMax > 0 ? ClusterFault.ROT.weight : 0);
         boolean losesDisks = prng.stream(Decision.OPTIONS, 19, 0).nextInt(3) > 0 && prng.seed() >= LOST_DISK_SEEDS_FROM;
         faultWeights.put(ClusterFault.LOST_DISK, rotMax > 0 && losesDisks ? ClusterFault.LOST_DISK.weight : 0);

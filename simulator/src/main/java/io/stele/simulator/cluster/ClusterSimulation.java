@@ -74,7 +74,8 @@ public final class ClusterSimulation {
                     new AuthUser(world, i).schedule();
                 }
             }
-            Administrator administrator = world.options.reformNs == 0 ? null : new Administrator(world);
+            Administrator administrator =
+                    world.options.membershipChangeIntervalNs == 0 ? null : new Administrator(world);
             faultPhase.accept(this);
             nemesis.end();
             world.rollout.finish();

@@ -133,7 +133,7 @@ final class Recovery {
         core.removeIf(member -> member.isGone);
         // A repair may need any of the other members.
         boolean isDamaged = core.stream().anyMatch(member -> member.rot.isDamaged());
-        boolean mayLeaveSome = world.options.reformNs == 0 && random.nextBoolean() && !isDamaged;
+        boolean mayLeaveSome = world.options.membershipChangeIntervalNs == 0 && random.nextBoolean() && !isDamaged;
         int majority = core.size() / 2 + 1;
         while (mayLeaveSome && core.size() > majority) {
             core.remove(random.nextInt(core.size()));

@@ -153,7 +153,7 @@ final class WatchClient implements ConnectedClient {
     private boolean isOverdue(long nowNs) {
         return !world.isFaultPhaseOver
                 && !asked.isEmpty()
-                && nowNs - asked.values().iterator().next().sinceNs > world.options.patienceNs;
+                && nowNs - asked.values().iterator().next().sinceNs > world.options.timeoutNs;
     }
 
     private boolean happens(int oneIn) {

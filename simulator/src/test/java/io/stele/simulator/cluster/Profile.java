@@ -13,8 +13,10 @@ public enum Profile {
     /** Frequent faults of any kind. */
     FAULTS(options -> true),
     /** Three members that stay the same, for scripts that choose the faults themselves. */
-    SCRIPTED(options ->
-            options.memberCount == 3 && options.leases != null && options.reformNs == 0 && options.rolloutNs == 0),
+    SCRIPTED(options -> options.memberCount == 3
+            && options.leases != null
+            && options.membershipChangeIntervalNs == 0
+            && options.rolloutNs == 0),
     FEW_KEYS(options -> options.workload.keyCount < 10 && options.workload.clientCount > 3),
     CRASHES(options -> options.injects(ClusterFault.POWER_CUT)
             && options.injects(ClusterFault.CRASH_AT_CALL)
@@ -33,7 +35,8 @@ public enum Profile {
             && options.injects(ClusterFault.POWER_CUT)
             && options.injects(ClusterFault.CLEAN_STOP)
             && options.thinkNs < 60 * SimTime.MS_NS),
-    MEMBERSHIP(options -> options.reformNs > 0 && options.reformNs < 2 * SimTime.SECOND_NS),
+    MEMBERSHIP(options ->
+            options.membershipChangeIntervalNs > 0 && options.membershipChangeIntervalNs < 2 * SimTime.SECOND_NS),
     WATCHES(options ->
             options.watches != null && options.watches.clientCount > 1 && options.watches.readPauseOneIn > 0),
     WATCHED_COMPACTIONS(options -> options.watches != null

@@ -28,7 +28,7 @@ public final class BTree {
     private final TreeWriter writer;
     private final TreeShrinker shrinker;
     private final Cursor cursor;
-    private final int roomBytes;
+    private final int usableBytes;
     private final int inlineMax;
     private final UnsafeBuffer runRef = new UnsafeBuffer(new byte[RUN_REF_BYTES]);
 
@@ -54,7 +54,7 @@ public final class BTree {
         this.writer = new TreeWriter(store, root, path, pageBytes);
         this.shrinker = new TreeShrinker(store, root, path, writer);
         this.cursor = new Cursor(pages, root, null);
-        this.roomBytes = pageBytes - PageDescriptor.PAGE_HEADER_BYTES;
+        this.usableBytes = pageBytes - PageDescriptor.PAGE_HEADER_BYTES;
         this.inlineMax = TreeWriter.entryBytesMax(0, pageBytes);
     }
 
@@ -405,8 +405,8 @@ public final class BTree {
         if (entryBytes > inlineMax) {
             return true;
         }
-        int inPage = roomBytes / (roomBytes / entryBytes);
-        return entryBytes > roomBytes / 4
+        int inPage = usableBytes / (usableBytes / entryBytes);
+        return entryBytes > usableBytes / 4
                 && store.blocksFor(valueLength) * pages.blockBytes() + entryBytes - valueLength < inPage;
     }
 

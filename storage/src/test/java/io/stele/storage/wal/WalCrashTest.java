@@ -147,7 +147,7 @@ class WalCrashTest {
     }
 
     /** Checks that the log is intact and fully usable after a fault. */
-    private static void goOn(WalModel model) {
+    private static void resume(WalModel model) {
         model.open();
         model.append(5, 900);
         model.sync();
@@ -181,7 +181,7 @@ class WalCrashTest {
                         runWithFault(script, model, call, fault);
                         // One seed in three is a crash of the process alone.
                         endProcess(model.disk(), seed);
-                        goOn(model);
+                        resume(model);
                     } catch (AssertionError | RuntimeException e) {
                         throw new AssertionError(fault + " at call " + call + " seed " + seed, e);
                     }
@@ -226,7 +226,7 @@ class WalCrashTest {
                 model.disk().plan(FaultPlan.at(second, DiskFault.CRASH_INSIDE));
                 crashed = opensIntoACrash(model);
                 model.disk().crash(seed + second);
-                goOn(model);
+                resume(model);
             }
         }
     }
@@ -269,7 +269,7 @@ class WalCrashTest {
                 model.disk().kill();
                 model.open();
                 model.disk().crash(seed);
-                goOn(model);
+                resume(model);
             }
         }
     }
@@ -307,7 +307,7 @@ class WalCrashTest {
         model.append(20, 900);
         model.sync();
         model.close();
-        goOn(model);
+        resume(model);
     }
 
     @Test
@@ -329,7 +329,7 @@ class WalCrashTest {
                 }
                 endProcess(model.disk(), random.nextInt(3));
             }
-            goOn(model);
+            resume(model);
         }
     }
 

@@ -41,8 +41,8 @@ final class AeronFrames {
             return end - at < SetupFlyweight.HEADER_LENGTH ? 0 : SetupFlyweight.HEADER_LENGTH;
         }
         int termOffset = field(buffer, at, TERM_OFFSET_FIELD_OFFSET);
-        int room = PeerDriver.termLength(streamKind) - termOffset;
-        if (termOffset < 0 || termOffset % FRAME_ALIGNMENT != 0 || room <= 0) {
+        int freeBytes = PeerDriver.termLength(streamKind) - termOffset;
+        if (termOffset < 0 || termOffset % FRAME_ALIGNMENT != 0 || freeBytes <= 0) {
             return 0;
         }
         if (type(buffer, at) == HDR_TYPE_DATA && field(buffer, at, 0) == 0) {
@@ -52,7 +52,7 @@ final class AeronFrames {
         while (end - at - length >= HEADER_LENGTH && follows(buffer, at, length)) {
             int frameLength = field(buffer, at + length, 0);
             int type = type(buffer, at + length);
-            if (frameLength < HEADER_LENGTH || frameLength > room - length) {
+            if (frameLength < HEADER_LENGTH || frameLength > freeBytes - length) {
                 break;
             }
             if (type == HDR_TYPE_PAD) {

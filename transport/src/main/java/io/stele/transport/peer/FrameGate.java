@@ -36,7 +36,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class FrameGate {
     private static final ByteOrder LITTLE = ByteOrder.LITTLE_ENDIAN;
-    private static final long STRANGER_EVERY = 16;
+    private static final long UNKNOWN_SENDER_REPORT_INTERVAL = 16;
     private static final int KEPT_LENGTH_MAX = LongBuffer.HEAP_LENGTH_MAX;
 
     private final PeerIdentity identity;
@@ -109,7 +109,7 @@ public final class FrameGate {
         long cluster = buffer.getLong(offset + CLUSTER_OFFSET, LITTLE);
         PeerRefusal reason = headerRefusal(buffer, offset, length, sender, cluster);
         if (reason != null) {
-            if (reason == PeerRefusal.STRANGER && counters.refused(reason) % STRANGER_EVERY == 0) {
+            if (reason == PeerRefusal.STRANGER && counters.refused(reason) % UNKNOWN_SENDER_REPORT_INTERVAL == 0) {
                 handler.onUnknownPeer(sender);
             }
             return refuse(reason, sender, cluster);

@@ -60,7 +60,7 @@ final class PeerDriver implements AutoCloseable {
     private static final int COUNTERS_LENGTH = 1024 * 1024;
 
     /** Space for the driver's own files, which it maps and writes without checking for free space. */
-    private static final long ROOM_MIN = 16L * 1024 * 1024;
+    private static final long FREE_BYTES_MIN = 16L * 1024 * 1024;
 
     /** The most duty cycles of the driver in one run. */
     static final int ROUNDS_MAX = 64;
@@ -92,10 +92,10 @@ final class PeerDriver implements AutoCloseable {
             System.setProperty(CommonContext.FALLBACK_LOGGER_PROP_NAME, "no_op");
         }
         delete(context.directory); // left by a killed process
-        long room = context.directory.toAbsolutePath().getParent().toFile().getUsableSpace();
-        if (room < ROOM_MIN) {
-            throw new StorageSpaceException("not enough space for peer buffers in " + context.directory + ": " + room
-                    + " bytes free, " + ROOM_MIN + " needed");
+        long freeBytes = context.directory.toAbsolutePath().getParent().toFile().getUsableSpace();
+        if (freeBytes < FREE_BYTES_MIN) {
+            throw new StorageSpaceException("not enough space for peer buffers in " + context.directory + ": "
+                    + freeBytes + " bytes free, " + FREE_BYTES_MIN + " needed");
         }
         PrivateFiles.createDirectory(context.directory); // fails if another user has created it meanwhile
         Map<Integer, DatagramChannel> wildcards = new HashMap<>();
@@ -270,7 +270,7 @@ final class PeerDriver implements AutoCloseable {
 
     /** Writing to a sparse buffer on a full file system would stop the process. */
     boolean isLowOnSpace() {
-        return driver.context().aeronDirectory().getUsableSpace() < 2 * ROOM_MIN;
+        return driver.context().aeronDirectory().getUsableSpace() < 2 * FREE_BYTES_MIN;
     }
 
     @Override

@@ -29,7 +29,7 @@ public final class PeerLinkContext {
     /** How long a stream, and the frames in it, outlive its last packet. */
     long livenessNs = TimeUnit.SECONDS.toNanos(1); // tests raise it
 
-    long patienceNs = TimeUnit.SECONDS.toNanos(10); // tests lower it
+    long timeoutNs = TimeUnit.SECONDS.toNanos(10); // tests lower it
     Consumer<String> log = line -> {};
     Consumer<String> info = line -> {};
     UdpOffload offload = UdpOffload.NONE;

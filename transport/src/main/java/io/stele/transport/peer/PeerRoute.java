@@ -45,7 +45,7 @@ final class PeerRoute {
     private PeerTarget target;
     private String trouble = "";
     private String loggedCause = "";
-    private long patienceNs;
+    private long timeoutNs;
     private long dueNs;
     private long nextSearchNs;
     private long connectedNs;
@@ -59,7 +59,7 @@ final class PeerRoute {
         this.context = context;
         this.errors = errors;
         memberId = streams[0].receiver();
-        patienceNs = context.patienceNs;
+        timeoutNs = context.timeoutNs;
     }
 
     /** Sets the member's name and URLs. If any URL is https, the others are not used. */
@@ -158,15 +158,15 @@ final class PeerRoute {
         connectedNs = nowNs;
         nextSearchNs = nowNs + SEARCH_INTERVAL_NS;
         trouble = "";
-        patienceNs = context.patienceNs;
-        dueNs = nowNs + patienceNs;
+        timeoutNs = context.timeoutNs;
+        dueNs = nowNs + timeoutNs;
     }
 
     private void followLocator() {
         PeerTarget found = locator.target();
         if (found == null || !leadsTo(found.address())) {
             close();
-            patienceNs = context.patienceNs;
+            timeoutNs = context.timeoutNs;
         }
         target = found;
     }
@@ -175,8 +175,8 @@ final class PeerRoute {
         try {
             opener.open(streams, target.address());
             trouble = "";
-            dueNs = nowNs + patienceNs;
-            patienceNs = Math.min(2 * patienceNs, PATIENCE_NS_MAX);
+            dueNs = nowNs + timeoutNs;
+            timeoutNs = Math.min(2 * timeoutNs, PATIENCE_NS_MAX);
         } catch (AeronException e) { // for example no route to the host, which may change
             trouble = "; " + e.getMessage();
             dueNs = nowNs + RETRY_INTERVAL_NS;

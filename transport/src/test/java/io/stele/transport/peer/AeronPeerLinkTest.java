@@ -68,7 +68,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
     private Member openImpatient(PeerIdentity identity) {
         PeerAddress address = new PeerAddress(LOOPBACK, freePort(LOOPBACK));
         PeerLinkContext context = context(identity, address);
-        context.patienceNs = TimeUnit.MILLISECONDS.toNanos(100);
+        context.timeoutNs = TimeUnit.MILLISECONDS.toNanos(100);
         return new Member(identity, new AeronPeerLink(context), address);
     }
 
@@ -225,7 +225,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
                     watched.add(socket);
                     return () -> assertTrue(socket.isOpen() && watched.remove(socket), "closed before its watch");
                 });
-        context.patienceNs = TimeUnit.MILLISECONDS.toNanos(100);
+        context.timeoutNs = TimeUnit.MILLISECONDS.toNanos(100);
         Received received = new Received();
         try (PeerLink link = new AeronPeerLink(context)) {
             link.addPeer(2, new PeerAddress(LOOPBACK, freePort(LOOPBACK)));
@@ -337,7 +337,7 @@ class AeronPeerLinkTest extends PeerLinkContract {
                 two.link.poll(two.received, 100);
             }
             clone.link.addPeer(1, one.address);
-            for (long round = 0; clone.received.takenForCloneBy.isEmpty(); round++) {
+            for (long round = 0; clone.received.reportedDuplicateBy.isEmpty(); round++) {
                 assertFalse(isTimeUp(round), "nobody says so");
                 clone.send(1, StreamKind.URGENT, "the clone");
                 one.link.poll(one.received, 100);
@@ -345,8 +345,8 @@ class AeronPeerLinkTest extends PeerLinkContract {
                 clone.link.poll(clone.received, 100);
                 one.link.flush();
             }
-            assertEquals(List.of(1L), clone.received.takenForCloneBy.subList(0, 1));
-            assertEquals(List.of(), two.received.takenForCloneBy);
+            assertEquals(List.of(1L), clone.received.reportedDuplicateBy.subList(0, 1));
+            assertEquals(List.of(), two.received.reportedDuplicateBy);
             assertFalse(one.received.events.contains("2: the clone"));
         }
     }

@@ -101,9 +101,9 @@ class EncryptedPeerLinkTest {
         duplicate.link.addPeer(1, new PeerAddress(HOST, one.port, true));
         until(() -> {
             duplicate.send(1, "secret of a duplicate");
-            return !duplicate.received.takenForCloneBy.isEmpty();
+            return !duplicate.received.reportedDuplicateBy.isEmpty();
         });
-        assertEquals(List.of(), restarted.received.takenForCloneBy);
+        assertEquals(List.of(), restarted.received.reportedDuplicateBy);
         assertFalse(one.tap.hasSeen("secret") || two.tap.hasSeen("secret") || restarted.tap.hasSeen("secret"));
     }
 

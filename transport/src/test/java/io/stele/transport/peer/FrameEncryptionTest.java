@@ -64,7 +64,7 @@ class FrameEncryptionTest {
                 Arrays.stream(PeerRefusal.values()).mapToLong(counters::refused).sum());
 
         deliver(piece);
-        assertEquals(List.of("2 lives", "2: value"), received.events);
+        assertEquals(List.of("2 restarted", "2: value"), received.events);
     }
 
     @Test
@@ -77,7 +77,7 @@ class FrameEncryptionTest {
         exchange(TWO);
         deliver(urgent);
 
-        assertEquals(List.of("2 lives", "2: vote", "2: entry"), received.events);
+        assertEquals(List.of("2 restarted", "2: vote", "2: entry"), received.events);
         assertEquals(2, counters.refused(PeerRefusal.REPLAY));
         assertEquals(2, counters.rejectedFrames(2));
     }
@@ -103,7 +103,7 @@ class FrameEncryptionTest {
                 encrypt(two, StreamKind.BULK, 1, piece(TWO, StreamKind.BULK, "aa", 0, 4)),
                 encrypt(two, StreamKind.BULK, 2, piece(TWO, StreamKind.BULK, "bb", 2, 4)));
 
-        assertEquals(List.of("2 lives"), received.events);
+        assertEquals(List.of("2 restarted"), received.events);
         assertEquals(1, counters.refused(PeerRefusal.GAP));
     }
 
@@ -118,7 +118,7 @@ class FrameEncryptionTest {
             advance(TimeUnit.SECONDS.toNanos(1));
         }
 
-        assertEquals(List.of("2 lives", "2: first"), received.events);
+        assertEquals(List.of("2 restarted", "2: first"), received.events);
         assertEquals(List.of(), gateOutput);
         assertFalse(keys.isDuplicateToken(""));
         assertFalse(keys.isDuplicateToken(two.own().duplicateToken()));
@@ -161,7 +161,7 @@ class FrameEncryptionTest {
         advance(PeerKeys.SWITCH_NS);
         deliver(plaintext(StreamKind.BULK, "late"));
 
-        assertEquals(List.of("2 lives", "2: before", "2: encrypted", "2: in flight"), received.events);
+        assertEquals(List.of("2 restarted", "2: before", "2: encrypted", "2: in flight"), received.events);
         assertFalse(keys.allowsPlaintext());
     }
 

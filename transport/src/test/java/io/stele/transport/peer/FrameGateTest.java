@@ -249,7 +249,7 @@ class FrameGateTest {
             say(sealer);
             say(laterBoot);
         }
-        assertTrue(received.events.stream().filter("9 lives"::equals).count() <= 2);
+        assertTrue(received.events.stream().filter("9 restarted"::equals).count() <= 2);
     }
 
     @Test

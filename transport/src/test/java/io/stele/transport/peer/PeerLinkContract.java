@@ -107,8 +107,8 @@ public abstract class PeerLinkContract {
         assertEquals(SendResult.QUEUED, one.send(2, StreamKind.BULK, "entries"));
         assertEquals(SendResult.QUEUED, two.send(1, StreamKind.URGENT, "vote"));
         until("arrived", () -> one.received.frames.size() + two.received.frames.size() == 2);
-        assertEquals(List.of("2 lives", "2: vote"), one.received.events);
-        assertEquals(List.of("1 lives", "1: entries"), two.received.events);
+        assertEquals(List.of("2 restarted", "2: vote"), one.received.events);
+        assertEquals(List.of("1 restarted", "1: entries"), two.received.events);
         assertEquals(1, one.link.counters().framesSent());
         assertEquals(1, one.link.counters().framesReceived());
     }
@@ -212,7 +212,8 @@ public abstract class PeerLinkContract {
             one.send(2, StreamKind.BULK, "welcome");
             return again.received.events.contains("1: welcome");
         });
-        assertEquals(2, one.received.events.stream().filter("2 lives"::equals).count());
+        assertEquals(
+                2, one.received.events.stream().filter("2 restarted"::equals).count());
     }
 
     @Test

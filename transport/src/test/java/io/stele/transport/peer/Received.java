@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
-/** What a link delivered, in order: {@code 2: hello}, {@code 2 lives}, {@code 9 is a stranger}. */
+/** What a link delivered, in order: {@code 2: hello}, {@code 2 restarted}, {@code 9 is a stranger}. */
 public final class Received implements PeerHandler {
     public final List<String> events = new ArrayList<>();
     public final List<byte[]> frames = new ArrayList<>();
@@ -14,14 +14,14 @@ public final class Received implements PeerHandler {
     public final List<Long> gone = new ArrayList<>();
 
     /** The members that have rejected this process as a duplicate. */
-    public final List<Long> takenForCloneBy = new ArrayList<>();
+    public final List<Long> reportedDuplicateBy = new ArrayList<>();
 
     /** Thrown after receiving a frame, unless it is null. */
     public RuntimeException failure;
 
     @Override
     public void onPeerRestarted(long memberId) {
-        events.add(memberId + " lives");
+        events.add(memberId + " restarted");
     }
 
     @Override
@@ -42,7 +42,7 @@ public final class Received implements PeerHandler {
 
     @Override
     public void onRejectedAsDuplicate(long memberId) {
-        takenForCloneBy.add(memberId);
+        reportedDuplicateBy.add(memberId);
     }
 
     @Override

@@ -24,7 +24,7 @@ final class SeriesChoice {
 
     private final BackupStore store;
     private final long clusterId;
-    private final long patienceNs;
+    private final long timeoutNs;
     private final Map<String, SeriesTail> known = new TreeMap<>();
     private final Wait wait = new Wait();
     private SeriesTail chosen;
@@ -32,11 +32,11 @@ final class SeriesChoice {
     private long pollCount;
     private long aheadIndex;
 
-    /** {@code patienceNs}: how long to wait for the leader's series, or to catch up with one. */
-    SeriesChoice(BackupStore store, long clusterId, long patienceNs) {
+    /** {@code timeoutNs}: how long to wait for the leader's series, or to catch up with one. */
+    SeriesChoice(BackupStore store, long clusterId, long timeoutNs) {
         this.store = store;
         this.clusterId = clusterId;
-        this.patienceNs = patienceNs;
+        this.timeoutNs = timeoutNs;
     }
 
     /** Null if this member has no series. */
@@ -101,7 +101,7 @@ final class SeriesChoice {
         }
         aheadIndex = furthestAhead;
         boolean mustWait = furthestAhead >= 0 ? !view.isLeader() || best < 0 : best < 0 && !view.isLeader();
-        if (mustWait && !wait.hasLasted(patienceNs, nowNs)) {
+        if (mustWait && !wait.hasLasted(timeoutNs, nowNs)) {
             return false;
         }
         if (best >= 0) {
@@ -127,7 +127,7 @@ final class SeriesChoice {
         isProven = relation == Relation.SAME || (isProven && relation != Relation.FORGOTTEN);
         if (relation != Relation.AHEAD || !view.isLeader() || !view.isCurrent()) {
             wait.reset();
-        } else if (wait.hasLasted(patienceNs, nowNs)) {
+        } else if (wait.hasLasted(timeoutNs, nowNs)) {
             relation = Relation.DIFFERENT; // a leader has all committed entries
         }
         if (relation == Relation.DIFFERENT) {

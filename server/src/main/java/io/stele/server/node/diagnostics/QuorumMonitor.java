@@ -24,7 +24,7 @@ final class QuorumMonitor {
     private final RaftStatus raft;
     private final Peers peers;
     private final PeerMonitor monitor;
-    private final long patienceNs;
+    private final long timeoutNs;
     private long commitIndex;
     private long committedNs;
     private long healthyNs;
@@ -40,7 +40,7 @@ final class QuorumMonitor {
         this.raft = raft;
         this.peers = peers;
         this.monitor = monitor;
-        patienceNs = Math.max(TIMEOUT_NS_MIN, config.leaderlessNs());
+        timeoutNs = Math.max(TIMEOUT_NS_MIN, config.leaderlessNs());
         commitIndex = raft.commitIndex();
         committedNs = nowNs;
         succeededNs = nowNs;
@@ -62,7 +62,7 @@ final class QuorumMonitor {
 
     /** The only sign under a leader of the first release, and of forwarded writes that are lost on the way. */
     void onWriteTimedOut(long nowNs) {
-        if (nowNs - committedNs >= patienceNs) {
+        if (nowNs - committedNs >= timeoutNs) {
             hasTimedOut = true;
         } else if (nowNs - succeededNs >= Envelope.TIMEOUT_NS) {
             isForwardingLost = true;
@@ -96,7 +96,7 @@ final class QuorumMonitor {
             }
             problem = null;
             healthyNs = nowNs;
-        } else if (hasTimedOut || nowNs - healthyNs >= patienceNs) {
+        } else if (hasTimedOut || nowNs - healthyNs >= timeoutNs) {
             boolean isNew = problem == null;
             problem = "cannot commit: " + (commits || lacksStreamsToLeader() ? forwardingReason() : reason(nowNs));
             if (isNew || nowNs - reportedNs >= REPEAT_NS) {

@@ -28,7 +28,7 @@ public final class LeadershipTransfer {
     private final LongPredicate isConnected;
     private final LeaderHealth health;
     private final LeadershipLog changes;
-    private final long patienceNs;
+    private final long timeoutNs;
     private final long lingerNs;
     private volatile boolean requested;
     private long backOffNs = BACK_OFF_MIN_NS;
@@ -53,7 +53,7 @@ public final class LeadershipTransfer {
         isConnected = peers::isConnected;
         this.health = health;
         this.changes = changes;
-        patienceNs = config.electionTimeoutNs();
+        timeoutNs = config.electionTimeoutNs();
         lingerNs = config.heartbeatNs();
         lingerUntilNs = nowNs;
         nextNs = nowNs;
@@ -117,7 +117,7 @@ public final class LeadershipTransfer {
         if (lostSinceNs == 0) {
             lostSinceNs = nowNs;
         }
-        if (nowNs - lostSinceNs >= patienceNs || (raft.transferTarget() == 0 && successor() == 0)) {
+        if (nowNs - lostSinceNs >= timeoutNs || (raft.transferTarget() == 0 && successor() == 0)) {
             raft.stepDown();
             return 1;
         }

@@ -84,7 +84,7 @@ public final class SnapshotReceiver {
     private final RaftStatus raft;
     private final SnapshotInstall exchange;
     private final SnapshotTransfers transfers;
-    private final SnapshotSpaceCheck room = new SnapshotSpaceCheck();
+    private final SnapshotSpaceCheck spaceCheck = new SnapshotSpaceCheck();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final SnapshotChunkDecoder chunk = new SnapshotChunkDecoder();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
@@ -153,7 +153,7 @@ public final class SnapshotReceiver {
                 return;
             }
             discard();
-            if (state.isDiskFull() || !room.mayBegin(exchange.freeBytes(), nowNs)) {
+            if (state.isDiskFull() || !spaceCheck.mayBegin(exchange.freeBytes(), nowNs)) {
                 acknowledge(from, chunk.transferId(), 0, NO_DISK_SPACE);
                 return;
             }
@@ -188,7 +188,7 @@ public final class SnapshotReceiver {
             return;
         }
         checkpointAgent.incoming(incoming);
-        if (!room.isShort()) {
+        if (!spaceCheck.isShort()) {
             LOG.info("receiving a snapshot at index {} from member {}", logIndex, peers.describe(from));
         }
     }
@@ -324,7 +324,7 @@ public final class SnapshotReceiver {
         boolean installs = offer();
         incoming = null;
         received = null;
-        room.onComplete();
+        spaceCheck.onComplete();
         if (installs) {
             LOG.info("received the snapshot at index {}: {}; installing it", logIndex, progress.describe(nowNs));
         } else {
@@ -378,7 +378,7 @@ public final class SnapshotReceiver {
     }
 
     private void refuse(String why, long nowNs) {
-        if (!room.isShort()) {
+        if (!spaceCheck.isShort()) {
             LOG.warn(
                     "no disk space for the snapshot at index {} after {} MB: {}. This member stays"
                             + " behind until space is freed",
@@ -388,7 +388,7 @@ public final class SnapshotReceiver {
         }
         long givenBack = incoming == null ? 0 : incoming.spaceUsed() + incoming.spaceFree();
         long left = exchange.freeBytes();
-        room.onRefused(left, left + givenBack, nowNs);
+        spaceCheck.onRefused(left, left + givenBack, nowNs);
         giveUp(NO_DISK_SPACE);
     }
 

@@ -42,7 +42,7 @@ final class SnapshotSender {
 
     /** The outcome of a transfer. */
     enum Outcome {
-        UNDER_WAY,
+        IN_PROGRESS,
         INSTALLED,
         /** The receiver has no disk space for it. */
         REFUSED,
@@ -97,7 +97,7 @@ final class SnapshotSender {
     private long heardNs;
     private long sentNs;
 
-    private Outcome outcome = Outcome.UNDER_WAY;
+    private Outcome outcome = Outcome.IN_PROGRESS;
 
     SnapshotSender(
             RaftStatus raft,
@@ -141,7 +141,7 @@ final class SnapshotSender {
     }
 
     int doWork(long nowNs) {
-        if (outcome != Outcome.UNDER_WAY) {
+        if (outcome != Outcome.IN_PROGRESS) {
             return 1;
         }
         if (!raft.isLeader()

@@ -119,7 +119,7 @@ public final class SnapshotSenders {
         for (int i = senders.size() - 1; i >= 0; i--) {
             SnapshotSender sender = senders.get(i);
             workCount += sender.doWork(nowNs);
-            if (sender.outcome() != SnapshotSender.Outcome.UNDER_WAY) {
+            if (sender.outcome() != SnapshotSender.Outcome.IN_PROGRESS) {
                 remove(sender);
                 onEnd(sender, nowNs);
             } else if (sender.progress().takeReport(nowNs)) {
@@ -137,7 +137,7 @@ public final class SnapshotSenders {
     private void onEnd(SnapshotSender sender, long nowNs) {
         long memberId = sender.memberId();
         switch (sender.outcome()) {
-            case UNDER_WAY -> throw new IllegalStateException("the transfer is still in progress");
+            case IN_PROGRESS -> throw new IllegalStateException("the transfer is still in progress");
             case INSTALLED -> {
                 LOG.info(
                         "member {} installed the snapshot at index {}: {}",

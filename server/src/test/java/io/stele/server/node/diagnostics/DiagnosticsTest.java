@@ -203,7 +203,7 @@ final class DiagnosticsTest {
 
     @Test
     void shouldLogAPause() {
-        follower.standsStillUntilNs = cluster.nowNs + DELAY_NS;
+        follower.pausedUntilNs = cluster.nowNs + DELAY_NS;
         cluster.rounds(900);
         find(Level.WARN, "process pause: the node thread was stalled for 800 ms.*");
     }

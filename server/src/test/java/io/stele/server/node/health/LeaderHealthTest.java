@@ -64,7 +64,7 @@ final class LeaderHealthTest {
             }
             for (int i = 0; i < LeaderHealth.STALLS_MAX; i++) {
                 assertSame(leader, cluster.leader());
-                leader.standsStillUntilNs = cluster.nowNs + TimeUnit.MILLISECONDS.toNanos(30);
+                leader.pausedUntilNs = cluster.nowNs + TimeUnit.MILLISECONDS.toNanos(30);
                 cluster.rounds(100);
             }
             assertEquals(1, leader.node.nodeAgent().transferCount());
@@ -80,7 +80,7 @@ final class LeaderHealthTest {
                 cluster.round();
             }
             for (int i = 0; i < 2 * LeaderHealth.STALLS_MAX; i++) {
-                leader.standsStillUntilNs = cluster.nowNs + TimeUnit.MILLISECONDS.toNanos(30);
+                leader.pausedUntilNs = cluster.nowNs + TimeUnit.MILLISECONDS.toNanos(30);
                 leader.cpuNs += TimeUnit.MILLISECONDS.toNanos(25);
                 cluster.rounds(100);
             }

@@ -102,7 +102,7 @@ class SimPeerLinkTest extends PeerLinkContract {
         assertEquals(10, network.nextArrivalNs());
         nowNs = 60;
         two.poll(received, 10);
-        assertEquals(List.of("1 lives", "1: early", "1: late", "1: twice", "1: twice"), received.events);
+        assertEquals(List.of("1 restarted", "1: early", "1: late", "1: twice", "1: twice"), received.events);
         assertEquals(Long.MAX_VALUE, network.nextArrivalNs());
     }
 
@@ -120,7 +120,7 @@ class SimPeerLinkTest extends PeerLinkContract {
         storm.flippedBit = -1;
         send(one, 2, "hello");
         two.poll(received, 10);
-        assertEquals(List.of("1 lives", "1: hello"), received.events);
+        assertEquals(List.of("1 restarted", "1: hello"), received.events);
     }
 
     @Test
@@ -144,18 +144,18 @@ class SimPeerLinkTest extends PeerLinkContract {
         PeerLink two = link(2, 1);
         Received received = new Received();
         Received ofOne = new Received();
-        Received ofClone = new Received();
+        Received ofDuplicate = new Received();
         send(one, 2, "a");
         for (int i = 0; i < 4; i++) {
             nowNs += 50_000_000;
             send(clone, 2, "b");
             two.poll(received, 10);
             one.poll(ofOne, 10);
-            clone.poll(ofClone, 10);
+            clone.poll(ofDuplicate, 10);
         }
-        assertEquals(List.of("1 lives", "1: a"), received.events);
+        assertEquals(List.of("1 restarted", "1: a"), received.events);
         assertTrue(two.counters().refused(PeerRefusal.CLONE) > 0);
-        assertEquals(List.of(), ofOne.takenForCloneBy);
-        assertEquals(2L, ofClone.takenForCloneBy.get(0));
+        assertEquals(List.of(), ofOne.reportedDuplicateBy);
+        assertEquals(2L, ofDuplicate.reportedDuplicateBy.get(0));
     }
 }
