@@ -41,7 +41,7 @@ final class DestinationGuard {
         if (!Files.isDirectory(root)) {
             create(recorded != null);
         }
-        Path mountPoint = mountPoint(root.toRealPath());
+        Path mountPoint = mountPoint(root);
         if (mountPoint.equals(recorded)) {
             return;
         }

@@ -193,7 +193,7 @@ final class ContinuousBackupTest {
     void shouldNotWriteBeneathAMountPointThatIsNotMounted() throws IOException {
         Files.createDirectories(backup.directory());
         Path record = Files.createDirectories(backup.root.resolve("data-m1")).resolve("backup-destination");
-        Files.writeString(record, backup.directory() + "\n" + backup.directory().toRealPath() + "\n");
+        Files.writeString(record, backup.directory() + "\n" + backup.directory() + "\n");
         SimCluster cluster = backup.start(1);
         backup.write("key", 5);
         cluster.rounds(200);
