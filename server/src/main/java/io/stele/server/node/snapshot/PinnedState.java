@@ -83,7 +83,7 @@ public final class PinnedState implements AutoCloseable {
     /** Moves on to the next tree as long as there is no entry; false when there are no more. */
     private boolean seekEntry() {
         while (!onEntry && treeId < PageStoreContext.TREE_COUNT - 1) {
-            cursor = view.cursor(++treeId);
+            cursor = view.scan(++treeId);
             onEntry = cursor.first();
         }
         return onEntry;
