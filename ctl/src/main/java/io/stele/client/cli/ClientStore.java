@@ -54,7 +54,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/*
+/**
  * The {@link Store} on the Java client: it translates requests, waits for replies and turns failures into messages. The
  * first call connects, and retries until the dial timeout, so that a server that is just starting is waited for.
  */

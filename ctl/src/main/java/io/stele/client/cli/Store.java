@@ -3,7 +3,7 @@ package io.stele.client.cli;
 import java.util.List;
 import java.util.function.Consumer;
 
-/*
+/**
  * The server as commands see it. Each call returns a reply, or throws a {@link CliException} with a one-line message.
  * {@link ClientStore} implements it, and tests use an in-memory fake.
  */

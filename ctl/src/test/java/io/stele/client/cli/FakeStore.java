@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/*
+/**
  * An in-memory key space with all revisions, and leases that never expire: enough for the recorded scripts. Its cluster
  * ID, member ID and term are those of the etcd that the scripts were recorded with.
  */
