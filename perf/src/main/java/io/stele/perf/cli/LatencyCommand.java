@@ -59,7 +59,7 @@ final class LatencyCommand implements Callable<Integer> {
     @Option(
             names = "--report",
             paramLabel = "DIR",
-            description = "Write the plot to index.html in this directory. Default: ${DEFAULT-VALUE}")
+            description = "Write the plot to index.html and latency.svg in this directory. Default: ${DEFAULT-VALUE}")
     private Path report = Path.of("latency-report");
 
     private final Console console;
@@ -83,6 +83,7 @@ final class LatencyCommand implements Callable<Integer> {
             new LatencySuite(plan, curves).run(sides, runner);
             String cluster = members == 1 ? "one member" : members + " members";
             Files.writeString(page, curves.html("Puts of " + valueLength + " bytes to " + cluster));
+            Files.writeString(report.resolve("latency.svg"), curves.svg());
             console.out().print("\n" + curves.text() + "\nplot: " + page + "\n");
         });
     }

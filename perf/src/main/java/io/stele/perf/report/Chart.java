@@ -16,6 +16,7 @@ final class Chart {
     private static final int RIGHT = 16;
     private static final int TOP = 14;
     private static final int BOTTOM = 44;
+    private static final int LEGEND_HEIGHT = 24;
     private static final int HOVER_POINTS_MAX = 240;
 
     /** A place on an axis that gets a grid line and a label. */
@@ -102,6 +103,28 @@ final class Chart {
                 WIDTH,
                 HEIGHT,
                 Html.escape(name)));
+        return drawAll(svg);
+    }
+
+    /** The chart as a file of its own, under a legend that names the colours in order. */
+    String svgFile(String name, List<String> legend) {
+        StringBuilder svg = new StringBuilder(String.format(
+                Locale.ROOT,
+                "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 %d %d %d\">%n<style>%n%s</style>%n",
+                -LEGEND_HEIGHT,
+                WIDTH,
+                HEIGHT + LEGEND_HEIGHT,
+                Html.style()));
+        for (int colour = 0; colour < legend.size(); colour++) {
+            int left = LEFT + colour * (WIDTH - LEFT) / legend.size();
+            svg.append(String.format(
+                    Locale.ROOT, "<polyline class=\"c%d\" points=\"%d,-10 %d,-10\"/>%n", colour, left, left + 20));
+            text(svg, left + 26, -6, "start", legend.get(colour));
+        }
+        return drawAll(svg.append("<title>").append(Html.escape(name)).append("</title>\n"));
+    }
+
+    private String drawAll(StringBuilder svg) {
         for (Tick tick : x.ticks()) {
             double at = placeX(tick.at());
             rule(svg, at, TOP, at, HEIGHT - BOTTOM);

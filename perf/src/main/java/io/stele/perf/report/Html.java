@@ -37,7 +37,8 @@ final class Html {
                 .replace("\"", "&quot;");
     }
 
-    static String page(String title, String body) {
+    /** The style sheet of pages and of charts in files of their own. */
+    static String style() {
         StringBuilder colours = new StringBuilder();
         for (int i = 0; i < 4; i++) {
             colours.append("polyline.c")
@@ -54,6 +55,10 @@ final class Html {
                     .append(i)
                     .append("); }\n");
         }
+        return STYLE + colours;
+    }
+
+    static String page(String title, String body) {
         return """
                 <!doctype html>
                 <html lang="en">
@@ -62,12 +67,12 @@ final class Html {
                 <meta name="viewport" content="width=device-width, initial-scale=1">
                 <title>%s</title>
                 <style>
-                %s%s</style>
+                %s</style>
                 </head>
                 <body>
                 %s</body>
                 </html>
-                """.formatted(escape(title), STYLE, colours, body);
+                """.formatted(escape(title), style(), body);
     }
 
     static String heading(int level, String words) {

@@ -9,6 +9,7 @@ import org.HdrHistogram.Histogram;
 
 /** Latency against offered load, as a plot and a table, for up to four servers or protocols. */
 public final class LoadCurves {
+    private static final String TITLE = "Latency against offered load";
     private static final List<String> COLUMNS =
             List.of("server", "offered/s", "achieved/s", "p50", "p90", "p99", "p99.9", "max");
 
@@ -32,17 +33,22 @@ public final class LoadCurves {
 
     /** The page, with a sentence on what was offered. */
     public String html(String load) {
-        StringBuilder body = new StringBuilder(Html.heading(1, "Latency against offered load"));
+        StringBuilder body = new StringBuilder(Html.heading(1, TITLE));
         body.append(Html.dim(load + ". Latency counts from when a request was due. A curve ends at the last rate that"
                 + " the server kept up with."));
         int colour = 0;
         for (String name : curves.keySet()) {
             body.append(Html.key(colour, false, name + " p99")).append(Html.key(colour++, true, name + " p50"));
         }
-        return Html.page("Latency against offered load", body + plot() + Html.table(COLUMNS, rows()));
+        return Html.page(TITLE, body + plot().svg(TITLE) + Html.table(COLUMNS, rows()));
     }
 
-    private String plot() {
+    /** The plot alone, as an SVG file. Solid lines are p99, and dashed ones p50. */
+    public String svg() {
+        return plot().svgFile(TITLE, List.copyOf(curves.keySet()));
+    }
+
+    private Chart plot() {
         List<Step> kept = curves.values().stream()
                 .flatMap(List::stream)
                 .filter(step -> !step.isOverloaded)
@@ -63,7 +69,7 @@ public final class LoadCurves {
             chart.line(colour, true, points(curve.getKey(), curve.getValue(), 50));
             chart.line(colour++, false, points(curve.getKey(), curve.getValue(), 99));
         }
-        return chart.svg("latency against offered load");
+        return chart;
     }
 
     private static List<Chart.Point> points(String name, List<Step> steps, int percentile) {

@@ -4,8 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.StringReader;
+import javax.xml.parsers.DocumentBuilderFactory;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
+import org.w3c.dom.Document;
+import org.xml.sax.InputSource;
 
 class LoadCurvesTest {
     private final LoadCurves curves = new LoadCurves();
@@ -24,6 +28,18 @@ class LoadCurvesTest {
         assertTrue(html.contains("&lt;etcd&gt; at 1,000/s") && !html.contains("<etcd>"));
         assertFalse(html.contains("&lt;etcd&gt; at 10,000/s"));
         assertTrue(curves.text().contains("<etcd> (overloaded)"));
+    }
+
+    @Test
+    void shouldWriteAWellFormedImageWithALegend() throws Exception {
+        curves.add("<etcd>", step(1_000, 2_000_000, false));
+
+        Document image = DocumentBuilderFactory.newInstance()
+                .newDocumentBuilder()
+                .parse(new InputSource(new StringReader(curves.svg())));
+
+        assertEquals(3, image.getElementsByTagName("polyline").getLength());
+        assertEquals("<etcd>", image.getElementsByTagName("text").item(0).getTextContent());
     }
 
     @Test
