@@ -234,6 +234,7 @@ public final class BackupFeed implements BackupHooks {
                 }
                 buffer = LongBuffer.allocate(needed);
             }
+            log.verifyCopy(index, checksum.compute(entry.buffer(), entry.offset(), entry.length()));
             while (marks.index(mark) < index) {
                 mark++;
             }
