@@ -47,6 +47,7 @@ final class BackupFixture {
     int retentionCount;
     long walBytes = 1L << 30;
     int recentStates = 1024;
+    Consumer<SimCluster.Member> setUp = member -> {};
 
     private long earlierClustersMs;
 
@@ -58,7 +59,7 @@ final class BackupFixture {
     SimCluster start(int count) {
         earlierClustersMs = nowMs() - EPOCH_MS;
         cluster = null;
-        cluster = new SimCluster(count, SimPeerFaults.FAIR, 0, member -> {}, this::context);
+        cluster = new SimCluster(count, SimPeerFaults.FAIR, 0, setUp, this::context);
         return cluster;
     }
 

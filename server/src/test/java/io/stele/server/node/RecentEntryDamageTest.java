@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.stele.storage.file.StorageException;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -60,6 +62,24 @@ final class RecentEntryDamageTest {
             cluster.leader();
             assertEquals(MARK + "x".repeat(padding), lagging.getNow(KEY, false));
             assertFalse(lagging.node.isFenced());
+        }
+    }
+
+    @Test
+    void shouldNotBackUpADamagedEntry(@TempDir Path root) {
+        BackupFixture backup = new BackupFixture(root);
+        backup.setUp = member -> member.walFreshBytes = 1 << 20;
+        try (SimCluster cluster = backup.start(1)) {
+            SimCluster.Member alone = cluster.leader();
+            backup.awaitBackedUp();
+            alone.isBackupHanging = true;
+            assertEquals("ok", alone.putNow(KEY, MARK));
+            assertTrue(damage(alone));
+
+            alone.isBackupHanging = false;
+
+            assertCorrupt(() -> cluster.rounds(500));
+            alone.kill();
         }
     }
 
