@@ -67,6 +67,24 @@ final class ContinuousBackupTest {
     }
 
     @Test
+    void shouldLeaveNoGapAfterARestartBeforeTheFirstEntryWasBackedUp() throws IOException {
+        SimCluster cluster = backup.start(1);
+        Member alone = cluster.members.get(0);
+        cluster.until("the first snapshot is written", () -> backup.status(alone).snapshotTimeMs() > 0);
+        alone.isBackupHanging = true;
+        backup.write("key", 5);
+        cluster.rounds(500);
+        alone.stop();
+        alone.isBackupHanging = false;
+
+        alone.start();
+        backup.awaitBackedUp();
+
+        assertEquals(1, backup.history().series().size());
+        assertEquals(List.of(), backup.history().gaps());
+    }
+
+    @Test
     void shouldWriteEachEntryOnceToASharedDirectory() throws IOException {
         SimCluster cluster = backup.start(3);
         backup.awaitBackedUp();

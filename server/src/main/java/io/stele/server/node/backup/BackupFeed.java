@@ -349,6 +349,9 @@ public final class BackupFeed implements BackupHooks {
             boolean isSame = recent.digest(index) == tip.digest() && recent.revision(index) == tip.revision();
             return isSame ? Relation.SAME : Relation.DIFFERENT;
         }
+        if (index == 0 && machine.installedIndex() == 0) {
+            return Relation.SAME_ENTRY; // no entry yet: the series has only the empty state that this log began with
+        }
         // The state at the installed index did not come from the log: --force-new-cluster changes it, for example.
         int own = index > machine.installedIndex() && tip.entryChecksum() != 0 ? checksumAt(index) : 0;
         if (own == 0) {
