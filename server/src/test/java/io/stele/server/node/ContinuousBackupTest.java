@@ -67,10 +67,10 @@ final class ContinuousBackupTest {
     }
 
     @Test
-    void shouldLeaveNoGapAfterARestartBeforeTheFirstEntryWasBackedUp() throws IOException {
+    void shouldContinueASeriesThatHasNoEntryYetAfterARestart() throws IOException {
         SimCluster cluster = backup.start(1);
         Member alone = cluster.members.get(0);
-        cluster.until("the first snapshot is written", () -> backup.status(alone).snapshotTimeMs() > 0);
+        cluster.until("the series has begun", () -> backup.status(alone).writtenBytes() > 0);
         alone.isBackupHanging = true;
         backup.write("key", 5);
         cluster.rounds(500);
