@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -282,18 +283,25 @@ final class SimImage {
     void flipBit(int position, int bit) {
         collect();
         byte mask = (byte) (1 << bit);
-        cache.writable()[position] ^= mask;
-        clean.writable()[position] ^= mask;
-        durable.writable()[position] ^= mask;
+        for (SimBytes bytes : versionsOfLength(position + 1)) {
+            bytes.writable()[position] ^= mask;
+        }
         scatter();
     }
 
     void copySector(int from, int to) {
         collect();
-        for (SimBytes bytes : List.of(durable, cache, clean)) {
+        for (SimBytes bytes : versionsOfLength(Math.max(from, to) + SECTOR_LENGTH)) {
             System.arraycopy(bytes.array(), from, bytes.writable(), to, SECTOR_LENGTH);
         }
         scatter();
+    }
+
+    /** The cache, and the other versions if they are this long: a file's growth may not have been synced. */
+    private List<SimBytes> versionsOfLength(int length) {
+        return Stream.of(durable, cache, clean)
+                .filter(bytes -> bytes.equals(cache) || bytes.length() >= length)
+                .toList();
     }
 
     /** A range's memory; a range inside one that is mapped already shares it, as real pages do. */

@@ -12,6 +12,7 @@ import io.stele.storage.file.MappedRegion;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.StorageException.Kind;
 import io.stele.storage.file.StoredFile;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
@@ -31,6 +32,18 @@ class SimDiskTest {
         file.sync();
         region.buffer().setMemory(0, LENGTH, (byte) 2);
         return file;
+    }
+
+    @Test
+    void shouldDamageAPartOfAFileThatWasNeverSynced() {
+        StoredFile file = disk.mount().create("a", LENGTH);
+        file.write(9 * LENGTH, ByteBuffer.allocate(LENGTH));
+
+        disk.flipBit("a", 9 * LENGTH, 0);
+        disk.copySector("a", 9 * LENGTH, 8 * LENGTH);
+
+        assertEquals(1, disk.bytes("a")[8 * LENGTH]);
+        assertEquals(LENGTH, disk.durableBytes("a").length);
     }
 
     @Test
