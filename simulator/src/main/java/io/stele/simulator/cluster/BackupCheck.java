@@ -6,6 +6,7 @@ import io.stele.server.backup.BackupFile;
 import io.stele.server.backup.SegmentReader;
 import io.stele.server.backup.Series;
 import io.stele.server.backup.restore.Catalog;
+import io.stele.server.backup.restore.Gap;
 import io.stele.server.backup.restore.History;
 import io.stele.server.backup.restore.Progress;
 import io.stele.server.backup.restore.Replay;
@@ -22,6 +23,7 @@ import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -34,10 +36,16 @@ final class BackupCheck {
     private static final int RESTORES_PER_HISTORY = 2;
     private static final int REGION_BYTES = 1024 * 1024;
 
+    /** After a snapshot install, a member waits four intervals for its missing entries, and then starts again. */
+    private static final int RESUME_INTERVALS = 6;
+
+    private record Install(int member, long timeMs) {}
+
     final SimBackupDirectory shared = new SimBackupDirectory();
 
     private final ClusterWorld world;
     private final LongArrayList appliedMs = new LongArrayList();
+    private final List<Install> installs = new ArrayList<>();
     private long cycleBeganMs;
 
     /** Found inside the agent, which catches all exceptions. */
@@ -60,6 +68,10 @@ final class BackupCheck {
     /** The next entry was applied for the first time. */
     void onApplied() {
         appliedMs.addLong(cycleBeganMs);
+    }
+
+    void onInstalled(SimMember member) {
+        installs.add(new Install(member.number, timeMs()));
     }
 
     void onPublished(SimBackupDirectory directory, String path) {
@@ -162,13 +174,31 @@ final class BackupCheck {
                 || options.expires()
                 || world.options.rotMax > 0
                 || world.options.injects(ClusterFault.FULL_DISK);
-        if (!mayHaveGap && (hasGap || histories.size() > 1)) {
+        boolean hasUnexplainedGap =
+                histories.stream().flatMap(history -> history.gaps().stream()).anyMatch(gap -> !isExplained(gap));
+        if (!mayHaveGap && (hasUnexplainedGap || histories.size() > 1)) {
             fail("it is not one history without a gap: "
                     + histories.stream()
                             .map(history -> history.summary() + " " + history.gaps())
                             .toList());
         }
         world.coverage.note(hasGap ? Sometimes.BACKUP_HAD_GAP : Sometimes.BACKUP_HAD_NO_GAP);
+    }
+
+    /** Members with directories of their own can commit entries that none backs up, if two have just lost their WAL. */
+    private boolean isExplained(Gap gap) {
+        BackupOptions options = world.options.backup;
+        if (options.isShared || gap.before() == null) {
+            return false;
+        }
+        long fromMs = gap.after().timeMs() - RESUME_INTERVALS * options.config.intervalMs();
+        long memberCount = installs.stream()
+                .filter(install -> install.timeMs() >= fromMs
+                        && install.timeMs() <= gap.before().timeMs())
+                .map(Install::member)
+                .distinct()
+                .count();
+        return memberCount >= 2;
     }
 
     private void restore(Replay replay) {
