@@ -17,7 +17,7 @@ final class RegisterHistoryTest {
         assertNotNull(history.check("k", history.onRead(), 0, 0), "stale");
         assertEquals(2, history.onSend());
         assertNull(history.check("k", history.onRead(), 2, 2), "under way");
-        assertNotNull(history.check("k", history.onRead(), 1, 1), "somebody has read 2 before");
+        assertNotNull(history.check("k", history.onRead(), 1, 1), "a client has already read 2");
         assertNotNull(history.check("k", history.onRead(), 2, 3), "done twice");
         assertNotNull(history.check("k", history.onRead(), 3, 3), "never sent");
     }

@@ -155,7 +155,7 @@ final class Administrator {
         if (!removed.isGone && mustWait()) {
             world.scheduler.once(world.time.nanoTime() + LOOK_NS, () -> retire(removed));
         } else if (!removed.isGone) {
-            world.log(removed + ": removed, and ends for good");
+            world.log(removed + ": removed and stopped");
             removed.isGone = true;
             if (removed.isUp()) {
                 removed.kill();
