@@ -5,7 +5,8 @@ import java.nio.file.Path;
 /** The releases whose API and data {@code system-tests/record-fixtures} has recorded. */
 enum Release {
     V0_1_0("0.1.0", 1),
-    V0_2_0("0.2.0", 2);
+    V0_2_0("0.2.0", 2),
+    V0_3_0("0.3.0", 3);
 
     private final String version;
     private final int featureLevel;

@@ -60,11 +60,11 @@ class ReleasedDataTest {
 
     private void unpack(Release release) throws IOException {
         try (ZipFile zip = new ZipFile(release.fixture("data.zip").toFile())) {
-            Files.createDirectory(directory.resolve("data"));
-            Files.createDirectory(directory.resolve("values"));
             for (ZipEntry entry :
                     zip.stream().filter(each -> !each.isDirectory()).toList()) {
-                Files.copy(zip.getInputStream(entry), directory.resolve(entry.getName()));
+                Path file = directory.resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(zip.getInputStream(entry), file);
             }
         }
     }
@@ -89,6 +89,18 @@ class ReleasedDataTest {
         unpack(release);
         assertEquals(0, restore());
         assertServesEverything(release, directory.resolve("restored"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_3_0")
+    void shouldRestoreAContinuousBackup(Release release) throws Exception {
+        unpack(release);
+        String backup = "--backup-dir=" + directory.resolve("backup");
+        Path restored = directory.resolve("restored");
+        assertEquals(0, stele("backup", "verify", backup, "--work-dir=" + directory));
+        assertEquals(
+                0, stele("backup", "restore", backup, "--bump-revision=0", "--name=test", "--data-dir=" + restored));
+        assertServesEverything(release, restored);
     }
 
     @ParameterizedTest
