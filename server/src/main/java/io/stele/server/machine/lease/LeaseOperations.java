@@ -81,7 +81,7 @@ public final class LeaseOperations {
         }
     }
 
-    /** A positive id that is free, the same one on every member. */
+    /** A free ID for an entry of a leader before 0.4.0, which left the choice to the state machine. */
     private long freeId(long logIndex) {
         long mixed = (logIndex ^ (logIndex >>> 31)) * 0x9E3779B97F4A7C15L;
         long leaseId = (mixed ^ (mixed >>> 29)) & Long.MAX_VALUE;

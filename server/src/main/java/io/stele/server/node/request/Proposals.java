@@ -20,6 +20,7 @@ import io.stele.transport.ApiError;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.codec.LeaseGrantRequestDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -36,6 +37,9 @@ final class Proposals {
     private static final int TTL_OFFSET =
             MessageHeaderEncoder.ENCODED_LENGTH + LeaseGrantRequestDecoder.ttlEncodingOffset();
 
+    private static final int LEASE_ID_OFFSET =
+            MessageHeaderEncoder.ENCODED_LENGTH + LeaseGrantRequestDecoder.leaseIdEncodingOffset();
+
     private final StateView state;
     private final PendingProposals pending;
     private final HeldRequests held;
@@ -45,6 +49,7 @@ final class Proposals {
     private final QuotaGuard quota;
     private final DiskFullAdmission diskFull;
     private final long ttlMin;
+    private final SplittableRandom leaseIds;
     private final PrincipalEntry principals = new PrincipalEntry();
     private final ExpandableArrayBuffer rewritten = new ExpandableArrayBuffer(128);
 
@@ -64,6 +69,7 @@ final class Proposals {
         quota = new QuotaGuard(state, config.server().quotaBackendBytes());
         diskFull = new DiskFullAdmission(log, state);
         ttlMin = (TimeUnit.NANOSECONDS.toMillis(config.electionTimeoutNs()) * 3 / 2 + 999) / 1000;
+        leaseIds = new SplittableRandom(config.bootId());
     }
 
     QuotaGuard quota() {
@@ -164,14 +170,14 @@ final class Proposals {
 
     private long append(Envelope request) {
         boolean hasPrincipal = needsPrincipal(request);
-        boolean raisesTtl = isTtlTooShort(request);
-        if (!hasPrincipal && !raisesTtl) {
+        boolean isGrant = request.type() == RequestType.LEASE_GRANT;
+        if (!hasPrincipal && !isGrant) {
             return raft.propose(Entry.COMMAND, request.buffer(), request.offset(), request.length());
         }
         MutableDirectBuffer entry = LongBuffer.orReused(rewritten, request.length() + PrincipalEntry.OVERHEAD_MAX);
         entry.putBytes(0, request.buffer(), request.offset(), request.length());
-        if (raisesTtl) {
-            entry.putLong(TTL_OFFSET, ttlMin, LeaseGrantRequestDecoder.BYTE_ORDER);
+        if (isGrant) {
+            completeGrant(entry);
         }
         int length = hasPrincipal ? principals.append(request.principal(), entry, request.length()) : request.length();
         return raft.propose(hasPrincipal ? PrincipalEntry.TYPE : Entry.COMMAND, entry, 0, length);
@@ -188,11 +194,18 @@ final class Proposals {
                 : machine.auth().isEnabled() && request.type().permission() != Permission.INTERNAL;
     }
 
-    /** As in etcd, a lease outlasts this leader's election timeout. The state machine enforces the fixed minimum. */
-    private boolean isTtlTooShort(Envelope request) {
-        return request.type() == RequestType.LEASE_GRANT
-                && ttlMin > MachineLimits.LEASE_TTL_MIN
-                && request.buffer().getLong(request.offset() + TTL_OFFSET, LeaseGrantRequestDecoder.BYTE_ORDER)
-                        < ttlMin;
+    /**
+     * As in etcd, a lease outlasts this leader's election timeout, and the leader chooses the ID if the client did not.
+     * The ID is random: a restore sets the replicated state back, so an ID derived from that state would be issued
+     * again, and its old holder could revoke the new holder's lease.
+     */
+    private void completeGrant(MutableDirectBuffer entry) {
+        if (ttlMin > MachineLimits.LEASE_TTL_MIN
+                && entry.getLong(TTL_OFFSET, LeaseGrantRequestDecoder.BYTE_ORDER) < ttlMin) {
+            entry.putLong(TTL_OFFSET, ttlMin, LeaseGrantRequestDecoder.BYTE_ORDER);
+        }
+        if (entry.getLong(LEASE_ID_OFFSET, LeaseGrantRequestDecoder.BYTE_ORDER) == 0) {
+            entry.putLong(LEASE_ID_OFFSET, leaseIds.nextLong(1, Long.MAX_VALUE), LeaseGrantRequestDecoder.BYTE_ORDER);
+        }
     }
 }
