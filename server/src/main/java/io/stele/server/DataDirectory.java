@@ -26,7 +26,9 @@ final class DataDirectory {
 
     /** Opens the directory, creating it if necessary. */
     static DiskFileStore open(Path directory) {
-        if (Files.isDirectory(directory) && !Files.exists(directory.resolve(Superblock.NAME))) {
+        if (Files.exists(directory.resolve(Superblock.NAME))) {
+            checkNoRestoreByEtcd(directory);
+        } else if (Files.isDirectory(directory)) {
             checkOtherFiles(directory);
         }
         if (Files.isDirectory(directory)) {
@@ -53,6 +55,13 @@ final class DataDirectory {
             }
         } catch (IOException e) {
             LOG.warn("cannot restrict the data directory {} to mode 0700: {}", directory, e.getMessage());
+        }
+    }
+
+    /** The first start refuses etcd's files, so they were put there later, to replace the member's state. */
+    private static void checkNoRestoreByEtcd(Path directory) {
+        if (EtcdData.isIn(directory)) {
+            throw new StorageException(StorageException.Kind.FOREIGN, EtcdData.restoreRefusal(directory));
         }
     }
 

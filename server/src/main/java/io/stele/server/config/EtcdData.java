@@ -22,4 +22,15 @@ public final class EtcdData {
         return "data directory " + directory + " belongs to etcd; migrate it with 'etcdctl snapshot save' and"
                 + " 'stele snapshot restore' (docs/migration.md)";
     }
+
+    /** For a directory in which a restore job for etcd has put {@code member/} beside Stele's older files. */
+    public static String restoreRefusal(Path directory) {
+        Path absolute = directory.toAbsolutePath().normalize();
+        Path aside = Path.of(absolute + ".old");
+        return "data directory " + absolute + " holds a restore for etcd in 'member', and also Stele's older data."
+                + " To serve the restored data, move the directory's content to " + aside
+                + " and run 'stele snapshot restore " + aside.resolve("member/snap/db")
+                + " --skip-hash-check --data-dir " + absolute + "', in a cluster with the --name and --initial-*"
+                + " flags of this member (docs/migration.md). To serve the older data, move 'member' away";
+    }
 }
