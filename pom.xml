@@ -17,10 +17,12 @@
 
   <!-- The arrows between modules (ARCHITECTURE.md) are the dependencies in these modules' POMs. -->
   <modules>
+    <module>membership</module>
     <module>consensus</module>
     <module>storage</module>
     <module>index</module>
     <module>transport</module>
+    <module>machine</module>
     <module>server</module>
     <module>client</module>
     <module>ctl</module>
@@ -212,12 +214,22 @@
       </dependency>
       <dependency>
         <groupId>io.stele</groupId>
-        <artifactId>stele-server</artifactId>
+        <artifactId>stele-membership</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stele</groupId>
+        <artifactId>stele-machine</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.stele</groupId>
         <artifactId>stele-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stele</groupId>
+        <artifactId>stele-machine</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>

@@ -13,6 +13,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-membership</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.agrona</groupId>
       <artifactId>agrona</artifactId>
     </dependency>

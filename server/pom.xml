@@ -9,7 +9,7 @@
   </parent>
 
   <artifactId>stele-server</artifactId>
-  <description>The node: agents, state machine, configuration, main</description>
+  <description>The node and the stele command</description>
 
   <properties>
     <test.forks>2</test.forks>
@@ -31,6 +31,16 @@
     <dependency>
       <groupId>io.stele</groupId>
       <artifactId>stele-transport</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-machine</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-machine</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
@@ -116,20 +126,5 @@
       <artifactId>protobuf-java</artifactId>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution><!-- the reference model of the state machine, for the simulator -->
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 
 </project>

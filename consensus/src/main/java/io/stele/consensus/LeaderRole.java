@@ -2,9 +2,9 @@ package io.stele.consensus;
 
 import io.stele.consensus.log.Entry;
 import io.stele.consensus.log.RaftLog;
-import io.stele.consensus.membership.MembershipChange;
 import io.stele.consensus.progress.Progress;
 import io.stele.consensus.progress.ProgressTable;
+import io.stele.membership.MembershipChange;
 import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

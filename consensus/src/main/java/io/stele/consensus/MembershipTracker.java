@@ -2,9 +2,9 @@ package io.stele.consensus;
 
 import io.stele.consensus.log.Entry;
 import io.stele.consensus.log.RaftLog;
-import io.stele.consensus.membership.Membership;
-import io.stele.consensus.membership.MembershipChange;
-import io.stele.consensus.membership.MembershipEdit;
+import io.stele.membership.Membership;
+import io.stele.membership.MembershipChange;
+import io.stele.membership.MembershipEdit;
 
 /**
  * Tracks the active configuration: that of the last change known to be committed.

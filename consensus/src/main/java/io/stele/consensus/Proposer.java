@@ -1,6 +1,6 @@
 package io.stele.consensus;
 
-import io.stele.consensus.membership.MembershipChange;
+import io.stele.membership.MembershipChange;
 import org.agrona.DirectBuffer;
 
 /** The Raft operations that carry out client requests. */

@@ -1,6 +1,6 @@
 package io.stele.consensus;
 
-import io.stele.consensus.membership.Membership;
+import io.stele.membership.Membership;
 
 /** A read-only view of one member's Raft state. */
 public interface RaftStatus {

@@ -1,6 +1,6 @@
 package io.stele.consensus;
 
-import io.stele.consensus.membership.Membership;
+import io.stele.membership.Membership;
 
 /** One hook per transition, for tests, checkers and counters. A hook must not call into the core. */
 public interface RaftTrace {

@@ -1,8 +1,8 @@
 package io.stele.consensus;
 
 import io.stele.consensus.log.RaftLog;
-import io.stele.consensus.membership.Membership;
 import io.stele.consensus.progress.ProgressTable;
+import io.stele.membership.Membership;
 
 /**
  * A leadership transfer (§3.10 of the dissertation): the leader stops taking proposals, commits those it has, brings

@@ -1,8 +1,8 @@
 package io.stele.consensus;
 
-import io.stele.consensus.membership.Membership;
 import io.stele.consensus.quorum.Quorum;
 import io.stele.consensus.quorum.VoteResult;
+import io.stele.membership.Membership;
 import org.agrona.collections.LongArrayList;
 
 /** The replies of one election. Only a voter's first reply counts. */

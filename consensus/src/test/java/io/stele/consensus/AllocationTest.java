@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.management.ThreadMXBean;
 import io.stele.consensus.log.Entry;
 import io.stele.consensus.log.LogReader;
-import io.stele.consensus.membership.Membership;
+import io.stele.membership.Membership;
 import java.lang.management.ManagementFactory;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package io.stele.consensus;
 
 import io.stele.consensus.MemoryLog.Stored;
-import io.stele.consensus.membership.Membership;
 import io.stele.consensus.quorum.Quorum;
+import io.stele.membership.Membership;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.stele.consensus;
 
-import io.stele.consensus.membership.Membership;
+import io.stele.membership.Membership;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.stele.consensus;
 
-import io.stele.consensus.membership.Membership;
-import io.stele.consensus.membership.MembershipChange;
-import io.stele.consensus.membership.MembershipChange.Kind;
-import io.stele.consensus.membership.MembershipChange.Transition;
+import io.stele.membership.Membership;
+import io.stele.membership.MembershipChange;
+import io.stele.membership.MembershipChange.Kind;
+import io.stele.membership.MembershipChange.Transition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -2,13 +2,13 @@ package io.stele.consensus;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stele.consensus.membership.Membership;
-import io.stele.consensus.membership.MembershipChange;
-import io.stele.consensus.membership.MembershipChange.Kind;
-import io.stele.consensus.membership.MembershipChange.Transition;
-import io.stele.consensus.membership.MembershipEdit;
 import io.stele.consensus.progress.Progress;
 import io.stele.consensus.progress.ProgressTable;
+import io.stele.membership.Membership;
+import io.stele.membership.MembershipChange;
+import io.stele.membership.MembershipChange.Kind;
+import io.stele.membership.MembershipChange.Transition;
+import io.stele.membership.MembershipEdit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.consensus.membership.Membership;
-import io.stele.consensus.membership.MembershipChange;
-import io.stele.consensus.membership.MembershipChange.Kind;
-import io.stele.consensus.membership.MembershipChange.Transition;
+import io.stele.membership.Membership;
+import io.stele.membership.MembershipChange;
+import io.stele.membership.MembershipChange.Kind;
+import io.stele.membership.MembershipChange.Transition;
 import org.junit.jupiter.api.Test;
 
 /** How the limits relate to each other, and why. */

@@ -3,11 +3,11 @@ package io.stele.consensus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.stele.consensus.membership.Membership;
-import io.stele.consensus.membership.MembershipChange;
-import io.stele.consensus.membership.MembershipChange.Kind;
-import io.stele.consensus.membership.MembershipChange.Transition;
-import io.stele.consensus.membership.MembershipEdit;
+import io.stele.membership.Membership;
+import io.stele.membership.MembershipChange;
+import io.stele.membership.MembershipChange.Kind;
+import io.stele.membership.MembershipChange.Transition;
+import io.stele.membership.MembershipEdit;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 

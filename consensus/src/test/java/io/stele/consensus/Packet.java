@@ -1,7 +1,7 @@
 package io.stele.consensus;
 
 import io.stele.consensus.MemoryLog.Stored;
-import io.stele.consensus.membership.Membership;
+import io.stele.membership.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class PurityTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.stele.consensus");
+            .importPackages("io.stele.consensus", "io.stele.membership");
 
     private static final Set<String> ALLOWED_JDK = Set.of(
             "java.util.function.LongPredicate",
@@ -33,6 +33,7 @@ final class PurityTest {
             type -> type.isPrimitive()
                     || type.isArray()
                     || type.getPackageName().startsWith("io.stele.consensus")
+                    || type.getPackageName().equals("io.stele.membership")
                     || type.getPackageName().equals("java.lang")
                     || type.getPackageName().equals("java.lang.invoke") // what lambdas and record methods compile to
                     || type.getPackageName().equals("java.lang.runtime")

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.consensus.log.Entry;
-import io.stele.consensus.membership.Membership;
+import io.stele.membership.Membership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

@@ -3,10 +3,10 @@ package io.stele.consensus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.consensus.membership.Membership;
-import io.stele.consensus.membership.MembershipChange;
-import io.stele.consensus.membership.MembershipChange.Kind;
-import io.stele.consensus.membership.MembershipChange.Transition;
+import io.stele.membership.Membership;
+import io.stele.membership.MembershipChange;
+import io.stele.membership.MembershipChange.Kind;
+import io.stele.membership.MembershipChange.Transition;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;

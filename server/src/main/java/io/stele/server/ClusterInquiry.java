@@ -1,11 +1,11 @@
 package io.stele.server;
 
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.PeerUrls;
-import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.node.Joining;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.transport.peer.PeerDialer;

@@ -1,8 +1,8 @@
 package io.stele.server;
 
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.Version;
-import io.stele.server.machine.record.MemberRecord;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.FrameDescriptor;

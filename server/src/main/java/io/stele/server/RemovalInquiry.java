@@ -1,7 +1,7 @@
 package io.stele.server;
 
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ListenUrl;
-import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.node.Node;
 import io.stele.transport.peer.PeerDialer;
 import java.io.IOException;

@@ -16,14 +16,14 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.stele.consensus.Raft;
-import io.stele.server.machine.StateMachine;
-import io.stele.server.machine.auth.TokenTable;
-import io.stele.server.machine.cluster.AlarmTable;
-import io.stele.server.machine.cluster.DowngradeTarget;
-import io.stele.server.machine.cluster.MemberTable;
-import io.stele.server.machine.index.IndexOperations;
-import io.stele.server.machine.index.Indexes;
-import io.stele.server.machine.kv.OperationCounts;
+import io.stele.machine.StateMachine;
+import io.stele.machine.auth.TokenTable;
+import io.stele.machine.cluster.AlarmTable;
+import io.stele.machine.cluster.DowngradeTarget;
+import io.stele.machine.cluster.MemberTable;
+import io.stele.machine.index.IndexOperations;
+import io.stele.machine.index.Indexes;
+import io.stele.machine.kv.OperationCounts;
 import io.stele.server.node.Node;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.page.PageStore;
@@ -64,7 +64,6 @@ class ArchitectureTest {
                 .that()
                 .resideInAnyPackage(
                         "io.stele.server.node..",
-                        "io.stele.server.machine..",
                         "io.stele.server.watch..",
                         "io.stele.server.node.lease..",
                         "io.stele.server.peer..")

@@ -1,8 +1,8 @@
 package io.stele.consensus.progress;
 
-import io.stele.consensus.membership.Membership;
 import io.stele.consensus.quorum.Quorum;
 import io.stele.consensus.quorum.VoteResult;
+import io.stele.membership.Membership;
 
 /** The progress of all members, ascending by id, and what their quorums agree on. */
 public final class ProgressTable {

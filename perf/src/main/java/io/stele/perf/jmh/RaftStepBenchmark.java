@@ -8,7 +8,7 @@ import io.stele.consensus.Role;
 import io.stele.consensus.log.Entry;
 import io.stele.consensus.log.EntryList;
 import io.stele.consensus.log.LogReader;
-import io.stele.consensus.membership.Membership;
+import io.stele.membership.Membership;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -2,7 +2,7 @@ package io.stele.server.auth;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.server.machine.request.RequestType;
+import io.stele.machine.request.RequestType;
 import io.stele.transport.codec.AlarmRequestDecoder;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.AuthChangeRequestDecoder;

@@ -1,6 +1,6 @@
 package io.stele.server.auth;
 
-import io.stele.server.machine.MachineView;
+import io.stele.machine.MachineView;
 import org.agrona.DirectBuffer;
 
 /** What authentication needs from the node. Called on the node thread. */

@@ -3,10 +3,10 @@ package io.stele.server.auth;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stele.machine.auth.AuthTable;
+import io.stele.machine.auth.Principal;
+import io.stele.machine.record.AuthRecord;
 import io.stele.server.config.AuthConfig;
-import io.stele.server.machine.auth.AuthTable;
-import io.stele.server.machine.auth.Principal;
-import io.stele.server.machine.record.AuthRecord;
 import io.stele.transport.ApiError;
 import io.stele.transport.client.Caller;
 import org.agrona.concurrent.EpochClock;

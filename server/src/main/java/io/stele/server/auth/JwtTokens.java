@@ -1,7 +1,7 @@
 package io.stele.server.auth;
 
+import io.stele.machine.auth.Principal;
 import io.stele.server.config.AuthConfig;
-import io.stele.server.machine.auth.Principal;
 import io.stele.transport.ApiError;
 import io.stele.transport.tls.WatchedFiles;
 import java.util.ArrayDeque;

@@ -2,10 +2,10 @@ package io.stele.server.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.stele.server.machine.MachineView;
-import io.stele.server.machine.auth.Principal;
-import io.stele.server.machine.auth.TokensView;
-import io.stele.server.machine.record.AuthRecord;
+import io.stele.machine.MachineView;
+import io.stele.machine.auth.Principal;
+import io.stele.machine.auth.TokensView;
+import io.stele.machine.record.AuthRecord;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.TokenAction;
 import io.stele.transport.codec.TokenRequestEncoder;

@@ -1,6 +1,6 @@
 package io.stele.server.auth;
 
-import io.stele.server.machine.auth.Principal;
+import io.stele.machine.auth.Principal;
 
 /** One type of token. Belongs to the node thread. */
 sealed interface TokenProvider permits SimpleTokens, JwtTokens {

@@ -1,12 +1,12 @@
 package io.stele.server.check;
 
 import io.stele.index.AbsentKeyIndex;
-import io.stele.server.machine.FeatureLevel;
-import io.stele.server.machine.StateCheck;
-import io.stele.server.machine.StateMachine;
-import io.stele.server.machine.index.Index;
-import io.stele.server.machine.index.IndexCatalog;
-import io.stele.server.machine.record.MachineLimits;
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.StateCheck;
+import io.stele.machine.StateMachine;
+import io.stele.machine.index.Index;
+import io.stele.machine.index.IndexCatalog;
+import io.stele.machine.record.MachineLimits;
 import io.stele.server.node.DirectoryVersions;
 import io.stele.server.node.state.SnapshotInstall;
 import io.stele.storage.file.FileStore;

@@ -1,9 +1,9 @@
 package io.stele.server.cli;
 
+import io.stele.machine.StateBootstrap;
 import io.stele.server.check.DirectoryCheck;
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.InitialMember;
-import io.stele.server.machine.StateBootstrap;
 import io.stele.server.node.ClusterBootstrap;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.page.PageStore;

@@ -1,6 +1,6 @@
 package io.stele.server.config;
 
-import io.stele.server.machine.RequestLevel;
+import io.stele.machine.RequestLevel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

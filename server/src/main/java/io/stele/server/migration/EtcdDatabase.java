@@ -1,9 +1,9 @@
 package io.stele.server.migration;
 
-import io.stele.server.machine.kv.HistoryImport.Version;
-import io.stele.server.machine.record.AuthRecord;
-import io.stele.server.machine.record.LeaseRecord;
-import io.stele.server.machine.record.MachineLimits;
+import io.stele.machine.kv.HistoryImport.Version;
+import io.stele.machine.record.AuthRecord;
+import io.stele.machine.record.LeaseRecord;
+import io.stele.machine.record.MachineLimits;
 import io.stele.transport.codec.PermissionType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

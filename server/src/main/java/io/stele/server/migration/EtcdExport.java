@@ -1,7 +1,7 @@
 package io.stele.server.migration;
 
-import io.stele.server.machine.MachineView;
-import io.stele.server.machine.index.Index;
+import io.stele.machine.MachineView;
+import io.stele.machine.index.Index;
 import io.stele.server.node.snapshot.SnapshotContent;
 import io.stele.storage.page.ReadView;
 import io.stele.storage.page.Slice;

@@ -2,10 +2,10 @@ package io.stele.server.migration;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
-import io.stele.server.machine.kv.RetainedVersions;
-import io.stele.server.machine.record.AuthRecord;
-import io.stele.server.machine.record.LeaseRecord;
-import io.stele.server.machine.record.RevisionView;
+import io.stele.machine.kv.RetainedVersions;
+import io.stele.machine.record.AuthRecord;
+import io.stele.machine.record.LeaseRecord;
+import io.stele.machine.record.RevisionView;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,7 +1,7 @@
 package io.stele.server.migration;
 
-import io.stele.server.machine.kv.HistoryImport.Version;
-import io.stele.server.machine.record.StateDigest;
+import io.stele.machine.kv.HistoryImport.Version;
+import io.stele.machine.record.StateDigest;
 import org.agrona.collections.LongHashSet;
 
 /**

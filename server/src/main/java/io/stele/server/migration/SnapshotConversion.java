@@ -2,8 +2,8 @@ package io.stele.server.migration;
 
 import io.stele.index.AbsentKeyIndex;
 import io.stele.index.KeyIndex;
-import io.stele.server.machine.StateMachine;
-import io.stele.server.machine.record.MachineLimits;
+import io.stele.machine.StateMachine;
+import io.stele.machine.record.MachineLimits;
 import io.stele.server.node.snapshot.SteleSnapshotSource;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;

@@ -1,6 +1,6 @@
 package io.stele.server.node;
 
-import io.stele.server.machine.kv.ReplyEncoder;
+import io.stele.machine.kv.ReplyEncoder;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.backup.BackupHooks;
 import io.stele.server.node.diagnostics.Diagnostics;

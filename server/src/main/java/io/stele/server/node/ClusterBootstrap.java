@@ -1,9 +1,9 @@
 package io.stele.server.node;
 
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.StateBootstrap;
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ClusterConfig;
-import io.stele.server.machine.FeatureLevel;
-import io.stele.server.machine.StateBootstrap;
-import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.node.state.MemberDirectory;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.storage.file.FileStore;

@@ -1,6 +1,6 @@
 package io.stele.server.node;
 
-import io.stele.server.machine.record.MachineMetadata;
+import io.stele.machine.record.MachineMetadata;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.storage.page.PageStore;

@@ -1,7 +1,7 @@
 package io.stele.server.node;
 
-import io.stele.consensus.membership.Membership;
-import io.stele.server.machine.StateMachine;
+import io.stele.machine.StateMachine;
+import io.stele.membership.Membership;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.OpenState;
 import io.stele.storage.file.StorageException;

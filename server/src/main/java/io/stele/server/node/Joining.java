@@ -1,6 +1,6 @@
 package io.stele.server.node;
 
-import io.stele.server.machine.record.MemberRecord;
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.node.state.NodeIdentity;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.stele.server.node;
 
 import io.stele.consensus.Raft;
-import io.stele.consensus.membership.Membership;
-import io.stele.server.machine.StateMachine;
-import io.stele.server.machine.record.MemberRecord;
+import io.stele.machine.StateMachine;
+import io.stele.machine.record.MemberRecord;
+import io.stele.membership.Membership;
 import io.stele.server.node.agent.BackgroundBudget;
 import io.stele.server.node.agent.CheckpointAgent;
 import io.stele.server.node.agent.CycleTime;

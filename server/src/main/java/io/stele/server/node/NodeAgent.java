@@ -3,7 +3,7 @@ package io.stele.server.node;
 import io.stele.consensus.Message;
 import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
-import io.stele.consensus.membership.Membership;
+import io.stele.membership.Membership;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.backup.BackupHooks;

@@ -2,9 +2,9 @@ package io.stele.server.node;
 
 import io.stele.consensus.RaftTrace;
 import io.stele.index.KeyIndex;
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.record.MachineLimits;
 import io.stele.server.config.ServerConfig;
-import io.stele.server.machine.FeatureLevel;
-import io.stele.server.machine.record.MachineLimits;
 import io.stele.server.node.agent.SpaceListener;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.state.NodeConfig;

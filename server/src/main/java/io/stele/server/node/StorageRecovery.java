@@ -1,12 +1,12 @@
 package io.stele.server.node;
 
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.record.MachineLimits;
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.Version;
-import io.stele.server.machine.FeatureLevel;
-import io.stele.server.machine.record.MachineLimits;
-import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.node.agent.SpaceGuard;
 import io.stele.server.node.log.RaftSetup;
 import io.stele.server.node.metadata.MemberMetadata;

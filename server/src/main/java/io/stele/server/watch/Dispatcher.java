@@ -1,6 +1,6 @@
 package io.stele.server.watch;
 
-import io.stele.server.machine.kv.HistoryReader;
+import io.stele.machine.kv.HistoryReader;
 import java.util.ArrayList;
 
 /**

@@ -1,7 +1,7 @@
 package io.stele.server.watch;
 
-import io.stele.server.machine.kv.HistoryReader;
-import io.stele.server.machine.record.RevisionView;
+import io.stele.machine.kv.HistoryReader;
+import io.stele.machine.record.RevisionView;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.codec.KeyValueEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;

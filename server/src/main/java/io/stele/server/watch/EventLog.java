@@ -1,7 +1,7 @@
 package io.stele.server.watch;
 
-import io.stele.server.machine.kv.ChangeListener;
-import io.stele.server.machine.record.RevisionView;
+import io.stele.machine.kv.ChangeListener;
+import io.stele.machine.record.RevisionView;
 import java.lang.ref.Cleaner;
 import org.agrona.BitUtil;
 import org.agrona.UnsafeApi;

@@ -2,7 +2,7 @@ package io.stele.server.watch;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.server.machine.record.RevisionView;
+import io.stele.machine.record.RevisionView;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.WatchEventEncoder;
 import org.agrona.BitUtil;

@@ -1,8 +1,8 @@
 package io.stele.server.watch;
 
-import io.stele.server.machine.kv.ChangeListener;
-import io.stele.server.machine.kv.HistoryReader;
-import io.stele.server.machine.record.RevisionView;
+import io.stele.machine.kv.ChangeListener;
+import io.stele.machine.kv.HistoryReader;
+import io.stele.machine.record.RevisionView;
 import io.stele.transport.LongBuffer;
 import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;

@@ -1,10 +1,10 @@
 package io.stele.server.watch;
 
-import io.stele.server.machine.index.Selection;
-import io.stele.server.machine.label.LabelExtractor;
-import io.stele.server.machine.label.LabelSource;
-import io.stele.server.machine.label.Labels;
-import io.stele.server.machine.record.RevisionView;
+import io.stele.machine.index.Selection;
+import io.stele.machine.label.LabelExtractor;
+import io.stele.machine.label.LabelSource;
+import io.stele.machine.label.Labels;
+import io.stele.machine.record.RevisionView;
 import io.stele.transport.codec.EventFlagsEncoder;
 import org.agrona.DirectBuffer;
 

@@ -1,11 +1,11 @@
 package io.stele.server.watch;
 
-import io.stele.server.machine.MachineView;
-import io.stele.server.machine.auth.Principal;
-import io.stele.server.machine.index.Index;
-import io.stele.server.machine.index.IndexCatalog;
-import io.stele.server.machine.index.Selection;
-import io.stele.server.machine.kv.HistoryReader;
+import io.stele.machine.MachineView;
+import io.stele.machine.auth.Principal;
+import io.stele.machine.index.Index;
+import io.stele.machine.index.IndexCatalog;
+import io.stele.machine.index.Selection;
+import io.stele.machine.kv.HistoryReader;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.WatchFlagsDecoder;

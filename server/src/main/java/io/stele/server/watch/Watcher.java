@@ -1,7 +1,7 @@
 package io.stele.server.watch;
 
-import io.stele.server.machine.auth.Principal;
-import io.stele.server.machine.index.Selection;
+import io.stele.machine.auth.Principal;
+import io.stele.machine.index.Selection;
 
 /** One watch: its range and its position. It has no queue: undelivered events stay in the event log or history. */
 final class Watcher {

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.stele.machine.AuthRequests;
+import io.stele.machine.model.Request;
+import io.stele.machine.request.RequestType;
 import io.stele.server.config.AuthConfig;
 import io.stele.server.config.ConfigException;
-import io.stele.server.machine.AuthRequests;
-import io.stele.server.machine.model.Request;
-import io.stele.server.machine.request.RequestType;
 import io.stele.transport.client.Caller;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,10 +3,10 @@ package io.stele.server.auth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import io.stele.machine.MachineFixture;
+import io.stele.machine.StateMachine;
+import io.stele.machine.auth.Principal;
 import io.stele.server.config.AuthConfig;
-import io.stele.server.machine.MachineFixture;
-import io.stele.server.machine.StateMachine;
-import io.stele.server.machine.auth.Principal;
 import io.stele.transport.ApiError;
 import io.stele.transport.client.Caller;
 import java.util.ArrayList;

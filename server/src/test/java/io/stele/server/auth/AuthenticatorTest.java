@@ -1,16 +1,16 @@
 package io.stele.server.auth;
 
-import static io.stele.server.machine.AuthRequests.change;
-import static io.stele.server.machine.AuthRequests.password;
+import static io.stele.machine.AuthRequests.change;
+import static io.stele.machine.AuthRequests.password;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.machine.MachineRestore;
-import io.stele.server.machine.auth.Principal;
-import io.stele.server.machine.record.MemberRecord;
+import io.stele.machine.MachineRestore;
+import io.stele.machine.auth.Principal;
+import io.stele.machine.record.MemberRecord;
 import io.stele.transport.ApiError;
 import io.stele.transport.PasswordHash;
 import io.stele.transport.client.Caller;

@@ -1,8 +1,8 @@
 package io.stele.server.auth;
 
-import static io.stele.server.machine.AuthRequests.change;
-import static io.stele.server.machine.AuthRequests.login;
-import static io.stele.server.machine.AuthRequests.password;
+import static io.stele.machine.AuthRequests.change;
+import static io.stele.machine.AuthRequests.login;
+import static io.stele.machine.AuthRequests.password;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -14,11 +14,11 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.stele.index.HeapKeyIndex;
+import io.stele.machine.AuthRequests;
+import io.stele.machine.model.Request;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
-import io.stele.server.machine.AuthRequests;
-import io.stele.server.machine.model.Request;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
 import io.stele.storage.file.DiskFileStore;

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.CodedOutputStream;
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.MachineFixture;
+import io.stele.machine.model.Reply;
+import io.stele.machine.model.Request;
 import io.stele.server.cli.Main;
-import io.stele.server.machine.FeatureLevel;
-import io.stele.server.machine.MachineFixture;
-import io.stele.server.machine.model.Reply;
-import io.stele.server.machine.model.Request;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.wal.Superblock;
 import io.stele.transport.snapshot.SnapshotException;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.machine.AuthRequests;
-import io.stele.server.machine.cluster.AlarmTable;
+import io.stele.machine.AuthRequests;
+import io.stele.machine.cluster.AlarmTable;
 import io.stele.transport.codec.AlarmRequestEncoder;
 import io.stele.transport.codec.AuthChange;
 import io.stele.transport.codec.CompactRequestEncoder;

@@ -3,6 +3,8 @@ package io.stele.server.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stele.index.AbsentKeyIndex;
+import io.stele.machine.StateMachine;
+import io.stele.machine.record.MachineLimits;
 import io.stele.server.backup.BackupStore;
 import io.stele.server.backup.DirectoryStore;
 import io.stele.server.backup.restore.Catalog;
@@ -12,8 +14,6 @@ import io.stele.server.backup.restore.Replay;
 import io.stele.server.backup.restore.Target;
 import io.stele.server.backup.restore.Verification;
 import io.stele.server.config.BackupConfig;
-import io.stele.server.machine.StateMachine;
-import io.stele.server.machine.record.MachineLimits;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.backup.BackupLimits;
 import io.stele.server.node.backup.BackupStatus;

@@ -9,14 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.machine.model.Request;
+import io.stele.machine.record.MachineMetadata;
 import io.stele.server.backup.BackupException;
 import io.stele.server.backup.restore.Deletions;
 import io.stele.server.backup.restore.History;
 import io.stele.server.backup.restore.Progress;
 import io.stele.server.backup.restore.Target;
 import io.stele.server.cli.Main;
-import io.stele.server.machine.model.Request;
-import io.stele.server.machine.record.MachineMetadata;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.UnsupportedVersionException;

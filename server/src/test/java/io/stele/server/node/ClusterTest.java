@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.consensus.Role;
-import io.stele.server.machine.StateCheck;
+import io.stele.machine.StateCheck;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.ForwardedRequestDecoder;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.machine.StateCheck;
-import io.stele.server.machine.model.Reply;
-import io.stele.server.machine.model.Request;
+import io.stele.machine.StateCheck;
+import io.stele.machine.model.Reply;
+import io.stele.machine.model.Request;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageCheck;

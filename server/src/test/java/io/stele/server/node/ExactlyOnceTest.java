@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.machine.model.Reply;
-import io.stele.server.machine.model.Request;
+import io.stele.machine.model.Reply;
+import io.stele.machine.model.Request;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.SimPeerFaults;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.machine.StateCheck;
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.MemberRules;
-import io.stele.server.machine.StateCheck;
-import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.storage.file.StorageException;
 import io.stele.transport.peer.sim.SimPeerFaults;

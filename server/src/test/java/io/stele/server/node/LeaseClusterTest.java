@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.machine.record.LeaseRecord;
+import io.stele.machine.record.LeaseRecord;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.codec.DeleteRangeRequestEncoder;
 import io.stele.transport.codec.ErrorReplyDecoder;

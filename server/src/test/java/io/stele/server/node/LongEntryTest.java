@@ -3,8 +3,8 @@ package io.stele.server.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
-import io.stele.server.machine.model.Reply;
-import io.stele.server.machine.model.Request;
+import io.stele.machine.model.Reply;
+import io.stele.machine.model.Request;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.transport.codec.DeleteRangeRequestEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;

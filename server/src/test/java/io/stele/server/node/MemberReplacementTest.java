@@ -6,8 +6,8 @@ import static io.stele.server.node.request.MemberRequests.REPLACE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.consensus.membership.Membership;
-import io.stele.server.machine.FeatureLevel;
+import io.stele.machine.FeatureLevel;
+import io.stele.membership.Membership;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import java.util.List;

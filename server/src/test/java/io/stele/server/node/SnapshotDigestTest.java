@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.machine.StateCheck;
+import io.stele.machine.StateCheck;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.SnapshotChunkDecoder;
 import io.stele.transport.peer.sim.SimPeerFaults;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.machine.model.Request;
+import io.stele.machine.model.Request;
 import io.stele.storage.file.Ballast;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.sim.DiskFault;

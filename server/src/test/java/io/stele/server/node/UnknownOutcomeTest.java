@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.machine.kv.ReplyEncoder;
+import io.stele.machine.kv.ReplyEncoder;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorReplyDecoder;

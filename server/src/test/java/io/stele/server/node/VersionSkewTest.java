@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.machine.FeatureLevel;
+import io.stele.machine.FeatureLevel;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.storage.file.UnsupportedVersionException;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.machine.model.Reply.Pair;
+import io.stele.machine.model.Reply.Pair;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.codec.ErrorReplyDecoder;

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.machine.AuthRequests;
-import io.stele.server.machine.FeatureLevel;
-import io.stele.server.machine.index.IndexRequests;
-import io.stele.server.machine.index.LabelWorkload;
-import io.stele.server.machine.model.Reply;
-import io.stele.server.machine.model.Request;
+import io.stele.machine.AuthRequests;
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.index.IndexRequests;
+import io.stele.machine.index.LabelWorkload;
+import io.stele.machine.model.Reply;
+import io.stele.machine.model.Request;
 import io.stele.transport.ApiError;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,12 +3,12 @@ package io.stele.server.watch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.stele.server.machine.kv.ChangeListener;
-import io.stele.server.machine.model.Reply;
-import io.stele.server.machine.model.Reply.Pair;
-import io.stele.server.machine.model.Request;
-import io.stele.server.machine.model.RequestGenerator;
-import io.stele.server.machine.record.RevisionView;
+import io.stele.machine.kv.ChangeListener;
+import io.stele.machine.model.Reply;
+import io.stele.machine.model.Reply.Pair;
+import io.stele.machine.model.Request;
+import io.stele.machine.model.RequestGenerator;
+import io.stele.machine.record.RevisionView;
 import io.stele.server.watch.Received.Event;
 import java.util.ArrayList;
 import java.util.Comparator;

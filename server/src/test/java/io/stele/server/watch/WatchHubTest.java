@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.machine.MachineRestore;
-import io.stele.server.machine.StateBootstrap;
-import io.stele.server.machine.model.Request;
+import io.stele.machine.MachineRestore;
+import io.stele.machine.StateBootstrap;
+import io.stele.machine.model.Request;
 import io.stele.storage.page.PageStore;
 import io.stele.transport.ApiError;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.stele.simulator.check;
 
 import io.stele.consensus.log.Entry;
-import io.stele.server.machine.auth.PrincipalEntry;
+import io.stele.machine.auth.PrincipalEntry;
 import io.stele.simulator.Violation;
 import io.stele.storage.wal.EntryView;
 import io.stele.storage.wal.Wal;

@@ -1,6 +1,6 @@
 package io.stele.simulator.check;
 
-import io.stele.server.machine.StateCheck;
+import io.stele.machine.StateCheck;
 import io.stele.server.node.Node;
 import io.stele.simulator.Violation;
 import io.stele.storage.file.FileStore;

@@ -1,8 +1,8 @@
 package io.stele.simulator.cluster;
 
-import io.stele.consensus.membership.Membership;
-import io.stele.server.machine.cluster.MemberTable;
-import io.stele.server.machine.record.MemberRecord;
+import io.stele.machine.cluster.MemberTable;
+import io.stele.machine.record.MemberRecord;
+import io.stele.membership.Membership;
 import io.stele.server.node.Joining;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.simulator.Decision;

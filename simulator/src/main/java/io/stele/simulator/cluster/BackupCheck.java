@@ -1,6 +1,8 @@
 package io.stele.simulator.cluster;
 
 import io.stele.index.AbsentKeyIndex;
+import io.stele.machine.StateMachine;
+import io.stele.machine.record.MachineLimits;
 import io.stele.server.backup.BackupException;
 import io.stele.server.backup.BackupFile;
 import io.stele.server.backup.SegmentReader;
@@ -13,8 +15,6 @@ import io.stele.server.backup.restore.Replay;
 import io.stele.server.backup.restore.Span;
 import io.stele.server.backup.restore.Target;
 import io.stele.server.backup.restore.Verification;
-import io.stele.server.machine.StateMachine;
-import io.stele.server.machine.record.MachineLimits;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;

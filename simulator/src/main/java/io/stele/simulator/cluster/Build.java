@@ -1,6 +1,6 @@
 package io.stele.simulator.cluster;
 
-import io.stele.server.machine.FeatureLevel;
+import io.stele.machine.FeatureLevel;
 
 /** The release and flags that a member's process runs with. The old release is this code limited to level 1. */
 public enum Build {

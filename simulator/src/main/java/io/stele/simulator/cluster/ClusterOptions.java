@@ -1,6 +1,6 @@
 package io.stele.simulator.cluster;
 
-import io.stele.server.machine.record.MachineLimits;
+import io.stele.machine.record.MachineLimits;
 import io.stele.server.watch.WatchLimits;
 import io.stele.simulator.Decision;
 import io.stele.simulator.NodeSettings;

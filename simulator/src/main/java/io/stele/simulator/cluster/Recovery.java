@@ -1,7 +1,7 @@
 package io.stele.simulator.cluster;
 
-import io.stele.consensus.membership.Membership;
-import io.stele.server.machine.index.IndexCatalog;
+import io.stele.machine.index.IndexCatalog;
+import io.stele.membership.Membership;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;
 import io.stele.simulator.check.DiskCheck;

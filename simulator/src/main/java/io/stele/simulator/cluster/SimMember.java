@@ -2,7 +2,7 @@ package io.stele.simulator.cluster;
 
 import io.stele.consensus.Role;
 import io.stele.index.HeapKeyIndex;
-import io.stele.server.machine.StateMachine;
+import io.stele.machine.StateMachine;
 import io.stele.server.node.Joining;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;

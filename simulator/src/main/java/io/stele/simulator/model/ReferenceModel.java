@@ -1,6 +1,6 @@
 package io.stele.simulator.model;
 
-import io.stele.server.machine.RequestSize;
+import io.stele.machine.RequestSize;
 import io.stele.simulator.NodeSettings;
 import io.stele.simulator.check.CanonicalReply;
 import io.stele.simulator.check.Change;

@@ -2,7 +2,7 @@ package io.stele.simulator.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.stele.server.machine.kv.ReplyEncoder;
+import io.stele.machine.kv.ReplyEncoder;
 import io.stele.transport.ApiError;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.machine.FeatureLevel;
 import io.stele.server.cli.LogSetup;
-import io.stele.server.machine.FeatureLevel;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Prng;
 import io.stele.simulator.check.CanonicalReply;

@@ -1,6 +1,6 @@
 package io.stele.simulator.planted;
 
-import io.stele.server.machine.FeatureLevel;
+import io.stele.machine.FeatureLevel;
 import io.stele.simulator.cluster.ClusterPorts;
 import io.stele.simulator.cluster.Profile;
 import io.stele.simulator.workload.Identity;

@@ -1,8 +1,8 @@
 package io.stele.server.backup.restore;
 
+import io.stele.machine.kv.ChangeListener;
+import io.stele.machine.record.RevisionView;
 import io.stele.server.backup.BackupFile;
-import io.stele.server.machine.kv.ChangeListener;
-import io.stele.server.machine.record.RevisionView;
 import java.io.IOException;
 import java.util.function.Consumer;
 

@@ -1,6 +1,6 @@
 package io.stele.server.node.backup;
 
-import io.stele.server.machine.MachineView;
+import io.stele.machine.MachineView;
 import io.stele.server.node.snapshot.WalHold;
 
 /** What the node's thread does for continuous backup. No method waits for the destination. */

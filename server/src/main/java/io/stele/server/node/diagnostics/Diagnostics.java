@@ -1,7 +1,7 @@
 package io.stele.server.node.diagnostics;
 
 import io.stele.consensus.log.Entry;
-import io.stele.server.machine.request.RequestType;
+import io.stele.machine.request.RequestType;
 import io.stele.server.node.backup.BackupStatus;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;

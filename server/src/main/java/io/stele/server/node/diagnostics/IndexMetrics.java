@@ -1,8 +1,8 @@
 package io.stele.server.node.diagnostics;
 
-import io.stele.server.machine.index.Index;
-import io.stele.server.machine.index.IndexCatalog;
-import io.stele.server.machine.index.IndexesView;
+import io.stele.machine.index.Index;
+import io.stele.machine.index.IndexCatalog;
+import io.stele.machine.index.IndexesView;
 import io.stele.server.watch.WatchHub;
 import io.stele.transport.metrics.MetricType;
 import io.stele.transport.metrics.MetricsWriter;

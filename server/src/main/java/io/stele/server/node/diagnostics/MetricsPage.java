@@ -1,9 +1,9 @@
 package io.stele.server.node.diagnostics;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.consensus.membership.Membership;
-import io.stele.server.machine.cluster.AlarmTable;
-import io.stele.server.machine.kv.CountsView;
+import io.stele.machine.cluster.AlarmTable;
+import io.stele.machine.kv.CountsView;
+import io.stele.membership.Membership;
 import io.stele.server.node.agent.Durations;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.Peers;

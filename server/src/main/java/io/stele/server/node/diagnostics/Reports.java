@@ -1,8 +1,8 @@
 package io.stele.server.node.diagnostics;
 
 import io.stele.consensus.RaftStatus;
+import io.stele.machine.cluster.AlarmTable;
 import io.stele.server.config.Version;
-import io.stele.server.machine.cluster.AlarmTable;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.log.ReplicatedLog;

@@ -1,9 +1,9 @@
 package io.stele.server.node.diagnostics;
 
-import io.stele.server.machine.request.Availability;
-import io.stele.server.machine.request.Effect;
-import io.stele.server.machine.request.RequestType;
-import io.stele.server.machine.request.RouteRule;
+import io.stele.machine.request.Availability;
+import io.stele.machine.request.Effect;
+import io.stele.machine.request.RequestType;
+import io.stele.machine.request.RouteRule;
 import io.stele.server.node.agent.Durations;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Stage;

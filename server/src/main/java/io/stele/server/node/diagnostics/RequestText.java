@@ -1,6 +1,6 @@
 package io.stele.server.node.diagnostics;
 
-import io.stele.server.machine.request.RequestType;
+import io.stele.machine.request.RequestType;
 import io.stele.server.node.envelope.Stage;
 import io.stele.transport.codec.CompareDecoder;
 import io.stele.transport.codec.DeleteRangeRequestDecoder;

@@ -2,8 +2,8 @@ package io.stele.server.node.diagnostics;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.Version;
-import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.node.backup.BackupStatus;
 import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.log.ReplicatedLog;

@@ -1,7 +1,7 @@
 package io.stele.server.node.envelope;
 
-import io.stele.server.machine.auth.Principal;
-import io.stele.server.machine.request.RequestType;
+import io.stele.machine.auth.Principal;
+import io.stele.machine.request.RequestType;
 import io.stele.server.node.usage.Account;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.ReplySplitter;

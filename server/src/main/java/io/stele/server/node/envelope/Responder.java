@@ -1,8 +1,8 @@
 package io.stele.server.node.envelope;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.server.machine.kv.ReplyEncoder;
-import io.stele.server.machine.request.RequestType;
+import io.stele.machine.kv.ReplyEncoder;
+import io.stele.machine.request.RequestType;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import io.stele.transport.ReplySplitter;

@@ -1,8 +1,8 @@
 package io.stele.server.node.health;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.server.machine.cluster.AlarmTable;
-import io.stele.server.machine.cluster.AlarmsView;
+import io.stele.machine.cluster.AlarmTable;
+import io.stele.machine.cluster.AlarmsView;
 import io.stele.server.node.envelope.InternalRequests;
 import io.stele.server.node.request.QuotaGuard;
 import io.stele.server.node.state.StateIntegrity;

@@ -1,7 +1,7 @@
 package io.stele.server.node.health;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.consensus.membership.Membership;
+import io.stele.membership.Membership;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.state.DigestHistory;
 import io.stele.server.node.state.StateIntegrity;

@@ -1,6 +1,6 @@
 package io.stele.server.node.health;
 
-import io.stele.consensus.membership.Membership;
+import io.stele.membership.Membership;
 import java.util.function.IntPredicate;
 
 /** One round of the corruption check: the members' state digests at one log index. */

@@ -1,9 +1,9 @@
 package io.stele.server.node.health;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.server.machine.index.Index;
-import io.stele.server.machine.index.IndexCatalog;
-import io.stele.server.machine.index.IndexesView;
+import io.stele.machine.index.Index;
+import io.stele.machine.index.IndexCatalog;
+import io.stele.machine.index.IndexesView;
 import io.stele.server.node.envelope.InternalRequests;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.codec.IndexBuildRequestEncoder;

@@ -3,7 +3,7 @@ package io.stele.server.node.lease;
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.server.machine.record.LeaseRecord;
+import io.stele.machine.record.LeaseRecord;
 import io.stele.server.node.envelope.InternalRequests;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.StateView;

@@ -1,9 +1,9 @@
 package io.stele.server.node.lease;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.server.machine.MachineView;
-import io.stele.server.machine.lease.LeaseObserver;
-import io.stele.server.machine.record.LeaseRecord;
+import io.stele.machine.MachineView;
+import io.stele.machine.lease.LeaseObserver;
+import io.stele.machine.record.LeaseRecord;
 import io.stele.server.node.envelope.InternalRequests;
 import io.stele.server.node.lease.LeaseTimers.State;
 import io.stele.server.node.state.NodeConfig;

@@ -1,9 +1,9 @@
 package io.stele.server.node.log;
 
-import io.stele.server.machine.MachineView;
-import io.stele.server.machine.StateMachine;
-import io.stele.server.machine.auth.PrincipalEntry;
-import io.stele.server.machine.request.RequestType;
+import io.stele.machine.MachineView;
+import io.stele.machine.StateMachine;
+import io.stele.machine.auth.PrincipalEntry;
+import io.stele.machine.request.RequestType;
 import io.stele.storage.wal.EntryView;
 import io.stele.storage.wal.Wal;
 import io.stele.transport.codec.MessageHeaderDecoder;

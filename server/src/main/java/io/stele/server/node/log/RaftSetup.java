@@ -5,7 +5,7 @@ import io.stele.consensus.HardState;
 import io.stele.consensus.Raft;
 import io.stele.consensus.RaftConfig;
 import io.stele.consensus.RaftTrace;
-import io.stele.consensus.membership.Membership;
+import io.stele.membership.Membership;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.NodeConfig;

@@ -2,9 +2,9 @@ package io.stele.server.node.member;
 
 import io.stele.consensus.MessageType;
 import io.stele.consensus.RaftStatus;
-import io.stele.consensus.membership.Membership;
+import io.stele.machine.FeatureLevel;
+import io.stele.membership.Membership;
 import io.stele.server.config.Version;
-import io.stele.server.machine.FeatureLevel;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.server.node.state.NodeConfig;

@@ -1,10 +1,10 @@
 package io.stele.server.node.member;
 
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.cluster.MemberTable;
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ListenUrl;
-import io.stele.server.machine.FeatureLevel;
-import io.stele.server.machine.cluster.MemberTable;
-import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerCounters;

@@ -1,6 +1,6 @@
 package io.stele.server.node.member;
 
-import io.stele.server.machine.FeatureLevel;
+import io.stele.machine.FeatureLevel;
 import io.stele.transport.peer.PeerCounters;
 import io.stele.transport.peer.StreamKind;
 import org.agrona.DirectBuffer;

@@ -1,8 +1,8 @@
 package io.stele.server.node.member;
 
 import io.stele.consensus.RaftStatus;
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ConfigException;
-import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.peer.StreamKind;

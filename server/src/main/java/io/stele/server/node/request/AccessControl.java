@@ -1,16 +1,16 @@
 package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
+import io.stele.machine.auth.Principal;
+import io.stele.machine.request.Permission;
+import io.stele.machine.request.Route;
+import io.stele.machine.request.Router;
 import io.stele.server.auth.AuditLog;
 import io.stele.server.auth.AuthWorkers;
 import io.stele.server.auth.Authenticator;
 import io.stele.server.auth.LimitsFile;
 import io.stele.server.config.AuthConfig;
 import io.stele.server.config.UserLimits;
-import io.stele.server.machine.auth.Principal;
-import io.stele.server.machine.request.Permission;
-import io.stele.server.machine.request.Route;
-import io.stele.server.machine.request.Router;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.envelope.Envelope;

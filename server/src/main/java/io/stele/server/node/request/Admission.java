@@ -1,11 +1,11 @@
 package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.server.machine.auth.Principal;
-import io.stele.server.machine.request.RequestType;
-import io.stele.server.machine.request.Route;
-import io.stele.server.machine.request.RouteRule;
-import io.stele.server.machine.request.Router;
+import io.stele.machine.auth.Principal;
+import io.stele.machine.request.RequestType;
+import io.stele.machine.request.Route;
+import io.stele.machine.request.RouteRule;
+import io.stele.machine.request.Router;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.state.StateView;

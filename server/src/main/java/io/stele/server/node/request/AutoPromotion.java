@@ -1,8 +1,8 @@
 package io.stele.server.node.request;
 
 import io.stele.consensus.Proposer;
-import io.stele.consensus.membership.MembershipChange;
-import io.stele.server.machine.record.MemberRecord;
+import io.stele.machine.record.MemberRecord;
+import io.stele.membership.MembershipChange;
 import io.stele.server.node.member.PeerVersion;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.state.NodeConfig;

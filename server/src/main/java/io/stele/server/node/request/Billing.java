@@ -2,8 +2,8 @@ package io.stele.server.node.request;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.server.machine.auth.Principal;
-import io.stele.server.machine.request.Permission;
+import io.stele.machine.auth.Principal;
+import io.stele.machine.request.Permission;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.PeerConnections;

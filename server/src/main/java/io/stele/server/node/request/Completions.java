@@ -1,8 +1,8 @@
 package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.server.machine.StateMachine;
-import io.stele.server.machine.kv.ReplyEncoder;
+import io.stele.machine.StateMachine;
+import io.stele.machine.kv.ReplyEncoder;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.state.NodeCounters;

@@ -1,10 +1,10 @@
 package io.stele.server.node.request;
 
+import io.stele.machine.request.Effect;
+import io.stele.machine.request.Permission;
+import io.stele.machine.request.RequestType;
+import io.stele.machine.request.RouteRule;
 import io.stele.server.config.UserLimits;
-import io.stele.server.machine.request.Effect;
-import io.stele.server.machine.request.Permission;
-import io.stele.server.machine.request.RequestType;
-import io.stele.server.machine.request.RouteRule;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.PeerConnections;

@@ -1,11 +1,11 @@
 package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.server.machine.FeatureLevel;
-import io.stele.server.machine.RequestLevel;
-import io.stele.server.machine.auth.Principal;
-import io.stele.server.machine.auth.PrincipalEntry;
-import io.stele.server.machine.request.RequestType;
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.RequestLevel;
+import io.stele.machine.auth.Principal;
+import io.stele.machine.auth.PrincipalEntry;
+import io.stele.machine.request.RequestType;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.PeerConnections;

@@ -1,6 +1,6 @@
 package io.stele.server.node.request;
 
-import io.stele.server.machine.kv.HistoryHash;
+import io.stele.machine.kv.HistoryHash;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;

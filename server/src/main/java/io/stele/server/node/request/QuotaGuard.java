@@ -1,7 +1,7 @@
 package io.stele.server.node.request;
 
-import io.stele.server.machine.request.QuotaCost;
-import io.stele.server.machine.request.RequestType;
+import io.stele.machine.request.QuotaCost;
+import io.stele.machine.request.RequestType;
 import io.stele.server.node.health.AlarmKeeper;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.MessageSequence;

@@ -1,6 +1,6 @@
 package io.stele.server.node.request;
 
-import io.stele.server.machine.kv.SlicedRead;
+import io.stele.machine.kv.SlicedRead;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.envelope.Stage;

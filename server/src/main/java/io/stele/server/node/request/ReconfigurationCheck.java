@@ -1,8 +1,8 @@
 package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.consensus.membership.Membership;
-import io.stele.server.machine.record.MemberRecord;
+import io.stele.machine.record.MemberRecord;
+import io.stele.membership.Membership;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.member.PeerVersion;
 import io.stele.server.node.member.Peers;

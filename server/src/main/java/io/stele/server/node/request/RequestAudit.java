@@ -1,11 +1,11 @@
 package io.stele.server.node.request;
 
+import io.stele.machine.request.Permission;
+import io.stele.machine.request.RequestType;
+import io.stele.machine.request.Route;
+import io.stele.machine.request.Router;
 import io.stele.server.auth.AuditDetails;
 import io.stele.server.auth.AuditLog;
-import io.stele.server.machine.request.Permission;
-import io.stele.server.machine.request.RequestType;
-import io.stele.server.machine.request.Route;
-import io.stele.server.machine.request.Router;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.ReplyListener;
 import io.stele.server.node.state.StateView;

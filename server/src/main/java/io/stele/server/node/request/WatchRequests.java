@@ -1,7 +1,7 @@
 package io.stele.server.node.request;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.server.machine.index.Selection;
+import io.stele.machine.index.Selection;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.state.NodeConfig;

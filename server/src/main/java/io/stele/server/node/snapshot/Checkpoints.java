@@ -1,7 +1,7 @@
 package io.stele.server.node.snapshot;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.consensus.membership.Membership;
+import io.stele.membership.Membership;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.state.NodeConfig;
 import io.stele.server.node.state.NodeCounters;

@@ -1,6 +1,6 @@
 package io.stele.server.node.snapshot;
 
-import io.stele.server.machine.MachineView;
+import io.stele.machine.MachineView;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.state.StateView;
 import io.stele.storage.page.Cursor;

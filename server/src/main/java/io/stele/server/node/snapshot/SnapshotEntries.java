@@ -2,7 +2,7 @@ package io.stele.server.node.snapshot;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
-import io.stele.server.machine.ReceivedState;
+import io.stele.machine.ReceivedState;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;

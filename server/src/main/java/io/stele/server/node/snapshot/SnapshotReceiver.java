@@ -1,10 +1,10 @@
 package io.stele.server.node.snapshot;
 
 import io.stele.consensus.RaftStatus;
-import io.stele.consensus.membership.Membership;
-import io.stele.server.machine.ReceivedState;
-import io.stele.server.machine.StateMachine;
-import io.stele.server.machine.cluster.MemberTable;
+import io.stele.machine.ReceivedState;
+import io.stele.machine.StateMachine;
+import io.stele.machine.cluster.MemberTable;
+import io.stele.membership.Membership;
 import io.stele.server.node.agent.CheckpointAgent;
 import io.stele.server.node.agent.SpaceAgent;
 import io.stele.server.node.log.ReplicatedLog;

@@ -1,9 +1,9 @@
 package io.stele.server.node.snapshot;
 
+import io.stele.machine.MachineRestore;
+import io.stele.machine.record.MachineMetadata;
+import io.stele.machine.record.TreeIds;
 import io.stele.server.config.ClusterConfig;
-import io.stele.server.machine.MachineRestore;
-import io.stele.server.machine.record.MachineMetadata;
-import io.stele.server.machine.record.TreeIds;
 import io.stele.server.node.state.MemberDirectory;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.storage.file.DiskFileStore;

@@ -1,8 +1,8 @@
 package io.stele.server.node.snapshot;
 
-import io.stele.server.machine.MachineRestore;
-import io.stele.server.machine.ReceivedState;
-import io.stele.server.machine.StateMachine;
+import io.stele.machine.MachineRestore;
+import io.stele.machine.ReceivedState;
+import io.stele.machine.StateMachine;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.transport.snapshot.SnapshotDescriptor;

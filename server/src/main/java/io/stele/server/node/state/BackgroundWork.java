@@ -1,6 +1,6 @@
 package io.stele.server.node.state;
 
-import io.stele.server.machine.StateMachine;
+import io.stele.machine.StateMachine;
 import io.stele.server.node.agent.BackgroundBudget;
 import io.stele.server.node.agent.BackgroundBudget.Task;
 import io.stele.storage.page.PageStore;

@@ -1,7 +1,7 @@
 package io.stele.server.node.state;
 
 import io.stele.consensus.log.Entry;
-import io.stele.server.machine.EntryLevel;
+import io.stele.machine.EntryLevel;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.file.UnsupportedVersionException;
 import org.slf4j.Logger;

@@ -1,11 +1,11 @@
 package io.stele.server.node.state;
 
+import io.stele.machine.RequestLevel;
+import io.stele.machine.cluster.MemberTable;
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.MemberRules;
 import io.stele.server.config.ServerConfig;
-import io.stele.server.machine.RequestLevel;
-import io.stele.server.machine.cluster.MemberTable;
-import io.stele.server.machine.record.MemberRecord;
 import io.stele.server.watch.WatchLimits;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,9 +1,9 @@
 package io.stele.server.node.state;
 
+import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
-import io.stele.server.machine.record.MemberRecord;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

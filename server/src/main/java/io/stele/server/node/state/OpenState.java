@@ -1,7 +1,7 @@
 package io.stele.server.node.state;
 
 import io.stele.index.KeyIndex;
-import io.stele.server.machine.StateMachine;
+import io.stele.machine.StateMachine;
 import io.stele.storage.page.PageStore;
 import org.agrona.CloseHelper;
 

@@ -1,8 +1,8 @@
 package io.stele.server.node.state;
 
 import io.stele.index.KeyIndex;
-import io.stele.server.machine.StateMachine;
-import io.stele.server.machine.record.MachineLimits;
+import io.stele.machine.StateMachine;
+import io.stele.machine.record.MachineLimits;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.PageStore;

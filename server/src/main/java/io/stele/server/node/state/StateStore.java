@@ -1,10 +1,10 @@
 package io.stele.server.node.state;
 
-import io.stele.server.machine.MachineView;
-import io.stele.server.machine.StateMachine;
-import io.stele.server.machine.kv.HistoryHash;
-import io.stele.server.machine.kv.ReplyEncoder;
-import io.stele.server.machine.kv.YieldHook;
+import io.stele.machine.MachineView;
+import io.stele.machine.StateMachine;
+import io.stele.machine.kv.HistoryHash;
+import io.stele.machine.kv.ReplyEncoder;
+import io.stele.machine.kv.YieldHook;
 import io.stele.server.node.agent.CheckpointAgent;
 import io.stele.server.node.agent.Durations;
 import io.stele.server.node.agent.SpaceAgent;

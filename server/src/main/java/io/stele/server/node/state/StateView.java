@@ -1,7 +1,7 @@
 package io.stele.server.node.state;
 
-import io.stele.server.machine.MachineView;
-import io.stele.server.machine.kv.HistoryHash;
+import io.stele.machine.MachineView;
+import io.stele.machine.kv.HistoryHash;
 import io.stele.server.node.agent.Durations;
 import io.stele.storage.page.ReadView;
 

@@ -8,7 +8,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.stele.server.machine.model.Request;
+import io.stele.machine.model.Request;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.client.sim.SimClient;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.machine.StateCheck;
-import io.stele.server.machine.model.Reply;
-import io.stele.server.machine.model.Request;
+import io.stele.machine.StateCheck;
+import io.stele.machine.model.Reply;
+import io.stele.machine.model.Request;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.request.MemberRequests;
 import io.stele.storage.file.FileStore;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.machine.AuthRequests;
-import io.stele.server.machine.model.Request;
+import io.stele.machine.AuthRequests;
+import io.stele.machine.model.Request;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.client.Caller;

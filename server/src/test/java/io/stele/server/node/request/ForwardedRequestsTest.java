@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.machine.StateMachine;
-import io.stele.server.machine.kv.ReplyEncoder;
-import io.stele.server.machine.kv.SlicedRead;
-import io.stele.server.machine.model.Request;
-import io.stele.server.machine.model.RequestCodec;
+import io.stele.machine.StateMachine;
+import io.stele.machine.kv.ReplyEncoder;
+import io.stele.machine.kv.SlicedRead;
+import io.stele.machine.model.Request;
+import io.stele.machine.model.RequestCodec;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.transport.codec.CompactRequestEncoder;

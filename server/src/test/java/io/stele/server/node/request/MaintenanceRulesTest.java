@@ -1,13 +1,13 @@
 package io.stele.server.node.request;
 
-import static io.stele.server.machine.AuthRequests.blank;
-import static io.stele.server.machine.AuthRequests.with;
+import static io.stele.machine.AuthRequests.blank;
+import static io.stele.machine.AuthRequests.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.machine.model.Request;
-import io.stele.server.machine.request.RequestType;
+import io.stele.machine.model.Request;
+import io.stele.machine.request.RequestType;
 import io.stele.server.node.SimCluster;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.transport.ApiError;

@@ -1,7 +1,7 @@
 package io.stele.simulator.cluster.check;
 
-import io.stele.server.machine.auth.Principal;
-import io.stele.server.machine.auth.PrincipalEntry;
+import io.stele.machine.auth.Principal;
+import io.stele.machine.auth.PrincipalEntry;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;

@@ -1,6 +1,6 @@
 package io.stele.simulator.cluster.check;
 
-import io.stele.server.machine.StateMachine;
+import io.stele.machine.StateMachine;
 import io.stele.simulator.Violation;
 import io.stele.simulator.cluster.SimMember;
 import org.agrona.collections.Long2ObjectHashMap;

@@ -1,11 +1,11 @@
 package io.stele.simulator.cluster.check;
 
 import io.stele.consensus.log.Entry;
-import io.stele.consensus.membership.Membership;
-import io.stele.server.machine.FeatureLevel;
-import io.stele.server.machine.StateMachine;
-import io.stele.server.machine.auth.PrincipalEntry;
-import io.stele.server.machine.record.MemberRecord;
+import io.stele.machine.FeatureLevel;
+import io.stele.machine.StateMachine;
+import io.stele.machine.auth.PrincipalEntry;
+import io.stele.machine.record.MemberRecord;
+import io.stele.membership.Membership;
 import io.stele.server.node.DirectoryVersions;
 import io.stele.server.node.Node;
 import io.stele.simulator.Coverage;

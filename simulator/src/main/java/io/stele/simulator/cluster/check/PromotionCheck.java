@@ -1,7 +1,7 @@
 package io.stele.simulator.cluster.check;
 
-import io.stele.server.machine.cluster.MemberTable;
-import io.stele.server.machine.record.MemberRecord;
+import io.stele.machine.cluster.MemberTable;
+import io.stele.machine.record.MemberRecord;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;

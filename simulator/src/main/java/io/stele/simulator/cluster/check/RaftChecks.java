@@ -3,7 +3,7 @@ package io.stele.simulator.cluster.check;
 import io.stele.consensus.Raft;
 import io.stele.consensus.RaftTrace;
 import io.stele.consensus.Role;
-import io.stele.consensus.membership.Membership;
+import io.stele.membership.Membership;
 import io.stele.simulator.Coverage;
 import io.stele.simulator.Sometimes;
 import io.stele.simulator.Violation;

@@ -1,2 +1,0 @@
-/** Cluster configurations and the rules for changing them, including joint consensus. */
-package io.stele.consensus.membership;

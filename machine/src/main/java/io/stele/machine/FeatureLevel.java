@@ -1,0 +1,32 @@
+package io.stele.machine;
+
+import io.stele.machine.record.MachineMetadata;
+
+/**
+ * Versions of what is replicated: log entries, state and digest rules. The cluster's level is part of the state, only
+ * rises, and never exceeds the level of the oldest member.
+ */
+public final class FeatureLevel {
+    /** The first release. A member that reports no level has this one. */
+    public static final int BASE = 1;
+
+    /** Enforced authentication (principals, tokens, session owners), https peer URLs, requests over 8 MiB. */
+    public static final int AUTH = 2;
+
+    /** Label indexes. */
+    public static final int INDEXES = 2;
+
+    /** Page format 3: immutable values in extents. */
+    public static final int VALUE_EXTENTS = 3;
+
+    /** Peers with TLS authenticate every datagram. */
+    public static final int AUTHENTICATED_DATAGRAMS = 3;
+
+    /** Learners that the leader promotes by itself, and replacing a member in one change. */
+    public static final int AUTO_PROMOTION = 3;
+
+    /** The highest level that this build supports. */
+    public static final int CURRENT = MachineMetadata.FEATURE_LEVEL_MAX;
+
+    private FeatureLevel() {}
+}

@@ -1,0 +1,52 @@
+package io.stele.machine;
+
+import io.stele.machine.auth.AuthTable;
+import io.stele.machine.auth.TokenTable;
+import io.stele.machine.cluster.MemberTable;
+import io.stele.machine.record.MachineMetadata;
+import io.stele.machine.record.MemberRecord;
+import io.stele.machine.record.StateDigest;
+import io.stele.machine.record.TreeIds;
+import io.stele.storage.page.BTree;
+import io.stele.storage.page.Cursor;
+import io.stele.storage.page.PageStore;
+import java.util.List;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Turns the state of one cluster into the first state of another. */
+public final class MachineRestore {
+    private MachineRestore() {}
+
+    /** The newest revision of a store that no state machine is using. */
+    public static long revision(PageStore store) {
+        return new MachineMetadata(store.userMetadata()).revision();
+    }
+
+    /**
+     * Replaces the members and drops their alarms and downgrade target. The new cluster starts at the same log index
+     * with an empty log. The feature level, users and roles are kept; simple tokens are revoked.
+     *
+     * @param revisionBump the amount to add to the newest revision
+     * @param marksCompacted whether to mark all earlier revisions as compacted
+     */
+    public static void begin(PageStore store, List<MemberRecord> members, long revisionBump, boolean marksCompacted) {
+        BTree system = store.tree(TreeIds.SYSTEM);
+        Cursor cursor = system.cursor();
+        while (cursor.first()) {
+            byte[] key = new byte[cursor.key().length()];
+            cursor.key().buffer().getBytes(cursor.key().offset(), key);
+            system.remove(new UnsafeBuffer(key), 0, key.length);
+        }
+        MachineMetadata metadata = new MachineMetadata(store.userMetadata());
+        metadata.revision(Math.addExact(metadata.revision(), revisionBump));
+        if (marksCompacted) {
+            metadata.compactRevision(metadata.revision());
+        }
+        StateDigest digest = new StateDigest();
+        digest.load(metadata.digestLow(), metadata.digestHigh());
+        new TokenTable(new AuthTable(store, digest)).removeAll();
+        metadata.digest(digest.low(), digest.high());
+        MemberTable.in(store).begin(members);
+        metadata.installed();
+    }
+}

@@ -1,0 +1,59 @@
+package io.stele.machine;
+
+import io.stele.machine.request.Effect;
+import io.stele.machine.request.RequestType;
+import io.stele.transport.codec.AuthChange;
+import io.stele.transport.codec.AuthChangeRequestDecoder;
+import io.stele.transport.codec.MemberChangeRequestDecoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import java.util.Arrays;
+import java.util.Locale;
+import org.agrona.DirectBuffer;
+
+/** The cluster feature level that a request needs at admission: that of its row, unless its content is newer. */
+public final class RequestLevel {
+    /** The longest request that the WAL and the page store of a level 1 member hold. */
+    public static final int BASE_LENGTH_MAX = 8 * 1024 * 1024;
+
+    private static final int PUBLISH = 6;
+    private static final int ADD_AUTO_PROMOTED = 7;
+    private static final int REPLACE = 8;
+
+    private RequestLevel() {}
+
+    public static int of(RequestType type, DirectBuffer request, int offset, int length) {
+        if (type == RequestType.MEMBER_CHANGE && autoPromotes(request, offset)) {
+            return FeatureLevel.AUTO_PROMOTION;
+        }
+        boolean isNewer = (length > BASE_LENGTH_MAX && type.effect() != Effect.NONE)
+                || (type == RequestType.AUTH_CHANGE && enablesAuth(request, offset))
+                || (type == RequestType.MEMBER_CHANGE && setsNewerPeerUrl(request, offset));
+        return Math.max(type.featureLevel(), isNewer ? FeatureLevel.AUTH : FeatureLevel.BASE);
+    }
+
+    private static boolean autoPromotes(DirectBuffer request, int offset) {
+        int operation = new MemberChangeRequestDecoder()
+                .wrapAndApplyHeader(request, offset, new MessageHeaderDecoder())
+                .operation();
+        return operation == ADD_AUTO_PROMOTED || operation == REPLACE;
+    }
+
+    private static boolean enablesAuth(DirectBuffer request, int offset) {
+        return new AuthChangeRequestDecoder()
+                        .wrapAndApplyHeader(request, offset, new MessageHeaderDecoder())
+                        .change()
+                == AuthChange.ENABLE;
+    }
+
+    /** A level 1 member would store such a URL and then fail to parse it at its next start. */
+    private static boolean setsNewerPeerUrl(DirectBuffer request, int offset) {
+        MemberChangeRequestDecoder change =
+                new MemberChangeRequestDecoder().wrapAndApplyHeader(request, offset, new MessageHeaderDecoder());
+        change.skipName();
+        return change.operation() != PUBLISH
+                && Arrays.stream(change.peerUrls().toLowerCase(Locale.ROOT).split(",", -1))
+                        .map(String::trim)
+                        .anyMatch(
+                                url -> url.startsWith("https:") || url.startsWith("unix:") || url.startsWith("unixs:"));
+    }
+}

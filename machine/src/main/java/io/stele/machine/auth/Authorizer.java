@@ -1,0 +1,209 @@
+package io.stele.machine.auth;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.stele.machine.auth.GrantCache.Grants;
+import io.stele.machine.kv.LeaseTable;
+import io.stele.machine.request.Permission;
+import io.stele.machine.request.RequestType;
+import io.stele.transport.ApiError;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.Access;
+import io.stele.transport.codec.AccessCheckRequestDecoder;
+import io.stele.transport.codec.AlarmRequestDecoder;
+import io.stele.transport.codec.AuthQuestion;
+import io.stele.transport.codec.AuthReadRequestDecoder;
+import io.stele.transport.codec.LeaseFlagsDecoder;
+import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
+import io.stele.transport.codec.LeaseRevokeRequestDecoder;
+import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
+import io.stele.transport.codec.RangeFlagsDecoder;
+import io.stele.transport.codec.RangeRequestDecoder;
+import java.util.Arrays;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Decides whether a principal may make a request, from the replicated state alone. It is called at admission, and again
+ * where the request takes effect: at apply for a write, at the read index for a linearizable read.
+ *
+ * <p>The rule comes from the request's row in {@link RequestType}. The errors are etcd's.
+ */
+public final class Authorizer {
+    private final AuthTable table;
+    private final GrantCache cache;
+    private final KeyAccess keys;
+    private final MessageSequence request = new MessageSequence();
+    private final AuthReadRequestDecoder authRead = new AuthReadRequestDecoder();
+
+    /** {@code leases} must be the authorizer's own instance: a check moves its cursor. */
+    public Authorizer(AuthTable table, LeaseTable leases) {
+        this.table = table;
+        cache = new GrantCache(table);
+        keys = new KeyAccess(leases);
+    }
+
+    /** Why the request is denied, or null if it is allowed. The request is well formed. */
+    public ApiError check(Principal principal, RequestType type, DirectBuffer buffer, int offset, int length) {
+        if (!table.isEnabled()) {
+            return null;
+        }
+        request.wrap(buffer, offset, length).next();
+        if (isPublic(type.permission())) {
+            return null;
+        }
+        return switch (principal.kind()) {
+            case INTERNAL -> null;
+            case ANONYMOUS ->
+                type == RequestType.MEMBER_LIST && principal.equals(Principal.CERTIFIED)
+                        ? null
+                        : ApiError.USER_NAME_EMPTY;
+            case PROBE -> allowIf(type.permission() == Permission.USER_OR_PROBE || isCount(type));
+            case USER, JWT_USER -> checkUser(principal, type.permission());
+        };
+    }
+
+    /**
+     * Why an open watch has to end, or null. It outlives the expiry of the token that opened it, but not a change of
+     * the password.
+     */
+    public ApiError checkOpenWatch(Principal principal, byte[] key, byte[] rangeEnd) {
+        if (!table.isEnabled() || principal.kind() == Principal.Kind.INTERNAL) {
+            return null;
+        }
+        if (!principal.isUser()) {
+            return ApiError.USER_NAME_EMPTY;
+        }
+        Grants grants = cache.of(principal.user());
+        if (grants == null) {
+            return ApiError.PERMISSION_DENIED;
+        }
+        if (principal.authRevision() < grants.validSince()) {
+            return ApiError.AUTH_OLD_REVISION;
+        }
+        return allowIf(grants.isRoot()
+                || grants.readable()
+                        .contains(
+                                new UnsafeBuffer(key), 0, key.length, new UnsafeBuffer(rangeEnd), 0, rangeEnd.length));
+    }
+
+    /** Whether the principal has every permission of a client, as everyone has while authentication is disabled. */
+    public boolean isRoot(Principal principal) {
+        return !table.isEnabled() || (principal.isUser() && checkUser(principal, Permission.ROOT) == null);
+    }
+
+    /** The offset of the first comparison or operation of a transaction that the user may not make; else -1. */
+    public int deniedOperation(Principal principal, DirectBuffer buffer, int offset, int length) {
+        Grants grants = principal.isUser() ? cache.of(principal.user()) : null;
+        request.wrap(buffer, offset, length).next();
+        return grants == null || grants.isRoot() || keys.allowsOperations(grants, request)
+                ? -1
+                : request.messageOffset();
+    }
+
+    /** Whether the principal may read every key of the lease, which a list of leases requires of each. */
+    public boolean mayListLease(Principal principal, long leaseId) {
+        if (!table.isEnabled() || principal.kind() == Principal.Kind.INTERNAL) {
+            return true;
+        }
+        Grants grants = principal.isUser() ? cache.of(principal.user()) : null;
+        return grants != null && (grants.isRoot() || keys.coversLease(grants.readable(), leaseId));
+    }
+
+    private boolean isPublic(Permission permission) {
+        return permission == Permission.PUBLIC
+                || (permission == Permission.AUTH_READ
+                        && byteField(AuthReadRequestDecoder.questionEncodingOffset()) == AuthQuestion.STATUS.value());
+    }
+
+    private boolean isCount(RequestType type) {
+        return type == RequestType.RANGE
+                && RangeFlagsDecoder.countOnly(byteField(RangeRequestDecoder.flagsEncodingOffset()));
+    }
+
+    private ApiError checkUser(Principal principal, Permission permission) {
+        Grants grants = cache.of(principal.user());
+        boolean isOldJwt = principal.kind() == Principal.Kind.JWT_USER && principal.authRevision() < table.revision();
+        if (grants == null) {
+            return isOldJwt ? ApiError.AUTH_OLD_REVISION : checkUnknownUser(permission);
+        }
+        boolean namesKeys = permission == Permission.KEYS
+                || permission == Permission.WATCH
+                || (permission == Permission.ACCESS_CHECK
+                        && byteField(AccessCheckRequestDecoder.accessEncodingOffset()) != Access.ROOT.value());
+        if (principal.authRevision() < grants.validSince() || (isOldJwt && namesKeys)) {
+            return ApiError.AUTH_OLD_REVISION;
+        }
+        return allowIf(grants.isRoot() ? permission != Permission.INTERNAL : allows(principal, grants, permission));
+    }
+
+    /** As in etcd, a valid certificate whose common name is no user still counts as authenticated. */
+    private ApiError checkUnknownUser(Permission permission) {
+        return switch (permission) {
+            case PUBLIC, USER, USER_OR_PROBE -> null;
+            case ALARM -> isAlarmList() ? null : ApiError.USER_NOT_FOUND;
+            case ROOT, AUTH_READ -> ApiError.USER_NOT_FOUND;
+            case INTERNAL, KEYS, WATCH, LEASE_REVOKE, LEASE_KEEP_ALIVE, LEASE_TIME_TO_LIVE, ACCESS_CHECK ->
+                ApiError.PERMISSION_DENIED;
+        };
+    }
+
+    private boolean allows(Principal principal, Grants grants, Permission permission) {
+        return switch (permission) {
+            case PUBLIC, USER, USER_OR_PROBE -> true;
+            case ROOT, INTERNAL -> false;
+            case KEYS -> keys.allowsOperations(grants, request);
+            case WATCH -> KeyAccess.coversRange(grants.readable(), request);
+            case LEASE_REVOKE ->
+                keys.coversLease(grants.writable(), longField(LeaseRevokeRequestDecoder.leaseIdEncodingOffset()));
+            case LEASE_KEEP_ALIVE ->
+                keys.coversLease(grants.writable(), longField(LeaseKeepAliveRequestDecoder.leaseIdEncodingOffset()));
+            case LEASE_TIME_TO_LIVE ->
+                !LeaseFlagsDecoder.keys(byteField(LeaseTimeToLiveRequestDecoder.flagsEncodingOffset()))
+                        || keys.coversLease(
+                                grants.readable(), longField(LeaseTimeToLiveRequestDecoder.leaseIdEncodingOffset()));
+            case ALARM -> isAlarmList();
+            case AUTH_READ -> readsOwnRecord(principal.user().getBytes(UTF_8));
+            case ACCESS_CHECK -> hasAccess(grants);
+        };
+    }
+
+    private boolean isAlarmList() {
+        return byteField(AlarmRequestDecoder.actionEncodingOffset()) == 0;
+    }
+
+    private boolean readsOwnRecord(byte[] user) {
+        authRead.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        byte[] name = new byte[authRead.nameLength()];
+        authRead.getName(name, 0, name.length);
+        return switch (authRead.question()) {
+            case USER -> Arrays.equals(name, user);
+            case ROLE -> table.user(user).hasRole(name);
+            case STATUS, USERS, ROLES, NULL_VAL, SBE_UNKNOWN -> false;
+        };
+    }
+
+    private boolean hasAccess(Grants grants) {
+        return switch (Access.get(byteField(AccessCheckRequestDecoder.accessEncodingOffset()))) {
+            case USER -> true;
+            case READ -> KeyAccess.coversRange(grants.readable(), request);
+            case WRITE -> KeyAccess.coversRange(grants.writable(), request);
+            case READWRITE ->
+                KeyAccess.coversRange(grants.readable(), request) && KeyAccess.coversRange(grants.writable(), request);
+            case ROOT, NULL_VAL, SBE_UNKNOWN -> false;
+        };
+    }
+
+    private byte byteField(int fieldOffset) {
+        return request.buffer().getByte(request.bodyOffset() + fieldOffset);
+    }
+
+    private long longField(int fieldOffset) {
+        return request.buffer().getLong(request.bodyOffset() + fieldOffset, LITTLE_ENDIAN);
+    }
+
+    private static ApiError allowIf(boolean isAllowed) {
+        return isAllowed ? null : ApiError.PERMISSION_DENIED;
+    }
+}

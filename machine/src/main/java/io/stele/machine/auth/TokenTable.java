@@ -1,0 +1,189 @@
+package io.stele.machine.auth;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.stele.machine.kv.ReplyEncoder;
+import io.stele.machine.kv.YieldHook;
+import io.stele.machine.record.AuthDescriptor;
+import io.stele.machine.record.AuthRecord;
+import io.stele.storage.page.Slice;
+import io.stele.transport.ApiError;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.TokenRequestDecoder;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * The simple tokens of the cluster. Only the SHA-256 of a token's secret is stored, so the log and the pages hold
+ * nothing that a client could present. A token is identified by the log index that issued it. Its age is a log index
+ * too: members propose renewals of tokens in use, and the leader proposes the expiry of the others.
+ */
+public final class TokenTable implements TokensView {
+    /** From this feature level on, a full table of tokens or sessions evicts only those of the user with the most. */
+    public static final int FAIR_EVICTION_LEVEL = 3;
+
+    /** A login beyond this evicts a token. */
+    static final int TOKENS_MAX = 100_000;
+
+    private final AuthTable table;
+    private final TokenRequestDecoder request = new TokenRequestDecoder();
+    private final MutableDirectBuffer value = new ExpandableArrayBuffer();
+    private YieldHook yieldHook = YieldHook.NONE;
+    private long changeCount;
+    /** Null until the table is full. */
+    private TokenOwners owners;
+
+    public TokenTable(AuthTable table) {
+        this.table = table;
+    }
+
+    public void yieldHook(YieldHook newYieldHook) {
+        yieldHook = newYieldHook;
+    }
+
+    @Override
+    public long changeCount() {
+        return changeCount;
+    }
+
+    @Override
+    public long count() {
+        return table.tokenCount();
+    }
+
+    @Override
+    public AuthRecord.Token find(long issuedIndex) {
+        Slice found = table.get(AuthDescriptor.TOKEN, name(issuedIndex));
+        return found == null ? null : AuthRecord.Token.decode(found);
+    }
+
+    @Override
+    public long oldestRenewedIndex() {
+        byte[] oldest = table.nameAfter(AuthDescriptor.TOKEN_BY_AGE, null);
+        return oldest == null ? Long.MAX_VALUE : logIndex(oldest);
+    }
+
+    /** Applies a TokenRequest. The reply's token is only the public part: the entry's log index. */
+    public void apply(MessageSequence message, long logIndex, long revision, ReplyEncoder reply) {
+        request.wrap(message.buffer(), message.bodyOffset(), message.blockLength(), message.version());
+        ApiError error = switch (request.action()) {
+            case ISSUE -> issue(logIndex);
+            case RENEW -> renew(request.logIndex(), logIndex);
+            case EXPIRE -> {
+                expire(request.logIndex());
+                yield null;
+            }
+            case NULL_VAL, SBE_UNKNOWN -> ApiError.UNIMPLEMENTED;
+        };
+        if (reply != null && error != null) {
+            reply.error(error, request.correlationId(), revision);
+        } else if (reply != null) {
+            reply.authenticate(request.correlationId(), revision, Long.toString(logIndex));
+        }
+    }
+
+    public void removeAll() {
+        expire(Long.MAX_VALUE);
+    }
+
+    void removeOf(byte[] user) {
+        byte[] name = table.nameAfter(AuthDescriptor.TOKEN, null);
+        while (name != null) {
+            if (Arrays.equals(find(logIndex(name)).user(), user)) {
+                remove(logIndex(name));
+            }
+            yieldHook.run();
+            name = table.nameAfter(AuthDescriptor.TOKEN, name);
+        }
+    }
+
+    private ApiError issue(long logIndex) {
+        byte[] userName = new byte[request.nameLength()];
+        request.getName(userName, 0, userName.length);
+        byte[] hash = new byte[request.tokenHashLength()];
+        request.getTokenHash(hash, 0, hash.length);
+        if (!table.isEnabled()) {
+            return ApiError.AUTH_NOT_ENABLED;
+        }
+        AuthRecord.User user = table.user(userName);
+        if (user == null || request.authRevision() < table.validSince(user)) {
+            return ApiError.AUTH_FAILED; // the password changed while it was being checked
+        }
+        if (count() >= TOKENS_MAX) {
+            removeRenewedAt(
+                    table.featureLevel() < FAIR_EVICTION_LEVEL
+                            ? oldestRenewedIndex()
+                            : owners().oldestOfLargest(userName));
+        }
+        put(logIndex, new AuthRecord.Token(logIndex, hash, userName));
+        return null;
+    }
+
+    private ApiError renew(long issuedIndex, long logIndex) {
+        AuthRecord.Token token = find(issuedIndex);
+        if (token == null) {
+            return ApiError.INVALID_AUTH_TOKEN;
+        }
+        remove(issuedIndex);
+        put(issuedIndex, new AuthRecord.Token(logIndex, token.hash(), token.user()));
+        return null;
+    }
+
+    private void expire(long renewedIndexMax) {
+        while (count() > 0 && oldestRenewedIndex() <= renewedIndexMax) {
+            removeRenewedAt(oldestRenewedIndex());
+            yieldHook.run();
+        }
+        if (count() < TOKENS_MAX / 2) {
+            owners = null;
+        }
+    }
+
+    private void removeRenewedAt(long renewedIndex) {
+        Slice issued = table.get(AuthDescriptor.TOKEN_BY_AGE, name(renewedIndex));
+        remove(issued.buffer().getLong(issued.offset(), LITTLE_ENDIAN));
+    }
+
+    private TokenOwners owners() {
+        if (owners == null) {
+            TokenOwners all = new TokenOwners();
+            for (byte[] name = table.nameAfter(AuthDescriptor.TOKEN, null);
+                    name != null;
+                    name = table.nameAfter(AuthDescriptor.TOKEN, name)) {
+                all.add(find(logIndex(name)));
+                yieldHook.run();
+            }
+            owners = all;
+        }
+        return owners;
+    }
+
+    private void put(long issuedIndex, AuthRecord.Token token) {
+        if (owners != null) {
+            owners.add(token);
+        }
+        table.put(AuthDescriptor.TOKEN, name(issuedIndex), value, token.encode(value));
+        value.putLong(0, issuedIndex, LITTLE_ENDIAN);
+        table.put(AuthDescriptor.TOKEN_BY_AGE, name(token.renewedIndex()), value, Long.BYTES);
+    }
+
+    private void remove(long issuedIndex) {
+        AuthRecord.Token token = find(issuedIndex);
+        if (owners != null) {
+            owners.remove(token);
+        }
+        table.remove(AuthDescriptor.TOKEN_BY_AGE, name(token.renewedIndex()));
+        table.remove(AuthDescriptor.TOKEN, name(issuedIndex));
+        changeCount++;
+    }
+
+    private static byte[] name(long logIndex) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(logIndex).array();
+    }
+
+    private static long logIndex(byte[] name) {
+        return ByteBuffer.wrap(name).getLong();
+    }
+}

@@ -1,0 +1,45 @@
+package io.stele.machine.cluster;
+
+import io.stele.machine.request.Effect;
+import io.stele.machine.request.RequestType;
+import io.stele.transport.ApiError;
+import io.stele.transport.MessageSequence;
+import org.agrona.DirectBuffer;
+
+/**
+ * etcd's rules for the requests that an alarm refuses.
+ *
+ * <p>NOSPACE refuses puts, transactions with a put in any branch, lease grants and new index entries; removals are
+ * allowed. CORRUPT refuses every change of keys, leases or indexes.
+ */
+public final class AlarmRules {
+    private final AlarmTable alarms;
+    private final MessageSequence parts = new MessageSequence();
+
+    public AlarmRules(AlarmTable alarms) {
+        this.alarms = alarms;
+    }
+
+    /** Why the request is refused, or null. */
+    public ApiError refusal(DirectBuffer request, int offset, int length) {
+        if (alarms.alarms().isEmpty()) {
+            return null;
+        }
+        Effect effect = RequestType.of(request, offset).effect();
+        if (alarms.isRaised(AlarmTable.CORRUPT) && effect.changesKeySpace()) {
+            return ApiError.CORRUPT;
+        }
+        return alarms.isRaised(AlarmTable.NO_SPACE) && adds(request, offset, length) ? ApiError.NO_SPACE : null;
+    }
+
+    private boolean adds(DirectBuffer request, int offset, int length) {
+        parts.wrap(request, offset, length);
+        while (parts.next()) {
+            RequestType type = RequestType.of(parts.templateId()); // null for a comparison
+            if (type != null && type.effect() == Effect.ADDS) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

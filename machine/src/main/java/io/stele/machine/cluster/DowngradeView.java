@@ -1,0 +1,12 @@
+package io.stele.machine.cluster;
+
+/** Read access to the {@link DowngradeTarget}. */
+public interface DowngradeView {
+    /** Whether one is announced. */
+    boolean isSet();
+
+    /** 0: none. */
+    int major();
+
+    int minor();
+}

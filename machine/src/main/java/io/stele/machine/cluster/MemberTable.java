@@ -1,0 +1,246 @@
+package io.stele.machine.cluster;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
+
+import io.stele.machine.record.MemberRecord;
+import io.stele.machine.record.StateDigest;
+import io.stele.machine.record.TreeIds;
+import io.stele.membership.Membership;
+import io.stele.membership.MembershipChange;
+import io.stele.membership.MembershipEdit;
+import io.stele.storage.page.BTree;
+import io.stele.storage.page.Cursor;
+import io.stele.storage.page.PageStore;
+import io.stele.storage.page.Slice;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The authoritative member list, as of the applied index. In the {@code system} tree:
+ *
+ * <pre>
+ *   'c'                      the configuration: {@link Membership}
+ *   'm' member id (8, BE)    {@link MemberRecord}
+ *   'r' member id (8, BE)    empty: a removed member, whose ID is never reused
+ * </pre>
+ */
+public final class MemberTable {
+    private static final byte CONFIGURATION = 'c';
+    private static final byte MEMBER = 'm';
+    private static final byte REMOVED = 'r';
+
+    /** Only in the digest: the mark itself is part of the member's record. */
+    private static final byte AUTO_PROMOTED = 'p';
+
+    private static final int KEY_LENGTH = 1 + Long.BYTES;
+    private static final long DIGEST_SEED = 0x452821E638D01377L;
+
+    private final BTree tree;
+    private final Slice slice = new Slice();
+    private final UnsafeBuffer key = new UnsafeBuffer(new byte[KEY_LENGTH]);
+    private final ExpandableArrayBuffer value = new ExpandableArrayBuffer();
+    private Membership membership = Membership.EMPTY;
+    private List<MemberRecord> autoPromoted = List.of();
+    private long changeCount;
+    private long digestLow;
+    private long digestHigh;
+
+    public MemberTable(PageStore store) {
+        tree = store.tree(TreeIds.SYSTEM);
+        key.putByte(0, CONFIGURATION);
+        if (tree.get(key, 0, 1, slice)) {
+            membership = Membership.decode(slice.buffer(), slice.offset(), slice.length());
+        }
+        refresh();
+    }
+
+    /** The table of a store that no state machine is using. */
+    public static MemberTable in(PageStore store) {
+        return new MemberTable(store);
+    }
+
+    /** The configuration as of the applied index; empty in a member that has not joined yet. */
+    public Membership membership() {
+        return membership;
+    }
+
+    /** The learners that the leader promotes once they have caught up. */
+    public List<MemberRecord> autoPromoted() {
+        return autoPromoted;
+    }
+
+    /** Whether an encoded change adds such a learner. */
+    public static boolean marksAutoPromotion(DirectBuffer buffer, int offset, int length) {
+        MemberRecord record =
+                record(MembershipChange.decode(buffer, offset, length).context());
+        return record != null && record.autoPromotes();
+    }
+
+    private static MemberRecord record(DirectBuffer context) {
+        return context.capacity() == 0 ? null : MemberRecord.decode(context, 0, context.capacity());
+    }
+
+    /** Increases with each change, so that callers can detect one. */
+    public long changeCount() {
+        return changeCount;
+    }
+
+    /** Bootstraps a cluster. The result is the same on every initial member. */
+    public void begin(List<MemberRecord> members) {
+        assert membership.isEmpty();
+        become(Membership.ofVoters(
+                members.stream().mapToLong(MemberRecord::memberId).toArray()));
+        members.forEach(this::put);
+        refresh();
+    }
+
+    /** Keeps one member, as a voter, and removes the others without a log entry. */
+    public void keepOnly(long memberId) {
+        become(Membership.ofVoters(memberId));
+        for (MemberRecord member : members()) {
+            if (member.memberId() != memberId) {
+                remove(member.memberId());
+            }
+        }
+        refresh();
+    }
+
+    /** Applies a committed change. */
+    public void apply(DirectBuffer buffer, int offset, int length) {
+        MembershipChange change = MembershipChange.decode(buffer, offset, length);
+        MembershipEdit edit = MembershipEdit.of(membership, change);
+        if (edit.refusal() != MembershipEdit.Refusal.NONE) {
+            throw new IllegalStateException("committed change does not fit " + membership + ": " + edit.refusal());
+        }
+        become(edit.result());
+        for (int step = 0; step < change.stepCount(); step++) {
+            long memberId = change.memberId(step);
+            switch (change.kind(step)) {
+                case ADD_VOTER, ADD_LEARNER, UPDATE -> describe(memberId, change.context());
+                case REMOVE -> remove(memberId);
+            }
+        }
+        refresh();
+    }
+
+    /** The table's part in the state's digest: equal where members and their peer addresses are. */
+    public long digestLow() {
+        return digestLow;
+    }
+
+    public long digestHigh() {
+        return digestHigh;
+    }
+
+    private void refresh() {
+        autoPromoted = members().stream().filter(MemberRecord::autoPromotes).toList();
+        digest();
+    }
+
+    /**
+     * Omits names and client URLs, because members may be bootstrapped with different ones until each has published its
+     * own. The order of peer URLs is ignored too.
+     */
+    private void digest() {
+        digestLow = 0;
+        digestHigh = 0;
+        if (membership.isEmpty()) {
+            return;
+        }
+        digest(membership.encode(value, 0));
+        for (MemberRecord member : members()) {
+            if (member.autoPromotes()) {
+                digest(AUTO_PROMOTED, member.memberId());
+            }
+            value.putLong(0, member.memberId(), BIG_ENDIAN);
+            List<String> urls = member.peerUrls().stream().sorted().toList();
+            digest(Long.BYTES + value.putStringWithoutLengthUtf8(Long.BYTES, String.join(",", urls)));
+        }
+        Cursor cursor = tree.cursor();
+        boolean on = cursor.seek(key(REMOVED, 0), 0, KEY_LENGTH);
+        while (on && cursor.key().buffer().getByte(cursor.key().offset()) == REMOVED) {
+            value.putBytes(
+                    0,
+                    cursor.key().buffer(),
+                    cursor.key().offset(),
+                    cursor.key().length());
+            digest(cursor.key().length());
+            on = cursor.next();
+        }
+    }
+
+    private void digest(byte kind, long memberId) {
+        value.putBytes(0, key(kind, memberId), 0, KEY_LENGTH);
+        digest(KEY_LENGTH);
+    }
+
+    private void digest(int length) {
+        digestLow += StateDigest.hash(DIGEST_SEED, value, 0, length);
+        digestHigh += StateDigest.hash(~DIGEST_SEED, value, 0, length);
+    }
+
+    private void become(Membership next) {
+        membership = next;
+        changeCount++;
+        int length = next.encode(value, 0);
+        key.putByte(0, CONFIGURATION);
+        tree.put(key, 0, 1, value, 0, length, false);
+        for (MemberRecord learner : autoPromoted) {
+            if (next.isVoter(learner.memberId())) {
+                put(learner.withAutoPromotion(false));
+            }
+        }
+    }
+
+    private void describe(long memberId, DirectBuffer context) {
+        MemberRecord known = member(memberId);
+        MemberRecord change = record(context);
+        if (change != null && change.memberId() == memberId) {
+            MemberRecord nothing = new MemberRecord(memberId, "", List.of(), List.of());
+            put((known == null ? nothing : known).with(change));
+        }
+    }
+
+    private void put(MemberRecord member) {
+        int length = member.encode(value, 0);
+        tree.put(key(MEMBER, member.memberId()), 0, KEY_LENGTH, value, 0, length, false);
+    }
+
+    private void remove(long memberId) {
+        tree.remove(key(MEMBER, memberId), 0, KEY_LENGTH);
+        tree.put(key(REMOVED, memberId), 0, KEY_LENGTH, value, 0, 0, false);
+    }
+
+    /** The member with this ID, or null. */
+    public MemberRecord member(long memberId) {
+        return tree.get(key(MEMBER, memberId), 0, KEY_LENGTH, slice)
+                ? MemberRecord.decode(slice.buffer(), slice.offset(), slice.length())
+                : null;
+    }
+
+    public boolean wasRemoved(long memberId) {
+        return tree.get(key(REMOVED, memberId), 0, KEY_LENGTH, slice);
+    }
+
+    /** All members, ascending by id. */
+    public List<MemberRecord> members() {
+        List<MemberRecord> members = new ArrayList<>();
+        Cursor cursor = tree.cursor();
+        boolean on = cursor.seek(key(MEMBER, 0), 0, KEY_LENGTH);
+        while (on && cursor.key().buffer().getByte(cursor.key().offset()) == MEMBER) {
+            Slice found = cursor.value();
+            members.add(MemberRecord.decode(found.buffer(), found.offset(), found.length()));
+            on = cursor.next();
+        }
+        return members;
+    }
+
+    private UnsafeBuffer key(byte kind, long memberId) {
+        key.putByte(0, kind);
+        key.putLong(1, memberId, BIG_ENDIAN);
+        return key;
+    }
+}

@@ -1,0 +1,85 @@
+package io.stele.machine.index;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.stele.machine.kv.KeyRange;
+import io.stele.machine.kv.LeaseTable;
+import io.stele.storage.page.Slice;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.DeleteRangeRequestDecoder;
+import io.stele.transport.codec.LeaseExpireRequestDecoder;
+import io.stele.transport.codec.LeaseRevokeRequestDecoder;
+import org.agrona.DirectBuffer;
+
+/**
+ * Estimates the pages that a deletion copies in the tree of label indexes, for admission on a full disk. Unlike the
+ * keys of a range, their postings are spread over the tree.
+ */
+final class IndexRemovalCost {
+    /** A leaf and the branch above it. */
+    private static final long BYTES_PER_ENTRY = 16 * 1024;
+    /** The page overhead of an entry, beyond its key and value. */
+    private static final long ENTRY_OVERHEAD = 16;
+    /** Pages may be half empty, and a deletion adds markers. */
+    private static final long PAGE_BYTES_PER_BYTE = 3;
+
+    private final IndexCatalog catalog;
+    private final IndexTree tree;
+    private final LeaseTable leases;
+    private final Slice attached = new Slice();
+    private final MessageSequence parts = new MessageSequence();
+    private final KeyRange range = new KeyRange();
+
+    IndexRemovalCost(IndexCatalog catalog, IndexTree tree, LeaseTable leases) {
+        this.catalog = catalog;
+        this.tree = tree;
+        this.leases = leases;
+    }
+
+    /** For a request that removes at most {@code keyCount} keys. */
+    long bytes(DirectBuffer request, int offset, int length, long keyCount) {
+        long entriesPerKey = 0;
+        for (int i = 0; i < catalog.count(); i++) {
+            Index index = catalog.at(i);
+            if (mayDeleteFrom(index, request, offset, length)) {
+                long average = tree.count(index.id) / Math.max(1, catalog.indexedCount(index));
+                entriesPerKey = Math.max(entriesPerKey, 2 * average + 1);
+            }
+        }
+        return Math.min(keyCount * entriesPerKey * BYTES_PER_ENTRY, treeBytes());
+    }
+
+    /** An upper estimate of the tree's pages: no write copies more between two checkpoints. */
+    long treeBytes() {
+        return PAGE_BYTES_PER_BYTE * (catalog.byteCount() + ENTRY_OVERHEAD * (tree.count() + tree.catalogCount()));
+    }
+
+    private boolean mayDeleteFrom(Index index, DirectBuffer request, int offset, int length) {
+        parts.wrap(request, offset, length);
+        while (parts.next()) {
+            boolean mayDelete = switch (parts.templateId()) {
+                case DeleteRangeRequestDecoder.TEMPLATE_ID -> overlaps(index);
+                case LeaseRevokeRequestDecoder.TEMPLATE_ID ->
+                    hasLeasedKey(index, LeaseRevokeRequestDecoder.leaseIdEncodingOffset());
+                case LeaseExpireRequestDecoder.TEMPLATE_ID ->
+                    hasLeasedKey(index, LeaseExpireRequestDecoder.leaseIdEncodingOffset());
+                default -> false;
+            };
+            if (mayDelete) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasLeasedKey(Index index, int leaseIdOffset) {
+        long leaseId = parts.buffer().getLong(parts.bodyOffset() + leaseIdOffset, LITTLE_ENDIAN);
+        return leases.ceilingKey(leaseId, index.prefix, attached) && index.contains(attached);
+    }
+
+    private boolean overlaps(Index index) {
+        range.wrapParts(parts.buffer(), parts.bodyOffset() + parts.blockLength());
+        return index.contains(range.buffer(), range.keyOffset(), range.keyLength())
+                || range.contains(index.prefix, 0, index.prefixLength());
+    }
+}

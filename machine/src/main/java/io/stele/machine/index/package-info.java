@@ -1,0 +1,2 @@
+/** Label indexes: their storage, maintenance and queries. */
+package io.stele.machine.index;

@@ -1,0 +1,13 @@
+package io.stele.machine.kv;
+
+import io.stele.machine.record.RevisionView;
+import org.agrona.DirectBuffer;
+
+/** Keeps state that is derived from the keys. It may change the page store: no argument points into it. */
+public interface KeyObserver {
+    /** A key was put, or deleted: then the view is a tombstone. Called within the entry that changes it. */
+    void onChange(long revision, RevisionView change);
+
+    /** Compaction has reached this change of a key: no read asks for an earlier revision. May be called again. */
+    void onSwept(long revision, DirectBuffer key, int offset, int length);
+}

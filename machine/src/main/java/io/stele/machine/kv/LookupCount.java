@@ -1,0 +1,57 @@
+package io.stele.machine.kv;
+
+import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.CompareDecoder;
+import io.stele.transport.codec.RangeRequestDecoder;
+import org.agrona.DirectBuffer;
+
+/** Estimates, before execution, how many keys a transaction's comparisons and ranges may read. */
+public final class LookupCount {
+    private final KeySpace space;
+    private final MessageSequence parts = new MessageSequence();
+    private final CompareDecoder compare = new CompareDecoder();
+    private final KeyRange range = new KeyRange();
+    private final RangeQuery query = new RangeQuery();
+
+    public LookupCount(KeySpace space) {
+        this.space = space;
+    }
+
+    public long of(DirectBuffer request, int offset, int length) {
+        parts.wrap(request, offset, length);
+        long count = 0;
+        while (parts.next()) {
+            switch (parts.templateId()) {
+                case CompareDecoder.TEMPLATE_ID -> count += compared(request);
+                case RangeRequestDecoder.TEMPLATE_ID -> count += listed(request);
+                default -> {} // reads one key, or contains other operations
+            }
+        }
+        return count;
+    }
+
+    private long compared(DirectBuffer request) {
+        compare.wrap(request, parts.bodyOffset(), parts.blockLength(), parts.version());
+        int keyLength = compare.keyLength();
+        int keyOffset = compare.limit() + CompareDecoder.keyHeaderLength();
+        compare.skipKey();
+        int endOffset = compare.limit() + CompareDecoder.rangeEndHeaderLength();
+        range.wrap(request, keyOffset, keyLength, endOffset, compare.rangeEndLength());
+        return space.count(range);
+    }
+
+    private long listed(DirectBuffer request) {
+        query.wrap(request, parts.bodyOffset(), parts.blockLength(), parts.version());
+        boolean isOld = query.revision > 0 && query.revision < space.revision();
+        if (isOld && !query.range().isSingleKey()) {
+            // At worst a range counts all keys, regardless of its limit, and all keys deleted since its revision.
+            return space.count(query.range()) + space.tombstones.entryCount();
+        }
+        if (query.countOnly && !query.hasFilters()) {
+            return 1; // the branches hold the count
+        }
+        long keys = space.count(query.range());
+        boolean stopsEarly = !query.hasFilters() && !query.isSorted();
+        return stopsEarly ? Math.min(keys, query.pairLimit) : keys;
+    }
+}

@@ -1,0 +1,88 @@
+package io.stele.machine.kv;
+
+import io.stele.transport.codec.RangeFlagsDecoder;
+import io.stele.transport.codec.RangeRequestDecoder;
+import io.stele.transport.codec.SortOrder;
+import io.stele.transport.codec.SortTarget;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableDirectByteBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/** The fields of a RangeRequest, with copies of its two keys, so that it outlives the request. */
+public final class RangeQuery {
+    private final RangeRequestDecoder decoder = new RangeRequestDecoder();
+    private final MutableDirectBuffer buffer = new ExpandableDirectByteBuffer(1024);
+    private final KeyRange range = new KeyRange();
+
+    public long correlationId;
+    public long revision;
+    /** Pairs at most; {@code Long.MAX_VALUE} for any number. */
+    long pairLimit;
+
+    long minModRevision;
+    long maxModRevision;
+    long minCreateRevision;
+    long maxCreateRevision;
+    short sortOrder;
+    short sortTarget;
+    public boolean keysOnly;
+    public boolean countOnly;
+
+    /** Decodes the request whose block starts at {@code offset}. */
+    public RangeQuery wrap(DirectBuffer request, int bodyOffset, int blockLength, int version) {
+        decoder.wrap(request, bodyOffset, blockLength, version);
+        correlationId = decoder.correlationId();
+        revision = decoder.revision();
+        pairLimit = decoder.pairLimit() > 0 ? decoder.pairLimit() : Long.MAX_VALUE;
+        minModRevision = decoder.minModRevision();
+        maxModRevision = decoder.maxModRevision();
+        minCreateRevision = decoder.minCreateRevision();
+        maxCreateRevision = decoder.maxCreateRevision();
+        sortOrder = decoder.sortOrderRaw();
+        sortTarget = decoder.sortTargetRaw();
+        RangeFlagsDecoder flags = decoder.flags();
+        keysOnly = flags.keysOnly();
+        countOnly = flags.countOnly();
+        int keyLength = decoder.keyLength();
+        buffer.putBytes(0, request, decoder.limit() + RangeRequestDecoder.keyHeaderLength(), keyLength);
+        decoder.skipKey();
+        int endLength = decoder.rangeEndLength();
+        buffer.putBytes(keyLength, request, decoder.limit() + RangeRequestDecoder.rangeEndHeaderLength(), endLength);
+        range.wrap(buffer, 0, keyLength, keyLength, endLength);
+        return this;
+    }
+
+    public KeyRange range() {
+        return range;
+    }
+
+    boolean hasFilters() {
+        return minModRevision != 0 || maxModRevision != 0 || minCreateRevision != 0 || maxCreateRevision != 0;
+    }
+
+    public boolean accepts(long modRevision, long createRevision) {
+        return (maxModRevision == 0 || modRevision <= maxModRevision)
+                && (minModRevision == 0 || modRevision >= minModRevision)
+                && (maxCreateRevision == 0 || createRevision <= maxCreateRevision)
+                && (minCreateRevision == 0 || createRevision >= minCreateRevision);
+    }
+
+    /** Whether the order of the result is another one than that of the keys. */
+    boolean isSorted() {
+        return sortTarget != SortTarget.KEY.value() || sortOrder == SortOrder.DESCEND.value();
+    }
+
+    /**
+     * Rows to read before sorting. Without a sort order, etcd applies the limit (plus one row, for {@code more}) before
+     * the sort, even if a sort target is set.
+     */
+    long sortedRowsWanted() {
+        boolean limitFirst = sortOrder == SortOrder.NONE.value() && !hasFilters();
+        return limitFirst && pairLimit != Long.MAX_VALUE ? pairLimit + 1 : Long.MAX_VALUE;
+    }
+
+    /** Since etcd 3.7, a keys-only range omits the lease unless it is sorted by value. */
+    public boolean omitsLease() {
+        return keysOnly && sortTarget != SortTarget.VALUE.value();
+    }
+}

@@ -1,0 +1,196 @@
+package io.stele.machine.kv;
+
+import io.stele.index.KeyRecord;
+import io.stele.machine.record.Bytes;
+import io.stele.machine.record.KeyDescriptor;
+import io.stele.machine.record.RevisionView;
+import io.stele.machine.record.TombstoneDescriptor;
+import io.stele.storage.page.Cursor;
+import io.stele.storage.page.Slice;
+import org.agrona.DirectBuffer;
+import org.agrona.ExpandableDirectByteBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/**
+ * The keys of a range as they were at a revision, in order.
+ *
+ * <p>At the newest revision that is the tree of live keys. At an older one it is that tree merged with the tombstone
+ * index, each key at the version that it had then. Call {@link #suspend} before the page store changes and
+ * {@link #resume} afterwards.
+ */
+public final class RowCursor {
+    /** Results of {@link #next}. */
+    public static final int END = 0;
+
+    public static final int ROW = 1;
+    /** The limit on skipped keys, which did not exist at the revision, was reached. */
+    public static final int PAUSED = 2;
+
+    private static final int LIVE = -1;
+    private static final int TOMBSTONE = 1;
+
+    private final KeySpace space;
+    private final Cursor liveCursor;
+    private final Cursor tombstoneCursor;
+    private final MutableDirectBuffer resumeKey = new ExpandableDirectByteBuffer(256);
+    private final RevisionView content = new RevisionView();
+    private final KeyRecord row = new KeyRecord();
+
+    private KeyRange range;
+    private long revision;
+    private boolean liveOn;
+    private boolean hasTombstone;
+    /** Which cursor is at the smallest key: {@link #LIVE} or {@link #TOMBSTONE}. No key is in both trees. */
+    private int head;
+
+    private boolean onRow;
+    private int skippedCount;
+    private DirectBuffer keyBuffer;
+    private int keyOffset;
+    private int keyLength;
+
+    public RowCursor(KeySpace space) {
+        this.space = space;
+        liveCursor = space.keys.cursor();
+        tombstoneCursor = space.tombstones.cursor();
+    }
+
+    /** Starts before the range's first row. The range must stay as it is. */
+    public void open(KeyRange newRange, long atRevision) {
+        range = newRange;
+        revision = atRevision;
+        onRow = false;
+        seek(newRange.buffer(), newRange.keyOffset(), newRange.keyLength());
+    }
+
+    /** Saves the position: after the current row, or where the cursor paused. */
+    void suspend() {
+        int length = 0;
+        if (onRow) {
+            resumeKey.putBytes(0, keyBuffer, keyOffset, keyLength);
+            // The first key greater than this one is this one with a zero byte appended.
+            resumeKey.putByte(keyLength, (byte) 0);
+            length = keyLength + 1;
+        } else if (liveOn || hasTombstone) {
+            takeHeadKey();
+            resumeKey.putBytes(0, keyBuffer, keyOffset, keyLength);
+            length = keyLength;
+        }
+        keyLength = length;
+        onRow = false;
+    }
+
+    /** The first key that {@link #next} has not passed. Suspends the cursor. Not after the end. */
+    public byte[] nextKey() {
+        suspend();
+        byte[] key = new byte[keyLength];
+        resumeKey.getBytes(0, key);
+        return key;
+    }
+
+    /** Keys that the last {@link #next} passed over. */
+    public int skippedCount() {
+        return skippedCount;
+    }
+
+    /** Returns to the saved position after the page store has changed. Not after the end. */
+    void resume() {
+        seek(resumeKey, 0, keyLength);
+    }
+
+    /** Moves to the next row, skipping at most {@code skipsMax} keys that did not exist at the revision. */
+    public int next(int skipsMax) {
+        skippedCount = 0;
+        if (onRow) {
+            onRow = false;
+            step();
+        }
+        while (liveOn || hasTombstone) {
+            if (isVisible()) {
+                onRow = true;
+                return ROW;
+            }
+            step();
+            if (++skippedCount > skipsMax) {
+                head = order();
+                return liveOn || hasTombstone ? PAUSED : END;
+            }
+        }
+        return END;
+    }
+
+    /** Create, mod and sub-revision, version and lease of the row. */
+    public KeyRecord row() {
+        return row;
+    }
+
+    public DirectBuffer keyBuffer() {
+        return keyBuffer;
+    }
+
+    public int keyOffset() {
+        return keyOffset;
+    }
+
+    public int keyLength() {
+        return keyLength;
+    }
+
+    private boolean isVisible() {
+        head = order();
+        takeHeadKey();
+        if (head == TOMBSTONE) {
+            TombstoneDescriptor.decode(tombstoneCursor.value(), row);
+            return space.findOlder(row, revision, content);
+        }
+        KeyDescriptor.decode(liveCursor.value(), row);
+        return row.modRevision <= revision || space.findOlder(row, revision, content);
+    }
+
+    private void takeHeadKey() {
+        Slice key = head == TOMBSTONE ? tombstoneCursor.key() : liveCursor.key();
+        keyBuffer = key.buffer();
+        keyOffset = key.offset();
+        keyLength = key.length();
+    }
+
+    private int order() {
+        if (!hasTombstone) {
+            return LIVE;
+        }
+        if (!liveOn) {
+            return TOMBSTONE;
+        }
+        Slice live = liveCursor.key();
+        Slice tombstone = tombstoneCursor.key();
+        int order = Bytes.compare(
+                live.buffer(),
+                live.offset(),
+                live.length(),
+                tombstone.buffer(),
+                tombstone.offset(),
+                tombstone.length());
+        return order < 0 ? LIVE : TOMBSTONE;
+    }
+
+    private void step() {
+        if (head == LIVE) {
+            liveOn = liveCursor.next() && isInRange(liveCursor.key());
+        } else {
+            hasTombstone = tombstoneCursor.next() && isInRange(tombstoneCursor.key());
+        }
+    }
+
+    private void seek(DirectBuffer key, int offset, int length) {
+        boolean empty = range.isEmptyRange();
+        liveOn = !empty && liveCursor.seek(key, offset, length) && isInRange(liveCursor.key());
+        hasTombstone = !empty
+                && revision < space.revision()
+                && tombstoneCursor.seek(key, offset, length)
+                && isInRange(tombstoneCursor.key());
+    }
+
+    private boolean isInRange(Slice key) {
+        return range.isBeforeEnd(key.buffer(), key.offset(), key.length());
+    }
+}

@@ -1,0 +1,196 @@
+package io.stele.machine.lease;
+
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import io.stele.machine.kv.KeySpace;
+import io.stele.machine.kv.LeaseTable;
+import io.stele.machine.kv.OperationCounts;
+import io.stele.machine.kv.Operations;
+import io.stele.machine.kv.ReplyEncoder;
+import io.stele.machine.kv.SlicedRead;
+import io.stele.machine.kv.SortBudget;
+import io.stele.machine.record.KeyBatch;
+import io.stele.machine.record.LeaseRecord;
+import io.stele.machine.record.MachineLimits;
+import io.stele.transport.ApiError;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.LeaseCheckpointRequestDecoder;
+import io.stele.transport.codec.LeaseExpireRequestDecoder;
+import io.stele.transport.codec.LeaseGrantRequestDecoder;
+import io.stele.transport.codec.LeaseLeasesRequestDecoder;
+import io.stele.transport.codec.LeaseRevokeRequestDecoder;
+import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
+import java.util.function.LongPredicate;
+import org.agrona.DirectBuffer;
+
+/**
+ * Executes lease requests.
+ *
+ * <p>Only the leader proposes expiries and checkpoints. An expiry takes effect only in the term in which it was
+ * proposed, and only if the lease has had no checkpoint since. A checkpoint records the remaining TTL; the full TTL
+ * means that the lease was renewed.
+ */
+public final class LeaseOperations {
+    /** Leases of one checkpoint entry, each of three numbers. */
+    static final int CHECKPOINT_ITEM_LENGTH = 3 * Long.BYTES;
+
+    private final LeaseTable leases;
+    private final KeySpace space;
+    private final Operations operations;
+    private final LeaseGrantRequestDecoder grant = new LeaseGrantRequestDecoder();
+    private final OperationCounts counts;
+    private final LeaseRevokeRequestDecoder revoke = new LeaseRevokeRequestDecoder();
+    private final LeaseExpireRequestDecoder expire = new LeaseExpireRequestDecoder();
+    private final LeaseCheckpointRequestDecoder checkpoint = new LeaseCheckpointRequestDecoder();
+    private final LeaseTimeToLiveRequestDecoder timeToLive = new LeaseTimeToLiveRequestDecoder();
+    private final LeaseLeasesRequestDecoder list = new LeaseLeasesRequestDecoder();
+    private final LeaseRecord record = new LeaseRecord();
+    private final KeyBatch batch = new KeyBatch();
+    private LeaseObserver observer = LeaseObserver.NONE;
+
+    public LeaseOperations(LeaseTable leases, KeySpace space, Operations operations, OperationCounts counts) {
+        this.counts = counts;
+        this.leases = leases;
+        this.space = space;
+        this.operations = operations;
+    }
+
+    public void observer(LeaseObserver newObserver) {
+        observer = newObserver;
+    }
+
+    public void grant(MessageSequence request, long logIndex, ReplyEncoder reply) {
+        grant.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        long leaseId = grant.leaseId() == 0 ? freeId(logIndex) : grant.leaseId();
+        if (grant.ttl() > MachineLimits.LEASE_TTL_MAX) {
+            fail(ApiError.LEASE_TTL_TOO_LARGE, grant.correlationId(), reply);
+        } else if (leases.exists(leaseId)) {
+            fail(ApiError.LEASE_EXISTS, grant.correlationId(), reply);
+        } else {
+            record.leaseId = leaseId;
+            record.ttl = Math.max(grant.ttl(), MachineLimits.LEASE_TTL_MIN);
+            record.remaining = record.ttl;
+            record.grantedIndex = logIndex;
+            record.epoch = logIndex;
+            leases.grant(record);
+            counts.leasesGranted++;
+            observer.onGranted(record);
+            if (reply != null) {
+                reply.leaseGrant(grant.correlationId(), space.revision(), leaseId, record.ttl);
+            }
+        }
+    }
+
+    /** A free ID for an entry of a leader before 0.4.0, which left the choice to the state machine. */
+    private long freeId(long logIndex) {
+        long mixed = (logIndex ^ (logIndex >>> 31)) * 0x9E3779B97F4A7C15L;
+        long leaseId = (mixed ^ (mixed >>> 29)) & Long.MAX_VALUE;
+        while (leaseId == 0 || leases.exists(leaseId)) {
+            leaseId = (leaseId + 1) & Long.MAX_VALUE;
+        }
+        return leaseId;
+    }
+
+    public void revoke(MessageSequence request, ReplyEncoder reply) {
+        revoke.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        if (!leases.exists(revoke.leaseId())) {
+            fail(ApiError.LEASE_NOT_FOUND, revoke.correlationId(), reply);
+            return;
+        }
+        end(revoke.leaseId());
+        counts.leasesRevoked++;
+        if (reply != null) {
+            reply.leaseRevoke(revoke.correlationId(), space.revision());
+        }
+    }
+
+    public void expire(MessageSequence request, long term) {
+        expire.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        long leaseId = expire.leaseId();
+        if (expire.term() == term && leases.find(leaseId, record) && record.epoch == expire.epoch()) {
+            end(leaseId);
+            counts.leasesRevoked++;
+            counts.leasesExpired++;
+        } else {
+            observer.onExpiryRefused(leaseId);
+        }
+    }
+
+    /** Rejects an expiry, which the leader has to propose again later. */
+    public void refuseExpiry(MessageSequence request) {
+        expire.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        observer.onExpiryRefused(expire.leaseId());
+    }
+
+    /** Deletes the lease and all its keys in one revision. */
+    private void end(long leaseId) {
+        while (leases.collectKeys(leaseId, batch)) {
+            leases.detach(leaseId, batch);
+            operations.deleteDetached(batch);
+        }
+        leases.remove(leaseId);
+        observer.onEnded(leaseId);
+    }
+
+    public void checkpoint(MessageSequence request, long logIndex, long term) {
+        checkpoint.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        if (checkpoint.term() != term) {
+            return;
+        }
+        DirectBuffer buffer = request.buffer();
+        int length = checkpoint.leasesLength();
+        int from = checkpoint.limit() + LeaseCheckpointRequestDecoder.leasesHeaderLength();
+        for (int at = from; at + CHECKPOINT_ITEM_LENGTH <= from + length; at += CHECKPOINT_ITEM_LENGTH) {
+            long leaseId = buffer.getLong(at, LITTLE_ENDIAN);
+            long grantedIndex = buffer.getLong(at + Long.BYTES, LITTLE_ENDIAN);
+            long remaining = buffer.getLong(at + 2 * Long.BYTES, LITTLE_ENDIAN);
+            if (leases.find(leaseId, record) && record.grantedIndex == grantedIndex) {
+                record.remaining = remaining <= 0 ? record.ttl : Math.min(remaining, record.ttl);
+                record.epoch = logIndex;
+                leases.update(record);
+                observer.onCheckpointed(record);
+            }
+        }
+    }
+
+    /**
+     * Answers with {@code secondsLeft}, or the granted TTL if that is negative, if the lease exists. Returns how many
+     * keys it read.
+     */
+    public int readTimeToLive(MessageSequence request, long secondsLeft, ReplyEncoder reply) {
+        timeToLive.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        long leaseId = timeToLive.leaseId();
+        long granted = leases.ttl(leaseId);
+        long left = granted < 0 || secondsLeft < 0 ? granted : secondsLeft;
+        int at = reply.beginTimeToLive(
+                timeToLive.correlationId(), space.revision(), leaseId, left, Math.max(granted, 0));
+        int keyCount = 0;
+        if (granted >= 0 && timeToLive.flags().keys()) {
+            keyCount = leases.encodeKeys(leaseId, reply);
+            reply.endTimeToLive(at, keyCount);
+        }
+        reply.finish(timeToLive.correlationId(), space.revision());
+        return keyCount;
+    }
+
+    /** Opens a scan of all leases, without reading any yet. */
+    public SlicedRead readAll(
+            MessageSequence request, LongPredicate isPermitted, SortBudget sortBudget, int stepsPerSlice) {
+        list.wrap(request.buffer(), request.bodyOffset(), request.blockLength(), request.version());
+        // The observer may change during the scan, when leadership changes.
+        return new LeaseScan(
+                leases,
+                lease -> observer.msLeft(lease),
+                isPermitted,
+                space,
+                sortBudget,
+                list.correlationId(),
+                stepsPerSlice);
+    }
+
+    private void fail(ApiError error, long correlationId, ReplyEncoder reply) {
+        if (reply != null) {
+            reply.error(error, correlationId, space.revision());
+        }
+    }
+}

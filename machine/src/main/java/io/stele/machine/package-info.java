@@ -1,0 +1,2 @@
+/** The deterministic state machine that applies committed entries. Start at {@code StateMachine}. */
+package io.stele.machine;

@@ -1,0 +1,167 @@
+package io.stele.machine.record;
+
+import io.stele.transport.RequestFrame;
+
+/** Limits of the state machine, and how much it does at a time. Defaults are etcd's where it has them. */
+public final class MachineLimits {
+    /** Transactions within transactions, the outermost included. */
+    public static final int TXN_DEPTH_MAX = RequestFrame.TXN_DEPTH_MAX;
+
+    /** etcd's largest lease time to live, in seconds. */
+    public static final long LEASE_TTL_MAX = 9_000_000_000L;
+
+    /** The minimum lease TTL in seconds. Must be the same on all members, because it affects apply. */
+    public static final long LEASE_TTL_MIN = 2;
+
+    private int requestLengthMax = 1536 * 1024;
+    private int txnOperationsMax = 128;
+    private int sessionsMax = 1024;
+    private long leasesMax = 4_000_000;
+    private int replyLengthMax = 64 * 1024 * 1024;
+    private int scanRowsPerSlice = 4096;
+    private int sortedRowsMax = 4 * 1024 * 1024;
+    private int countedChangesMax = 8192;
+    private int selectStepsPerSlice = 4096;
+    private int indexSliceEntries = 512;
+    private long keySeed;
+    private int featureLevelMax = MachineMetadata.FEATURE_LEVEL_MAX;
+    private String clusterVersion = "3.7.0";
+
+    /** Bytes of a request that is proposed: etcd's {@code --max-request-bytes}. */
+    public MachineLimits requestLengthMax(int length) {
+        requestLengthMax = length;
+        return this;
+    }
+
+    /** Compares, or operations of one branch, of a transaction: etcd's {@code --max-txn-ops}. */
+    public MachineLimits txnOperationsMax(int operations) {
+        txnOperationsMax = operations;
+        return this;
+    }
+
+    /** The maximum number of client sessions. Must be the same on all members, because it affects apply. */
+    public MachineLimits sessionsMax(int sessions) {
+        sessionsMax = sessions;
+        return this;
+    }
+
+    /**
+     * The maximum number of leases; the leader needs 48 bytes of memory for each. Checked at admission, not at apply,
+     * so grants in flight may exceed it.
+     */
+    public MachineLimits leasesMax(long leases) {
+        leasesMax = leases;
+        return this;
+    }
+
+    /** Bytes of a reply that has to be built in one piece: to a transaction, or to a deletion with previous pairs. */
+    public MachineLimits replyLengthMax(int length) {
+        replyLengthMax = length;
+        return this;
+    }
+
+    /** Rows that one slice of a range looks at, whether it delivers them or not. */
+    public MachineLimits scanRowsPerSlice(int rows) {
+        scanRowsPerSlice = rows;
+        return this;
+    }
+
+    /**
+     * Rows that all sorted ranges in progress may hold before their limits are applied. Transactions have a separate
+     * budget of this size. Must be the same on all members, because it affects apply.
+     */
+    public MachineLimits sortedRowsMax(int rows) {
+        sortedRowsMax = rows;
+        return this;
+    }
+
+    /** Changes since an old revision that are undone to count its keys; beyond, the keys are counted one by one. */
+    public MachineLimits countedChangesMax(int changes) {
+        countedChangesMax = changes;
+        return this;
+    }
+
+    /**
+     * Seeds the hash tables of a transaction's keys, so that a client cannot choose colliding keys. Affects no result.
+     */
+    public MachineLimits keySeed(long seed) {
+        keySeed = seed;
+        return this;
+    }
+
+    /** The cluster's etcd version, as major.minor.patch. */
+    public MachineLimits clusterVersion(String version) {
+        clusterVersion = version;
+        return this;
+    }
+
+    /** The highest feature level that the machine understands. The simulator lowers it to act as an older release. */
+    public MachineLimits withFeatureLevelMax(int level) {
+        featureLevelMax = level;
+        return this;
+    }
+
+    /** Index entries that a leader has one log entry build or purge. */
+    public MachineLimits indexSliceEntries(int entries) {
+        indexSliceEntries = entries;
+        return this;
+    }
+
+    /** Keys and postings that one slice of a label query looks at. */
+    public MachineLimits selectStepsPerSlice(int steps) {
+        selectStepsPerSlice = steps;
+        return this;
+    }
+
+    public int selectStepsPerSlice() {
+        return selectStepsPerSlice;
+    }
+
+    public int indexSliceEntries() {
+        return indexSliceEntries;
+    }
+
+    public int featureLevelMax() {
+        return featureLevelMax;
+    }
+
+    public String clusterVersion() {
+        return clusterVersion;
+    }
+
+    public long keySeed() {
+        return keySeed;
+    }
+
+    public int requestLengthMax() {
+        return requestLengthMax;
+    }
+
+    public int txnOperationsMax() {
+        return txnOperationsMax;
+    }
+
+    public int sessionsMax() {
+        return sessionsMax;
+    }
+
+    public long leasesMax() {
+        return leasesMax;
+    }
+
+    public int replyLengthMax() {
+        return replyLengthMax;
+    }
+
+    public int scanRowsPerSlice() {
+        return scanRowsPerSlice;
+    }
+
+    public int countedChangesMax() {
+        return countedChangesMax;
+    }
+
+    public int sortedRowsMax() {
+        return sortedRowsMax;
+    }
+}

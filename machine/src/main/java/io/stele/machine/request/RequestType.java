@@ -1,0 +1,513 @@
+package io.stele.machine.request;
+
+import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.AccessCheckRequestDecoder;
+import io.stele.transport.codec.AlarmRequestDecoder;
+import io.stele.transport.codec.AuthChangeRequestDecoder;
+import io.stele.transport.codec.AuthReadRequestDecoder;
+import io.stele.transport.codec.AuthenticateRequestDecoder;
+import io.stele.transport.codec.CancelRequestDecoder;
+import io.stele.transport.codec.CloseSessionRequestDecoder;
+import io.stele.transport.codec.CompactRequestDecoder;
+import io.stele.transport.codec.DefragmentRequestDecoder;
+import io.stele.transport.codec.DeleteRangeRequestDecoder;
+import io.stele.transport.codec.DiagnosticsRequestDecoder;
+import io.stele.transport.codec.DowngradeRequestDecoder;
+import io.stele.transport.codec.FeatureLevelRequestDecoder;
+import io.stele.transport.codec.HashKvRequestDecoder;
+import io.stele.transport.codec.IndexBuildRequestDecoder;
+import io.stele.transport.codec.IndexCreateRequestDecoder;
+import io.stele.transport.codec.IndexDropRequestDecoder;
+import io.stele.transport.codec.IndexListRequestDecoder;
+import io.stele.transport.codec.IndexPurgeRequestDecoder;
+import io.stele.transport.codec.LeaseCheckpointRequestDecoder;
+import io.stele.transport.codec.LeaseExpireRequestDecoder;
+import io.stele.transport.codec.LeaseGrantRequestDecoder;
+import io.stele.transport.codec.LeaseKeepAliveRequestDecoder;
+import io.stele.transport.codec.LeaseLeasesRequestDecoder;
+import io.stele.transport.codec.LeaseRevokeRequestDecoder;
+import io.stele.transport.codec.LeaseTimeToLiveRequestDecoder;
+import io.stele.transport.codec.MemberChangeRequestDecoder;
+import io.stele.transport.codec.MemberListRequestDecoder;
+import io.stele.transport.codec.MetricsRequestDecoder;
+import io.stele.transport.codec.MoveLeaderRequestDecoder;
+import io.stele.transport.codec.OpenSessionRequestDecoder;
+import io.stele.transport.codec.PutRequestDecoder;
+import io.stele.transport.codec.RangeRequestDecoder;
+import io.stele.transport.codec.SelectRequestDecoder;
+import io.stele.transport.codec.SelectWatchRequestDecoder;
+import io.stele.transport.codec.SnapshotRequestDecoder;
+import io.stele.transport.codec.StatusRequestDecoder;
+import io.stele.transport.codec.TokenRequestDecoder;
+import io.stele.transport.codec.TxnRequestDecoder;
+import io.stele.transport.codec.WatchCancelRequestDecoder;
+import io.stele.transport.codec.WatchCreateRequestDecoder;
+import io.stele.transport.codec.WatchProgressRequestDecoder;
+import org.agrona.DirectBuffer;
+
+/**
+ * The request table: one row for each request type, whichever protocol carried it. No row or column has a default. A
+ * request in the schema without a row fails a test, and a row that {@code Handlers} or {@code StateMachine} does not
+ * list fails the build.
+ */
+public enum RequestType {
+    PUT(
+            PutRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.OPERATION,
+            Permission.KEYS,
+            Effect.ADDS,
+            QuotaCost.KEY_VALUE),
+    RANGE(
+            RangeRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.BY_RANGE_FLAGS,
+            Availability.STALE_READS,
+            Validator.OPERATION,
+            Permission.KEYS,
+            Effect.NONE,
+            QuotaCost.NONE),
+    DELETE_RANGE(
+            DeleteRangeRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.OPERATION,
+            Permission.KEYS,
+            Effect.DELETES_RANGE,
+            QuotaCost.NONE),
+    TXN(
+            TxnRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.BY_TXN_OPERATIONS,
+            Availability.VOTERS,
+            Validator.TXN,
+            Permission.KEYS,
+            Effect.BY_OPERATIONS,
+            QuotaCost.BY_OPERATIONS),
+    COMPACT(
+            CompactRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.LENGTH_ONLY,
+            Permission.ROOT,
+            Effect.COMPACTS,
+            QuotaCost.NONE),
+    CANCEL(
+            CancelRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.ALWAYS,
+            Validator.NONE,
+            Permission.PUBLIC,
+            Effect.NONE,
+            QuotaCost.NONE),
+    OPEN_SESSION(
+            OpenSessionRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.LENGTH_ONLY,
+            Permission.USER,
+            Effect.SMALL_RECORD,
+            QuotaCost.EXEMPT),
+    CLOSE_SESSION(
+            CloseSessionRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.LENGTH_ONLY,
+            Permission.USER,
+            Effect.BOOKKEEPING,
+            QuotaCost.NONE),
+    LEASE_GRANT(
+            LeaseGrantRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.LEASE_GRANT,
+            Permission.USER,
+            Effect.ADDS,
+            QuotaCost.LEASE),
+    LEASE_REVOKE(
+            LeaseRevokeRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.LENGTH_ONLY,
+            Permission.LEASE_REVOKE,
+            Effect.REVOKES_LEASE,
+            QuotaCost.NONE),
+    LEASE_KEEP_ALIVE(
+            LeaseKeepAliveRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LEADER_READ_INDEX,
+            Availability.VOTERS,
+            Validator.NONE,
+            Permission.LEASE_KEEP_ALIVE,
+            Effect.NONE,
+            QuotaCost.NONE),
+    LEASE_TIME_TO_LIVE(
+            LeaseTimeToLiveRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LEADER_READ_INDEX,
+            Availability.VOTERS,
+            Validator.NONE,
+            Permission.LEASE_TIME_TO_LIVE,
+            Effect.NONE,
+            QuotaCost.NONE),
+    /** The scan itself requires read permission for the keys of each lease, slice by slice. */
+    LEASE_LEASES(
+            LeaseLeasesRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.VOTERS,
+            Validator.LENGTH_ONLY,
+            Permission.USER,
+            Effect.NONE,
+            QuotaCost.NONE),
+    LEASE_EXPIRE(
+            LeaseExpireRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.INTERNAL,
+            Validator.NONE,
+            Permission.INTERNAL,
+            Effect.EXPIRES_LEASE,
+            QuotaCost.NONE),
+    LEASE_CHECKPOINT(
+            LeaseCheckpointRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.INTERNAL,
+            Validator.NONE,
+            Permission.INTERNAL,
+            Effect.BOOKKEEPING,
+            QuotaCost.NONE),
+    WATCH_CREATE(
+            WatchCreateRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.VOTERS,
+            Validator.NONE,
+            Permission.WATCH,
+            Effect.NONE,
+            QuotaCost.NONE),
+    WATCH_CANCEL(
+            WatchCancelRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.VOTERS,
+            Validator.NONE,
+            Permission.PUBLIC,
+            Effect.NONE,
+            QuotaCost.NONE),
+    WATCH_PROGRESS(
+            WatchProgressRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.VOTERS,
+            Validator.NONE,
+            Permission.PUBLIC,
+            Effect.NONE,
+            QuotaCost.NONE),
+    AUTH_CHANGE(
+            AuthChangeRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.AUTH_CHANGE,
+            Permission.ROOT,
+            Effect.CHANGES_AUTH,
+            QuotaCost.EXEMPT),
+    AUTH_READ(
+            AuthReadRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.READ_INDEX,
+            Availability.VOTERS,
+            Validator.LENGTH_ONLY,
+            Permission.AUTH_READ,
+            Effect.NONE,
+            QuotaCost.NONE),
+    MEMBER_LIST(
+            MemberListRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.BY_MEMBER_LIST_FLAG,
+            Availability.DISCOVERY,
+            Validator.NONE,
+            Permission.USER_OR_PROBE,
+            Effect.NONE,
+            QuotaCost.NONE),
+    MEMBER_CHANGE(
+            MemberChangeRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.RECONFIGURE,
+            Availability.REPAIR,
+            Validator.NONE,
+            Permission.ROOT,
+            Effect.NONE,
+            QuotaCost.EXEMPT),
+    MOVE_LEADER(
+            MoveLeaderRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.REPAIR,
+            Validator.NONE,
+            Permission.ROOT,
+            Effect.NONE,
+            QuotaCost.NONE),
+    ALARM(
+            AlarmRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.BY_ALARM_ACTION,
+            Availability.REPAIR,
+            Validator.ALARM,
+            Permission.ALARM,
+            Effect.SMALL_RECORD,
+            QuotaCost.EXEMPT),
+    STATUS(
+            StatusRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.ALWAYS_ON_ANY_PORT,
+            Validator.NONE,
+            Permission.USER_OR_PROBE,
+            Effect.NONE,
+            QuotaCost.NONE),
+    METRICS(
+            MetricsRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.ALWAYS,
+            Validator.NONE,
+            Permission.PUBLIC,
+            Effect.NONE,
+            QuotaCost.NONE),
+    SNAPSHOT(
+            SnapshotRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.MEMBERS,
+            Validator.NONE,
+            Permission.ROOT,
+            Effect.NONE,
+            QuotaCost.NONE),
+    HASH_KV(
+            HashKvRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.VOTERS,
+            Validator.NONE,
+            Permission.ROOT,
+            Effect.NONE,
+            QuotaCost.NONE),
+    DEFRAGMENT(
+            DefragmentRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.VOTERS,
+            Validator.NONE,
+            Permission.ROOT,
+            Effect.NONE,
+            QuotaCost.NONE),
+    DOWNGRADE(
+            DowngradeRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.BY_DOWNGRADE_ACTION,
+            Availability.VOTERS,
+            Validator.DOWNGRADE,
+            Permission.ROOT,
+            Effect.SMALL_RECORD,
+            QuotaCost.EXEMPT),
+    AUTHENTICATE(
+            AuthenticateRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.READ_INDEX,
+            Availability.REPAIR,
+            Validator.LOGIN,
+            Permission.PUBLIC,
+            Effect.NONE,
+            QuotaCost.NONE),
+    ACCESS_CHECK(
+            AccessCheckRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.MEMBERS,
+            Validator.LENGTH_ONLY,
+            Permission.ACCESS_CHECK,
+            Effect.NONE,
+            QuotaCost.NONE),
+    TOKEN(
+            TokenRequestDecoder.TEMPLATE_ID,
+            2,
+            RouteRule.PROPOSE,
+            Availability.INTERNAL_REPAIR,
+            Validator.NONE,
+            Permission.INTERNAL,
+            Effect.SMALL_RECORD,
+            QuotaCost.EXEMPT),
+    FEATURE_LEVEL(
+            FeatureLevelRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.PROPOSE,
+            Availability.INTERNAL,
+            Validator.NONE,
+            Permission.INTERNAL,
+            Effect.BOOKKEEPING,
+            QuotaCost.NONE),
+    INDEX_CREATE(
+            IndexCreateRequestDecoder.TEMPLATE_ID,
+            2,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.INDEX_CREATE,
+            Permission.ROOT,
+            Effect.ADDS,
+            QuotaCost.INDEX),
+    INDEX_DROP(
+            IndexDropRequestDecoder.TEMPLATE_ID,
+            2,
+            RouteRule.PROPOSE,
+            Availability.VOTERS,
+            Validator.LENGTH_ONLY,
+            Permission.ROOT,
+            Effect.DROPS_INDEX,
+            QuotaCost.NONE),
+    INDEX_LIST(
+            IndexListRequestDecoder.TEMPLATE_ID,
+            2,
+            RouteRule.READ_INDEX,
+            Availability.VOTERS,
+            Validator.LENGTH_ONLY,
+            Permission.ROOT,
+            Effect.NONE,
+            QuotaCost.NONE),
+    INDEX_BUILD(
+            IndexBuildRequestDecoder.TEMPLATE_ID,
+            2,
+            RouteRule.PROPOSE,
+            Availability.INTERNAL,
+            Validator.NONE,
+            Permission.INTERNAL,
+            Effect.ADDS,
+            QuotaCost.INDEX),
+    INDEX_PURGE(
+            IndexPurgeRequestDecoder.TEMPLATE_ID,
+            2,
+            RouteRule.PROPOSE,
+            Availability.INTERNAL,
+            Validator.NONE,
+            Permission.INTERNAL,
+            Effect.PURGES_INDEX,
+            QuotaCost.NONE),
+    SELECT(
+            SelectRequestDecoder.TEMPLATE_ID,
+            2,
+            RouteRule.BY_SELECT_FLAGS,
+            Availability.STALE_READS,
+            Validator.SELECT,
+            Permission.KEYS,
+            Effect.NONE,
+            QuotaCost.NONE),
+    SELECT_WATCH(
+            SelectWatchRequestDecoder.TEMPLATE_ID,
+            2,
+            RouteRule.LOCAL,
+            Availability.VOTERS,
+            Validator.NONE,
+            Permission.WATCH,
+            Effect.NONE,
+            QuotaCost.NONE),
+    DIAGNOSTICS(
+            DiagnosticsRequestDecoder.TEMPLATE_ID,
+            1,
+            RouteRule.LOCAL,
+            Availability.ALWAYS,
+            Validator.NONE,
+            Permission.ROOT,
+            Effect.NONE,
+            QuotaCost.NONE);
+
+    /** Template IDs from 100 on are replies. */
+    private static final RequestType[] BY_TEMPLATE = new RequestType[100];
+
+    static {
+        for (RequestType type : values()) {
+            BY_TEMPLATE[type.templateId] = type;
+        }
+    }
+
+    private final int templateId;
+    private final int featureLevel;
+    private final RouteRule routeRule;
+    private final Availability availability;
+    private final Validator validator;
+    private final Permission permission;
+    private final Effect effect;
+    private final QuotaCost quotaCost;
+
+    RequestType(
+            int templateId,
+            int featureLevel,
+            RouteRule routeRule,
+            Availability availability,
+            Validator validator,
+            Permission permission,
+            Effect effect,
+            QuotaCost quotaCost) {
+        this.templateId = templateId;
+        this.featureLevel = featureLevel;
+        this.routeRule = routeRule;
+        this.availability = availability;
+        this.validator = validator;
+        this.permission = permission;
+        this.effect = effect;
+        this.quotaCost = quotaCost;
+    }
+
+    public int templateId() {
+        return templateId;
+    }
+
+    /** The lowest cluster feature level at which the request is accepted. */
+    public int featureLevel() {
+        return featureLevel;
+    }
+
+    public RouteRule routeRule() {
+        return routeRule;
+    }
+
+    public Availability availability() {
+        return availability;
+    }
+
+    public Validator validator() {
+        return validator;
+    }
+
+    public Permission permission() {
+        return permission;
+    }
+
+    public Effect effect() {
+        return effect;
+    }
+
+    public QuotaCost quotaCost() {
+        return quotaCost;
+    }
+
+    /** The row of a template, or null if it has none. */
+    public static RequestType of(int templateId) {
+        return templateId < BY_TEMPLATE.length ? BY_TEMPLATE[templateId] : null;
+    }
+
+    /** The row of the request that begins at {@code offset}, or null if it has none. */
+    public static RequestType of(DirectBuffer request, int offset) {
+        return of(RequestFrame.templateId(request, offset));
+    }
+}

@@ -1,0 +1,19 @@
+package io.stele.machine.request;
+
+/** The checks on a request's content that need no data. All but {@link #NONE} include its length. */
+public enum Validator {
+    LENGTH_ONLY,
+    /** Exempt from {@code --max-request-bytes}, which must not stop internal work, watches or monitoring. */
+    NONE,
+    /** A put, range or delete. */
+    OPERATION,
+    TXN,
+    LEASE_GRANT,
+    AUTH_CHANGE,
+    LOGIN,
+    /** Only the format: the other errors name their cause, and come from the state machine. */
+    INDEX_CREATE,
+    SELECT,
+    ALARM,
+    DOWNGRADE
+}

@@ -1,0 +1,195 @@
+package io.stele.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.transport.ApiError;
+import io.stele.transport.codec.AuthChange;
+import io.stele.transport.codec.AuthChangeRequestEncoder;
+import io.stele.transport.codec.AuthQuestion;
+import io.stele.transport.codec.AuthReadRequestEncoder;
+import io.stele.transport.codec.AuthReplyDecoder;
+import io.stele.transport.codec.ErrorReplyDecoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.PermissionType;
+import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
+import java.util.Random;
+import org.agrona.ExpandableArrayBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Users and roles are replicated state: bounded, part of the digest, and persisted with the keys. */
+class AuthTest {
+    private static final String DONE = "done";
+
+    private final MachineFixture fixture = new MachineFixture();
+    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    private int length;
+
+    @AfterEach
+    void checkAndClose() {
+        fixture.check();
+        fixture.close();
+    }
+
+    @Test
+    void shouldReachTheSameStateWithAndWithoutAWaitingClient() {
+        try (MachineFixture follower = new MachineFixture()) {
+            for (MachineFixture member : new MachineFixture[] {fixture, follower}) {
+                changeAtRandom(member, new Random(11), 2000, member == fixture);
+            }
+            follower.check();
+            assertEquals(fixture.machine().digestLow(), follower.machine().digestLow());
+            assertEquals(fixture.machine().digestHigh(), follower.machine().digestHigh());
+            apply(AuthChange.ROLE_ADD, "one more", "", "");
+            assertNotEquals(fixture.machine().digestLow(), follower.machine().digestLow());
+        }
+    }
+
+    private void changeAtRandom(MachineFixture member, Random random, int count, boolean isHeard) {
+        AuthChange[] changes =
+                EnumSet.range(AuthChange.ENABLE, AuthChange.ROLE_REVOKE).toArray(new AuthChange[0]);
+        for (int i = 0; i < count; i++) {
+            AuthChange change = changes[random.nextInt(changes.length)];
+            String name = "n" + random.nextInt(6);
+            String role = "n" + random.nextInt(6);
+            String key = "k" + random.nextInt(3);
+            apply(member, change, name, role, key, "l" + random.nextInt(3), isHeard);
+        }
+    }
+
+    @Test
+    void shouldKeepUsersOverARestart() {
+        apply(AuthChange.USER_ADD, "u", "", "");
+        long digest = fixture.machine().digestLow();
+        fixture.checkpoint();
+        fixture.restart();
+        assertEquals(digest, fixture.machine().digestLow());
+        assertEquals(ApiError.USER_EXISTS.text(), apply(AuthChange.USER_ADD, "u", "", ""));
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldRefuseARoleThatGrowsBeyondItsBoundAndChangeNothing() {
+        apply(AuthChange.ROLE_ADD, "r", "", "");
+        String key = "k".repeat(800);
+        String answer = DONE;
+        int granted = 0;
+        for (; answer.equals(DONE) && granted < 4000; granted++) {
+            answer = apply(fixture, AuthChange.ROLE_GRANT, "r", "", key + granted, "", true);
+        }
+        assertEquals(ApiError.REQUEST_TOO_LARGE.text(), answer);
+        assertTrue(granted > 1200 && granted < 1400, granted + " permissions");
+        assertEquals(DONE, apply(fixture, AuthChange.ROLE_REVOKE, "r", "", key + 0, "", true));
+    }
+
+    @Test
+    void shouldRejectOverlongNamesBeforeTheProposal() {
+        encode(AuthChange.USER_ADD, "u".repeat(70_000), "", "", "");
+        assertEquals(ApiError.REQUEST_TOO_LARGE, fixture.machine().validate(buffer, 0, length));
+        encode(AuthChange.USER_ADD, "u", "", "", "");
+        assertNull(fixture.machine().validate(buffer, 0, length));
+
+        assertEquals(-1, fixture.machine().removalCount(buffer, 0, length));
+        encode(AuthChange.USER_DELETE, "u", "", "", "");
+        assertEquals(0, fixture.machine().removalCount(buffer, 0, length));
+        encode(AuthChange.ROLE_DELETE, "r", "", "", "");
+        assertEquals(-1, fixture.machine().removalCount(buffer, 0, length), "every user with the role is rewritten");
+    }
+
+    @Test
+    void shouldYieldWhileARoleIsRemovedFromManyUsers() {
+        apply(AuthChange.ROLE_ADD, "r", "", "");
+        int users = 300;
+        for (int i = 0; i < users; i++) {
+            apply(AuthChange.USER_ADD, "u" + i, "", "");
+            apply(AuthChange.USER_GRANT, "u" + i, "r", "");
+        }
+        int[] yields = {0};
+        fixture.machine().yieldHook(() -> yields[0]++);
+        assertEquals(DONE, apply(AuthChange.ROLE_DELETE, "r", "", ""));
+        assertEquals(users, yields[0]);
+    }
+
+    @Test
+    void shouldNotFindOverlongNames() {
+        String name = "n".repeat(33_000);
+        assertEquals(ApiError.USER_NOT_FOUND.text(), ask(AuthQuestion.USER, name));
+        assertEquals(ApiError.ROLE_NOT_FOUND.text(), ask(AuthQuestion.ROLE, name));
+    }
+
+    private String ask(AuthQuestion question, String name) {
+        AuthReadRequestEncoder encoder =
+                new AuthReadRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        encoder.correlationId(1).question(question).putName(bytes(name), 0, name.length());
+        fixture.encoder.reset();
+        fixture.machine().read(buffer, 0, encoder.limit(), Integer.MAX_VALUE, fixture.encoder);
+        return answer(fixture);
+    }
+
+    private String apply(AuthChange change, String name, String role, String key) {
+        return apply(fixture, change, name, role, key, "", true);
+    }
+
+    private String apply(
+            MachineFixture on,
+            AuthChange change,
+            String name,
+            String role,
+            String key,
+            String rangeEnd,
+            boolean isHeard) {
+        encode(change, name, role, key, rangeEnd);
+        StateMachine machine = on.machine();
+        on.encoder.reset();
+        machine.apply(
+                machine.appliedIndex() + 1,
+                MachineFixture.TERM,
+                StateMachine.COMMAND,
+                buffer,
+                0,
+                length,
+                isHeard ? on.encoder : null);
+        return isHeard ? answer(on) : DONE;
+    }
+
+    private static String answer(MachineFixture on) {
+        MessageHeaderDecoder header = new MessageHeaderDecoder().wrap(on.encoder.buffer(), 0);
+        if (header.templateId() == AuthReplyDecoder.TEMPLATE_ID) {
+            return DONE;
+        }
+        return new ErrorReplyDecoder()
+                .wrapAndApplyHeader(on.encoder.buffer(), 0, header)
+                .text();
+    }
+
+    private void encode(AuthChange change, String name, String role, String key, String rangeEnd) {
+        AuthChangeRequestEncoder encoder =
+                new AuthChangeRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
+        encoder.correlationId(1).sessionId(0).sequence(0);
+        encoder.change(change).permission(PermissionType.READ);
+        encoder.flags().clear();
+        for (int i = 0; i < 5; i++) {
+            byte[] bytes = switch (i) {
+                case 0 -> bytes(name);
+                case 1 -> bytes(role);
+                case 2 -> bytes("$2a$04$hash");
+                case 3 -> bytes(key);
+                default -> bytes(rangeEnd);
+            };
+            buffer.putInt(encoder.limit(), bytes.length, AuthChangeRequestEncoder.BYTE_ORDER);
+            buffer.putBytes(encoder.limit() + Integer.BYTES, bytes);
+            encoder.limit(encoder.limit() + Integer.BYTES + bytes.length);
+        }
+        length = encoder.limit();
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,74 @@
+package io.stele.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.stele.machine.kv.SlicedRead;
+import io.stele.machine.model.Reply;
+import io.stele.machine.model.Request;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Operations on more keys than a page, a batch or a slice holds. */
+final class LargeStateTest {
+    private final MachineFixture fixture = new MachineFixture();
+
+    @AfterEach
+    void checkAndClose() {
+        fixture.check();
+        fixture.close();
+    }
+
+    @Test
+    void shouldRevokeALeaseWithManyKeysAndLeaveItsNeighbours() {
+        for (long lease = 1; lease <= 3; lease++) {
+            fixture.ask(new Request.LeaseGrant(lease, 60));
+        }
+        for (int i = 0; i < 3000; i++) {
+            fixture.ask(Request.put("key" + i, "v", 1 + i % 3));
+        }
+        fixture.checkpoint();
+        long revision = fixture.machine().revision();
+        assertEquals(new Reply.LeaseRevoke(revision + 1), fixture.ask(new Request.LeaseRevoke(2)));
+        Reply.Range left = (Reply.Range) fixture.ask(Request.range("key", "kez"));
+        assertEquals(
+                2000, left.pairs().stream().filter(pair -> pair.lease() != 2).count());
+        assertEquals(2000, left.count());
+    }
+
+    @Test
+    void shouldListTheSameInShorterSlicesWhileThePageCacheIsCold() {
+        for (int i = 0; i < 500; i++) {
+            fixture.ask(Request.put("key" + i, "value" + i));
+        }
+        Request sorted = Request.sorted("key", "kez", 0, 2, 0);
+        Reply warm = fixture.ask(Request.range("key", "kez"));
+        Reply warmSorted = fixture.ask(sorted);
+        fixture.disk.cold(true);
+        assertEquals(warm, fixture.ask(Request.range("key", "kez")));
+        assertEquals(warmSorted, fixture.ask(sorted));
+        int sliceCount = 1;
+        try (SlicedRead scan = fixture.startRead(Request.range("key", "kez"), 1 << 20)) {
+            for (; !scan.isDone(); sliceCount++) {
+                fixture.encoder.reset();
+                scan.next(fixture.encoder, 1 << 20);
+            }
+        }
+        assertEquals(8, sliceCount);
+    }
+
+    @Test
+    void shouldIndexOnlyKeysThatAreRead() {
+        fixture.ask(Request.put("read", "1"));
+        fixture.ask(Request.put("written", "1"));
+        assertEquals(0, fixture.machine().space().index().entryCount());
+        fixture.ask(Request.get("read"));
+        fixture.ask(Request.get("absent"));
+        fixture.ask(Request.put("read", "2"));
+        assertEquals(1, fixture.machine().space().index().entryCount());
+        assertEquals(
+                2,
+                ((Reply.Range) fixture.ask(Request.get("read"))).pairs().get(0).version());
+        fixture.ask(Request.delete("read"));
+        assertEquals(0, fixture.machine().space().index().entryCount());
+    }
+}

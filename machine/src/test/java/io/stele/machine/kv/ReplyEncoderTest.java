@@ -1,0 +1,29 @@
+package io.stele.machine.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.transport.codec.ErrorCode;
+import io.stele.transport.codec.ErrorReplyDecoder;
+import io.stele.transport.codec.MessageHeaderDecoder;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+
+final class ReplyEncoderTest {
+    @Test
+    void shouldReportAWriteWithAnOverlongReplyAsApplied() {
+        ReplyEncoder reply = new ReplyEncoder();
+        reply.reset();
+        reply.lengthMax(1_000);
+        reply.put(7, 3, false);
+        reply.keyOnly(new UnsafeBuffer(new byte[2_000]), 0, 2_000, 2, 2, 1, 0);
+        reply.finish(7, 3);
+        ErrorReplyDecoder error = new ErrorReplyDecoder();
+        error.wrapAndApplyHeader(reply.buffer(), 0, new MessageHeaderDecoder());
+        assertEquals(ErrorCode.RESOURCE_EXHAUSTED, error.code());
+        assertEquals(7, error.correlationId());
+        assertFalse(error.flags().notApplied());
+        assertTrue(error.flags().applied());
+    }
+}

@@ -1,0 +1,2 @@
+/** Cluster configurations and the rules for changing them, including joint consensus. */
+package io.stele.membership;

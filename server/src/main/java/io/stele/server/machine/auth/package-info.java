@@ -1,2 +1,0 @@
-/** Replicated users, roles and tokens, and the authorization of requests. */
-package io.stele.server.machine.auth;

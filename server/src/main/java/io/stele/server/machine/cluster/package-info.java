@@ -1,2 +1,0 @@
-/** Replicated cluster metadata: members, alarms and the downgrade target. */
-package io.stele.server.machine.cluster;

@@ -1,2 +1,0 @@
-/** Label indexes: their storage, maintenance and queries. */
-package io.stele.server.machine.index;

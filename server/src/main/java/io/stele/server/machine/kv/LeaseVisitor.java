@@ -1,9 +1,0 @@
-package io.stele.server.machine.kv;
-
-import io.stele.server.machine.record.LeaseRecord;
-
-/** Receives leases one at a time. */
-public interface LeaseVisitor {
-    /** The record is only valid until the call returns. */
-    void onLease(LeaseRecord lease);
-}

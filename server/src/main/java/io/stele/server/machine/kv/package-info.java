@@ -1,2 +1,0 @@
-/** The MVCC key space: puts, ranges, transactions, history and compaction. */
-package io.stele.server.machine.kv;

@@ -1,2 +1,0 @@
-/** Extracts labels from values, and parses and evaluates label selectors. */
-package io.stele.server.machine.label;

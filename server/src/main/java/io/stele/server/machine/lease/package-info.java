@@ -1,2 +1,0 @@
-/** Applies lease requests to the replicated state. The leader's timers are in {@code node.lease}. */
-package io.stele.server.machine.lease;

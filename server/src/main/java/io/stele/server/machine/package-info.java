@@ -1,2 +1,0 @@
-/** The deterministic state machine that applies committed entries. Start at {@code StateMachine}. */
-package io.stele.server.machine;

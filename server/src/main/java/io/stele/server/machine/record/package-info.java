@@ -1,2 +1,0 @@
-/** The record formats of the state machine's trees, its metadata and its digest. */
-package io.stele.server.machine.record;

@@ -1,2 +1,0 @@
-/** The request table: how each request type is validated, authorized and routed. */
-package io.stele.server.machine.request;
