@@ -23,6 +23,7 @@
     <module>index</module>
     <module>transport</module>
     <module>machine</module>
+    <module>backup</module>
     <module>server</module>
     <module>client</module>
     <module>ctl</module>
@@ -220,6 +221,11 @@
       <dependency>
         <groupId>io.stele</groupId>
         <artifactId>stele-machine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.stele</groupId>
+        <artifactId>stele-backup</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -18,7 +18,7 @@
 set -euo pipefail
 
 stele_root=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
-stele_modules=(membership consensus storage index transport machine server client ctl gateway simulator perf)
+stele_modules=(membership consensus storage index transport machine backup server client ctl gateway simulator perf)
 
 stele_die() {
     echo "${0##*/}: $1" >&2

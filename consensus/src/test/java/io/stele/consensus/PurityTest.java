@@ -58,7 +58,7 @@ final class PurityTest {
     void shouldDependOnlyOnTheLanguageAndBuffers() {
         classes()
                 .that()
-                .resideInAPackage("io.stele.consensus..")
+                .resideInAnyPackage("io.stele.consensus..", "io.stele.membership")
                 .should()
                 .onlyDependOnClassesThat(ALLOWED)
                 .check(CLASSES);

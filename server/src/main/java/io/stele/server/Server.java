@@ -1,10 +1,10 @@
 package io.stele.server;
 
+import io.stele.backup.DirectoryStore;
 import io.stele.index.AbsentKeyIndex;
 import io.stele.index.ChronicleKeyIndex;
 import io.stele.index.IndexContext;
 import io.stele.index.KeyIndex;
-import io.stele.server.backup.DirectoryStore;
 import io.stele.server.config.BackupConfig;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;

@@ -4,6 +4,9 @@ import io.stele.transport.RequestFrame;
 
 /** Limits of the state machine, and how much it does at a time. Defaults are etcd's where it has them. */
 public final class MachineLimits {
+    /** The etcd cluster version of this build. */
+    public static final String CLUSTER_VERSION = "3.7.0";
+
     /** Transactions within transactions, the outermost included. */
     public static final int TXN_DEPTH_MAX = RequestFrame.TXN_DEPTH_MAX;
 
@@ -25,7 +28,7 @@ public final class MachineLimits {
     private int indexSliceEntries = 512;
     private long keySeed;
     private int featureLevelMax = MachineMetadata.FEATURE_LEVEL_MAX;
-    private String clusterVersion = "3.7.0";
+    private String clusterVersion = CLUSTER_VERSION;
 
     /** Bytes of a request that is proposed: etcd's {@code --max-request-bytes}. */
     public MachineLimits requestLengthMax(int length) {

@@ -2,9 +2,9 @@ package io.stele.server.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.stele.server.backup.restore.Deletions;
-import io.stele.server.backup.restore.History;
-import io.stele.server.backup.restore.Times;
+import io.stele.backup.restore.Deletions;
+import io.stele.backup.restore.History;
+import io.stele.backup.restore.Times;
 import io.stele.server.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.stele.server.cli;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.stele.server.backup.BackupFile;
-import io.stele.server.backup.restore.Gap;
-import io.stele.server.backup.restore.History;
-import io.stele.server.backup.restore.SeriesContent;
-import io.stele.server.backup.restore.Times;
+import io.stele.backup.BackupFile;
+import io.stele.backup.restore.Gap;
+import io.stele.backup.restore.History;
+import io.stele.backup.restore.SeriesContent;
+import io.stele.backup.restore.Times;
 import io.stele.server.config.ConfigException;
 import java.io.IOException;
 import java.io.StringWriter;

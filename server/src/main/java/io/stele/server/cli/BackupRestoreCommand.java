@@ -1,12 +1,12 @@
 package io.stele.server.cli;
 
-import io.stele.server.backup.restore.Catalog;
-import io.stele.server.backup.restore.History;
-import io.stele.server.backup.restore.Replay;
-import io.stele.server.backup.restore.Target;
-import io.stele.server.backup.restore.Times;
+import io.stele.backup.restore.Catalog;
+import io.stele.backup.restore.History;
+import io.stele.backup.restore.Replay;
+import io.stele.backup.restore.Target;
+import io.stele.backup.restore.Times;
+import io.stele.backup.snapshot.RestoreSource;
 import io.stele.server.config.ConfigException;
-import io.stele.server.node.snapshot.RestoreSource;
 import io.stele.storage.page.PageStore;
 import java.io.IOException;
 import java.util.Objects;

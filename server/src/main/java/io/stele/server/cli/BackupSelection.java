@@ -1,11 +1,11 @@
 package io.stele.server.cli;
 
-import io.stele.server.backup.BackupException;
-import io.stele.server.backup.DirectoryStore;
-import io.stele.server.backup.IoFailures;
-import io.stele.server.backup.restore.Catalog;
-import io.stele.server.backup.restore.History;
-import io.stele.server.backup.restore.Times;
+import io.stele.backup.BackupException;
+import io.stele.backup.DirectoryStore;
+import io.stele.backup.IoFailures;
+import io.stele.backup.restore.Catalog;
+import io.stele.backup.restore.History;
+import io.stele.backup.restore.Times;
 import io.stele.server.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Path;

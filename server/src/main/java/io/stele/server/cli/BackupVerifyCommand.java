@@ -1,7 +1,7 @@
 package io.stele.server.cli;
 
-import io.stele.server.backup.restore.History;
-import io.stele.server.backup.restore.Verification;
+import io.stele.backup.restore.History;
+import io.stele.backup.restore.Verification;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

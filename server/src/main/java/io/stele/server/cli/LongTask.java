@@ -1,7 +1,7 @@
 package io.stele.server.cli;
 
-import io.stele.server.backup.restore.Progress;
-import io.stele.server.backup.restore.Replay;
+import io.stele.backup.restore.Progress;
+import io.stele.backup.restore.Replay;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;

@@ -1,7 +1,7 @@
 package io.stele.server.cli;
 
+import io.stele.backup.etcd.SnapshotConversion;
 import io.stele.server.config.ConfigException;
-import io.stele.server.migration.SnapshotConversion;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -1,9 +1,9 @@
 package io.stele.server.cli;
 
+import io.stele.backup.etcd.EtcdSnapshot;
+import io.stele.backup.snapshot.RestoreSource;
+import io.stele.backup.snapshot.SteleSnapshotSource;
 import io.stele.server.config.ConfigException;
-import io.stele.server.migration.EtcdSnapshot;
-import io.stele.server.node.snapshot.RestoreSource;
-import io.stele.server.node.snapshot.SteleSnapshotSource;
 import io.stele.transport.snapshot.SnapshotReader;
 import java.io.IOException;
 import java.nio.file.Path;

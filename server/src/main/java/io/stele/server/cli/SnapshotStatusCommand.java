@@ -1,7 +1,7 @@
 package io.stele.server.cli;
 
+import io.stele.backup.etcd.EtcdSnapshot;
 import io.stele.server.config.ConfigException;
-import io.stele.server.migration.EtcdSnapshot;
 import io.stele.transport.snapshot.SnapshotSummary;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

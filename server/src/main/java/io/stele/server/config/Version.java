@@ -1,5 +1,7 @@
 package io.stele.server.config;
 
+import io.stele.machine.record.MachineLimits;
+
 /** The versions of this build and of the formats that it writes. */
 public final class Version {
     public static final String NUMBER = "0.3.0";
@@ -9,7 +11,7 @@ public final class Version {
     public static final String ETCD_API = "3.7.1";
 
     /** The cluster version, which is the same for all patch releases. */
-    public static final String CLUSTER = "3.7.0";
+    public static final String CLUSTER = MachineLimits.CLUSTER_VERSION;
 
     private Version() {}
 }

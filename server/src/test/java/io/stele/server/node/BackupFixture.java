@@ -2,17 +2,17 @@ package io.stele.server.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.stele.backup.BackupStore;
+import io.stele.backup.DirectoryStore;
+import io.stele.backup.restore.Catalog;
+import io.stele.backup.restore.History;
+import io.stele.backup.restore.Progress;
+import io.stele.backup.restore.Replay;
+import io.stele.backup.restore.Target;
+import io.stele.backup.restore.Verification;
 import io.stele.index.AbsentKeyIndex;
 import io.stele.machine.StateMachine;
 import io.stele.machine.record.MachineLimits;
-import io.stele.server.backup.BackupStore;
-import io.stele.server.backup.DirectoryStore;
-import io.stele.server.backup.restore.Catalog;
-import io.stele.server.backup.restore.History;
-import io.stele.server.backup.restore.Progress;
-import io.stele.server.backup.restore.Replay;
-import io.stele.server.backup.restore.Target;
-import io.stele.server.backup.restore.Verification;
 import io.stele.server.config.BackupConfig;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.backup.BackupLimits;

@@ -9,13 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.backup.BackupException;
+import io.stele.backup.restore.Deletions;
+import io.stele.backup.restore.History;
+import io.stele.backup.restore.Progress;
+import io.stele.backup.restore.Target;
 import io.stele.machine.model.Request;
 import io.stele.machine.record.MachineMetadata;
-import io.stele.server.backup.BackupException;
-import io.stele.server.backup.restore.Deletions;
-import io.stele.server.backup.restore.History;
-import io.stele.server.backup.restore.Progress;
-import io.stele.server.backup.restore.Target;
 import io.stele.server.cli.Main;
 import io.stele.server.node.SimCluster.Member;
 import io.stele.storage.file.DiskFileStore;

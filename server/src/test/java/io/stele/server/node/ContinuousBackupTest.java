@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.server.backup.BackupException;
-import io.stele.server.backup.restore.History;
-import io.stele.server.backup.restore.Target;
+import io.stele.backup.BackupException;
+import io.stele.backup.restore.History;
+import io.stele.backup.restore.Target;
 import io.stele.server.node.SimCluster.Member;
 import java.io.IOException;
 import java.nio.file.Files;

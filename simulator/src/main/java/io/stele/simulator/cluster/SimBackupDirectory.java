@@ -1,6 +1,6 @@
 package io.stele.simulator.cluster;
 
-import io.stele.server.backup.BackupStore;
+import io.stele.backup.BackupStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.stele.backup.etcd.EtcdSnapshot;
 import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
 import io.stele.client.GetOptions;
@@ -23,7 +24,6 @@ import io.stele.server.Server;
 import io.stele.server.cli.Main;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
-import io.stele.server.migration.EtcdSnapshot;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.PageStore;

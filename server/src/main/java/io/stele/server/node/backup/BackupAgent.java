@@ -1,8 +1,8 @@
 package io.stele.server.node.backup;
 
-import io.stele.server.backup.BackupFile;
-import io.stele.server.backup.Point;
-import io.stele.server.backup.Series;
+import io.stele.backup.BackupFile;
+import io.stele.backup.Point;
+import io.stele.backup.Series;
 import io.stele.server.config.BackupConfig;
 import io.stele.server.node.backup.BackupProblems.Activity;
 import io.stele.server.node.state.NodeIdentity;

@@ -1,6 +1,6 @@
 package io.stele.server.node.backup;
 
-import io.stele.server.backup.BackupStore;
+import io.stele.backup.BackupStore;
 import io.stele.server.config.BackupConfig;
 import org.agrona.concurrent.EpochClock;
 

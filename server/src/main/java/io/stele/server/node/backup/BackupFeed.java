@@ -1,9 +1,9 @@
 package io.stele.server.node.backup;
 
+import io.stele.backup.Point;
+import io.stele.backup.SegmentDescriptor;
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.MachineView;
-import io.stele.server.backup.Point;
-import io.stele.server.backup.SegmentDescriptor;
 import io.stele.server.node.agent.BackgroundBudget;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.log.ReplicatedLog;

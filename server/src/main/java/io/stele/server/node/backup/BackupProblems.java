@@ -1,6 +1,6 @@
 package io.stele.server.node.backup;
 
-import io.stele.server.backup.IoFailures;
+import io.stele.backup.IoFailures;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;

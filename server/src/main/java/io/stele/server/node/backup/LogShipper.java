@@ -1,9 +1,9 @@
 package io.stele.server.node.backup;
 
-import io.stele.server.backup.BackupFile;
-import io.stele.server.backup.Point;
-import io.stele.server.backup.SegmentDescriptor;
-import io.stele.server.backup.Series;
+import io.stele.backup.BackupFile;
+import io.stele.backup.Point;
+import io.stele.backup.SegmentDescriptor;
+import io.stele.backup.Series;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

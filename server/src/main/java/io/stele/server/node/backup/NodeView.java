@@ -1,6 +1,6 @@
 package io.stele.server.node.backup;
 
-import io.stele.server.backup.Point;
+import io.stele.backup.Point;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.stele.server.node.backup;
 
-import io.stele.server.backup.BackupStore;
-import io.stele.server.backup.IoFailures;
+import io.stele.backup.BackupStore;
+import io.stele.backup.IoFailures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;

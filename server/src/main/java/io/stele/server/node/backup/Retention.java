@@ -1,8 +1,8 @@
 package io.stele.server.node.backup;
 
-import io.stele.server.backup.BackupFile;
-import io.stele.server.backup.BackupStore;
-import io.stele.server.backup.Series;
+import io.stele.backup.BackupFile;
+import io.stele.backup.BackupStore;
+import io.stele.backup.Series;
 import io.stele.server.config.BackupConfig;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.stele.server.node.backup;
 
-import io.stele.server.backup.BackupStore;
-import io.stele.server.backup.Series;
+import io.stele.backup.BackupStore;
+import io.stele.backup.Series;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.stele.server.node.backup;
 
-import io.stele.server.backup.BackupException;
-import io.stele.server.backup.BackupFile;
-import io.stele.server.backup.Point;
-import io.stele.server.backup.SegmentReader;
-import io.stele.server.backup.Series;
+import io.stele.backup.BackupException;
+import io.stele.backup.BackupFile;
+import io.stele.backup.Point;
+import io.stele.backup.SegmentReader;
+import io.stele.backup.Series;
 import io.stele.storage.file.UnsupportedVersionException;
 import java.io.IOException;
 import java.util.HashSet;

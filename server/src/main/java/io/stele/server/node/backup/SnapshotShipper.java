@@ -1,8 +1,8 @@
 package io.stele.server.node.backup;
 
-import io.stele.server.backup.BackupFile;
-import io.stele.server.backup.Point;
-import io.stele.server.backup.Series;
+import io.stele.backup.BackupFile;
+import io.stele.backup.Point;
+import io.stele.backup.Series;
 import io.stele.server.node.snapshot.PinnedState;
 import io.stele.transport.snapshot.SnapshotWriter;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.stele.server.node.request;
 
+import io.stele.backup.etcd.EtcdExport;
 import io.stele.server.config.SnapshotFormat;
-import io.stele.server.migration.EtcdExport;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.snapshot.SnapshotStreams;
 import io.stele.server.node.state.NodeConfig;

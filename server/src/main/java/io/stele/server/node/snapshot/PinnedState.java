@@ -1,5 +1,6 @@
 package io.stele.server.node.snapshot;
 
+import io.stele.backup.snapshot.SnapshotEntries;
 import io.stele.machine.MachineView;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.state.StateView;

@@ -1,5 +1,6 @@
 package io.stele.server.node.snapshot;
 
+import io.stele.backup.snapshot.SnapshotEntries;
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.ReceivedState;
 import io.stele.machine.StateMachine;

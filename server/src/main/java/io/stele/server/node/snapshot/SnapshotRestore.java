@@ -1,5 +1,7 @@
 package io.stele.server.node.snapshot;
 
+import io.stele.backup.snapshot.RestoreSource;
+import io.stele.backup.snapshot.SteleSnapshotSource;
 import io.stele.machine.MachineRestore;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.TreeIds;

@@ -1,5 +1,6 @@
 package io.stele.server.node.snapshot;
 
+import io.stele.backup.snapshot.SnapshotEntries;
 import io.stele.consensus.RaftStatus;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.state.SnapshotTransfers;

@@ -1,5 +1,6 @@
 package io.stele.server.node.snapshot;
 
+import io.stele.backup.snapshot.SnapshotContent;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.state.StateView;

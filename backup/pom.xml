@@ -1,0 +1,57 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.stele</groupId>
+    <artifactId>stele-parent</artifactId>
+    <version>0.3.0</version>
+  </parent>
+
+  <artifactId>stele-backup</artifactId>
+  <description>Backup formats and destinations, restore, and the conversion from and to etcd's snapshots</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-machine</artifactId>
+    </dependency>
+    <!-- Decodes the records in etcd's snapshot files. -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-machine</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-storage</artifactId>
+      <classifier>sim</classifier>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution><!-- etcd's snapshots, for the tests of the command -->
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Also without tests: Maven resolves test dependencies in any case. -->
+              <skip>false</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+</project>

@@ -1,0 +1,149 @@
+package io.stele.backup;
+
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.stele.transport.PrivateFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+
+/** A backup directory in the file system. Files get mode 0600 and directories 0700. Constructing it does no I/O. */
+public final class DirectoryStore implements BackupStore {
+    /** Syncing in steps keeps a long file from delaying the WAL's fsync on the same disk. */
+    private static final long UNSYNCED_BYTES_MAX = 8L * 1024 * 1024;
+
+    private final Path root;
+    private final DestinationGuard guard;
+
+    private DirectoryStore(Path root, DestinationGuard guard) {
+        this.root = root;
+        this.guard = guard;
+    }
+
+    /** For the commands that read a backup. */
+    public static DirectoryStore forReading(Path root) {
+        return new DirectoryStore(root, null);
+    }
+
+    /** For the member with this data directory. */
+    public static DirectoryStore forMember(Path root, Path dataDirectory) {
+        Path absolute = root.toAbsolutePath().normalize();
+        return new DirectoryStore(absolute, new DestinationGuard(absolute, dataDirectory));
+    }
+
+    @Override
+    public void checkPresent() throws IOException {
+        guard.checkPresent();
+    }
+
+    @Override
+    public List<String> list(String directory) throws IOException {
+        List<String> names = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(root.resolve(directory))) {
+            entries.forEach(entry -> names.add(entry.getFileName().toString()));
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
+        }
+        Collections.sort(names);
+        return names;
+    }
+
+    @Override
+    public void createDirectory(String directory) throws IOException {
+        Path path = root.resolve(directory);
+        try {
+            PrivateFiles.createDirectory(path);
+        } catch (FileAlreadyExistsException e) {
+            return; // another member created it
+        }
+        syncDirectory(path.getParent());
+    }
+
+    @Override
+    public InputStream read(String file, long position) throws IOException {
+        return Channels.newInputStream(
+                FileChannel.open(root.resolve(file), READ).position(position));
+    }
+
+    @Override
+    public Output create(String temporaryFile) throws IOException {
+        Path path = root.resolve(temporaryFile);
+        guard.checkRoom();
+        Files.deleteIfExists(path);
+        return new FileOutput(path, FileChannel.open(path, Set.of(CREATE_NEW, WRITE), PrivateFiles.fileMode(path)));
+    }
+
+    @Override
+    public void delete(String path) throws IOException {
+        try {
+            Files.deleteIfExists(root.resolve(path));
+        } catch (DirectoryNotEmptyException e) {
+            // it holds a file that is not the backup's, or that another member has just written
+        }
+    }
+
+    @Override
+    public String describe(String path) {
+        return root.resolve(path).toString();
+    }
+
+    private static void syncDirectory(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, READ)) {
+            channel.force(true);
+        }
+    }
+
+    private final class FileOutput implements Output {
+        private final Path path;
+        private final FileChannel channel;
+        private long unsyncedBytes;
+
+        FileOutput(Path path, FileChannel channel) {
+            this.path = path;
+            this.channel = channel;
+        }
+
+        @Override
+        public void write(ByteBuffer bytes) throws IOException {
+            while (bytes.hasRemaining()) {
+                unsyncedBytes += channel.write(bytes);
+            }
+            if (unsyncedBytes >= UNSYNCED_BYTES_MAX) {
+                channel.force(false);
+                unsyncedBytes = 0;
+                guard.checkRoom();
+            }
+        }
+
+        @Override
+        public void publish(String file) throws IOException {
+            channel.force(false);
+            channel.close();
+            Path target = root.resolve(file);
+            Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
+            syncDirectory(target.getParent());
+        }
+
+        @Override
+        public void discard() throws IOException {
+            try (channel) {
+                Files.deleteIfExists(path);
+            }
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package io.stele.backup;
+
+import java.io.EOFException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+
+/** Words for the I/O errors whose message is only a path. */
+public final class IoFailures {
+    private IoFailures() {}
+
+    /** One line that says what failed. */
+    public static String describe(Exception failure) {
+        String message = failure.getMessage();
+        if (failure instanceof NoSuchFileException) {
+            return message + " does not exist";
+        }
+        if (failure instanceof AccessDeniedException) {
+            return message + ": permission denied";
+        }
+        if (failure instanceof NotDirectoryException) {
+            return message + " is not a directory";
+        }
+        if (failure instanceof EOFException) {
+            return "unexpected end of file";
+        }
+        return message == null ? failure.toString() : message;
+    }
+}

@@ -1,0 +1,109 @@
+package io.stele.backup.etcd;
+
+import io.stele.storage.file.DiskFileStore;
+import io.stele.storage.file.FileStore;
+import io.stele.storage.page.PageStoreContext;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * A private, locked directory for the work of one conversion. It is removed on close and when a signal ends the
+ * process. Its name follows from the output's, so the next attempt reuses one that {@code kill -9} left.
+ */
+final class ScratchDirectory implements AutoCloseable {
+    private static final String OUTPUT = "output.tmp";
+    private static final String PAGES = new PageStoreContext().fileName();
+
+    /** On a signal the conversion goes on meanwhile, and can still create its few files. */
+    private static final int REMOVAL_ATTEMPTS_MAX = 4;
+
+    private final Path output;
+    private final Path directory;
+    private final DiskFileStore files;
+    private final Thread onSignal = new Thread(this::removeOnSignal, "stele-convert-cleanup");
+
+    private ScratchDirectory(Path output) {
+        this.output = output;
+        directory = output.resolveSibling("." + output.getFileName() + ".converting");
+        files = DiskFileStore.open(directory);
+        Runtime.getRuntime().addShutdownHook(onSignal);
+    }
+
+    static ScratchDirectory beside(Path output) {
+        return new ScratchDirectory(output);
+    }
+
+    /** A file store without a page file. */
+    FileStore files() throws IOException {
+        Files.deleteIfExists(directory.resolve(PAGES));
+        return files;
+    }
+
+    FileChannel createOutput() throws IOException {
+        return FileChannel.open(
+                directory.resolve(OUTPUT),
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+
+    /** Gives the output its name, durably. Fails if that name has been taken. */
+    void publish() throws IOException {
+        Files.move(directory.resolve(OUTPUT), output);
+        try (FileChannel parent = FileChannel.open(output.toAbsolutePath().getParent())) {
+            parent.force(true);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        files.close();
+        remove();
+        try {
+            Runtime.getRuntime().removeShutdownHook(onSignal);
+        } catch (IllegalStateException e) {
+            // A signal is ending the process; the hook finds nothing left to remove.
+        }
+    }
+
+    private void removeOnSignal() {
+        try {
+            remove();
+        } catch (IOException e) {
+            System.getLogger(ScratchDirectory.class.getName())
+                    .log(System.Logger.Level.WARNING, "cannot remove " + directory + ": " + e);
+        }
+    }
+
+    private synchronized void remove() throws IOException {
+        for (int attempt = 1; Files.exists(directory); attempt++) {
+            for (Path file : ownFiles()) {
+                Files.deleteIfExists(file);
+            }
+            try {
+                Files.delete(directory);
+            } catch (DirectoryNotEmptyException e) {
+                if (attempt == REMOVAL_ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private List<Path> ownFiles() throws IOException {
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.filter(file -> {
+                        String name = file.getFileName().toString();
+                        return name.equals(PAGES) || DiskFileStore.isOwn(name);
+                    })
+                    .toList();
+        }
+    }
+}

@@ -1,0 +1,202 @@
+package io.stele.backup.restore;
+
+import io.stele.backup.BackupException;
+import io.stele.backup.BackupFile;
+import io.stele.backup.IoFailures;
+import io.stele.backup.SegmentDescriptor;
+import io.stele.backup.SegmentReader;
+import io.stele.backup.Series;
+import io.stele.backup.snapshot.RestoreSource;
+import io.stele.backup.snapshot.SteleSnapshotSource;
+import io.stele.index.AbsentKeyIndex;
+import io.stele.machine.StateMachine;
+import io.stele.machine.kv.ChangeListener;
+import io.stele.machine.record.MachineLimits;
+import io.stele.machine.request.RequestType;
+import io.stele.storage.page.PageStore;
+import io.stele.transport.snapshot.SnapshotException;
+import io.stele.transport.snapshot.SnapshotReader;
+import java.io.IOException;
+import java.io.InputStream;
+
+/**
+ * Loads a backup's snapshot and applies the log after it with the state machine that members run. The state is compared
+ * with the recorded digest after each entry.
+ */
+public final class Replay implements RestoreSource {
+    private static final int SWEPT_PER_ENTRY = 64;
+    private static final int ENTRIES_PER_REPORT = 256;
+
+    private final Target target;
+    private final SeriesContent content;
+    private final Progress progress;
+    private MachineLimits limits = new MachineLimits();
+    private ChangeListener listener = ChangeListener.NONE;
+    private StateMachine machine;
+    private Result result;
+    private long timeMs;
+
+    /** The state that a replay has reached, and the time by which the cluster had reached it. */
+    public record Result(long index, long term, long revision, long digest, long timeMs) {}
+
+    public Replay(Target target, Progress progress) {
+        this.target = target;
+        this.progress = progress;
+        content = target.span().series();
+    }
+
+    /** Sets the limits that the members ran with, if they are not those of a release. */
+    public Replay limits(MachineLimits value) {
+        limits = value;
+        return this;
+    }
+
+    /** Sets the listener for the changes that the log makes. */
+    Replay listener(ChangeListener value) {
+        listener = value;
+        return this;
+    }
+
+    /** The time of the entry that is being applied. */
+    long timeMs() {
+        return timeMs;
+    }
+
+    /** Available after {@link #load}. */
+    public Result result() {
+        return result;
+    }
+
+    /** Names the state and not the files, so that members may be restored from different directories. */
+    @Override
+    public String fingerprint() {
+        return "backup/" + content.series().clusterId() + "/" + result.index + "/" + result.term + "/" + result.digest;
+    }
+
+    @Override
+    public void load(PageStore store) {
+        try {
+            loadSnapshot(store);
+            applyLog(store);
+        } catch (IOException e) {
+            throw new BackupException("cannot read the backup: " + IoFailures.describe(e), e);
+        }
+        result = new Result(
+                machine.appliedIndex(), machine.appliedTerm(), machine.revision(), machine.digestLow(), timeMs);
+    }
+
+    private void loadSnapshot(PageStore store) throws IOException {
+        BackupFile file = target.snapshot();
+        Series series = content.series();
+        String description = content.describe(file);
+        try (InputStream in = series.store().read(file.path(), 0);
+                SnapshotReader reader = SnapshotReader.stream(description, in)) {
+            SegmentDescriptor.requireCluster(reader.header().clusterId(), series.clusterId(), description);
+            long total = reader.header().entryCount();
+            new SteleSnapshotSource(reader).load(store, done -> progress.report("loading the snapshot", done, total));
+        } catch (SnapshotException e) {
+            String message = e.getMessage();
+            throw new BackupException(message.contains(description) ? message : description + ": " + message, e);
+        }
+        machine = new StateMachine(store, new AbsentKeyIndex(), limits);
+        machine.listener(listener);
+        timeMs = file.timeMs();
+        if (machine.appliedIndex() != file.index() || !isAt(file.revision(), file.digest())) {
+            throw new BackupException(description + " does not hold the state that its name says");
+        }
+    }
+
+    private void applyLog(PageStore store) throws IOException {
+        long from = machine.appliedIndex();
+        try (LogCursor cursor = new LogCursor(content, from)) {
+            while (machine.appliedIndex() < target.index()) {
+                SegmentReader entry = next(cursor);
+                if (machine.revision() == target.revision() && takesRevision(entry)) {
+                    return;
+                }
+                apply(entry);
+                if (machine.isCompacting()) {
+                    machine.doBackgroundWork(SWEPT_PER_ENTRY);
+                }
+                while (store.wantsBackgroundWork()) {
+                    store.doBackgroundWork();
+                }
+                if (entry.index() % ENTRIES_PER_REPORT == 0) {
+                    report(entry.index() - from, target.index() - from);
+                }
+            }
+        }
+        if (target.revision() != Target.ANY && machine.revision() != target.revision()) {
+            throw new BackupException("the log ends at revision " + machine.revision() + ", not " + target.revision());
+        }
+    }
+
+    private void report(long doneEntries, long totalEntries) {
+        long first = target.snapshot().revision();
+        boolean isByRevision = target.revision() != Target.ANY;
+        progress.report(
+                "replaying the log",
+                isByRevision ? machine.revision() - first : doneEntries,
+                isByRevision ? target.revision() - first : totalEntries);
+    }
+
+    private SegmentReader next(LogCursor cursor) throws IOException {
+        SegmentReader entry;
+        try {
+            entry = cursor.next();
+        } catch (BackupException e) {
+            throw new BackupException(
+                    e.getMessage() + "; the state before it is revision " + machine.revision() + " (--to-index "
+                            + machine.appliedIndex() + ")",
+                    e);
+        }
+        if (entry == null) {
+            throw new BackupException("the segment with log index " + (machine.appliedIndex() + 1) + " is missing from "
+                    + content.series().store().describe(content.series().name()));
+        }
+        return entry;
+    }
+
+    /** Without a recorded revision, any entry that can change keys counts. */
+    private boolean takesRevision(SegmentReader entry) {
+        if (entry.hasState()) {
+            return entry.revision() > machine.revision();
+        }
+        if (entry.type() == StateMachine.NOOP || entry.type() == StateMachine.MEMBERSHIP) {
+            return false;
+        }
+        RequestType type = RequestType.of(entry.buffer(), entry.offset());
+        return type == null
+                || switch (type) {
+                    case PUT, DELETE_RANGE, TXN, LEASE_REVOKE, LEASE_EXPIRE -> true;
+                    default -> false;
+                };
+    }
+
+    private void apply(SegmentReader entry) {
+        boolean isFirst = entry.before().index() == machine.appliedIndex();
+        if (isFirst && !isAt(entry.before().revision(), entry.before().digest())) {
+            throw mismatch(entry);
+        }
+        timeMs = entry.timeMs();
+        try {
+            machine.apply(
+                    entry.index(), entry.term(), entry.type(), entry.buffer(), entry.offset(), entry.length(), null);
+        } catch (IllegalStateException e) {
+            throw new BackupException(
+                    content.describe(entry.file()) + " does not continue the files before it: " + e.getMessage(), e);
+        }
+        if (entry.hasState() && !isAt(entry.revision(), entry.digest())) {
+            throw mismatch(entry);
+        }
+    }
+
+    private boolean isAt(long revision, long digest) {
+        return machine.revision() == revision && machine.digestLow() == digest;
+    }
+
+    private BackupException mismatch(SegmentReader entry) {
+        return new BackupException(content.describe(entry.file()) + " does not continue the files before it: the digest"
+                + " differs at log index " + machine.appliedIndex() + "; one of them is from another history");
+    }
+}

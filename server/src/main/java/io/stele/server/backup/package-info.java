@@ -1,2 +1,0 @@
-/** The files of a continuous backup: their names, their format and the directory that holds them. */
-package io.stele.server.backup;

@@ -1,2 +1,0 @@
-/** Reads a continuous backup offline: finds what can be restored, and replays it through the state machine. */
-package io.stele.server.backup.restore;
