@@ -20,7 +20,7 @@ import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.SnapshotRequest;
 import io.stele.gateway.etcdserverpb.SnapshotResponse;
 import io.stele.gateway.etcdserverpb.StatusRequest;
-import io.stele.server.FreePorts;
+import io.stele.server.platform.FreePorts;
 import io.stele.transport.ApiError;
 import java.io.IOException;
 import java.net.URI;

@@ -9,6 +9,9 @@ import io.stele.server.config.ConfigException;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
 import io.stele.server.node.agent.FailStop;
+import io.stele.server.platform.FreePorts;
+import io.stele.server.warmup.ScratchCluster;
+import io.stele.server.warmup.WarmUp;
 import io.stele.server.warmup.WarmUpLoad;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -68,7 +71,7 @@ class MemberWarmUpTest {
 
         try (ScratchCluster cluster = new ScratchCluster(real, scratch);
                 WarmUpLoad load = new WarmUpLoad()) {
-            assertTrue(cluster.start(load, failStop, () -> false));
+            assertTrue(cluster.start(Server::launchScratch, load, failStop, () -> false));
             load.run(REQUEST_COUNT, () -> false);
 
             // A stall of this JVM may cost the scratch leader its term, and with it one batch.

@@ -9,6 +9,14 @@ import io.stele.server.config.BackupConfig;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
+import io.stele.server.directory.DataDirectory;
+import io.stele.server.directory.WalDirectory;
+import io.stele.server.join.ClusterInquiry;
+import io.stele.server.join.RemovalInquiry;
+import io.stele.server.network.ClientListeners;
+import io.stele.server.network.NodeSleep;
+import io.stele.server.network.PeerBuffers;
+import io.stele.server.network.PeerNetwork;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
 import io.stele.server.node.NodeStatus;
@@ -18,6 +26,9 @@ import io.stele.server.node.agent.ParkingIdleStrategy;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.backup.BackupLimits;
 import io.stele.server.node.state.NodeIdentity;
+import io.stele.server.tls.ServerTls;
+import io.stele.server.warmup.ScratchMember;
+import io.stele.server.warmup.WarmUp;
 import io.stele.server.watch.WatchLimits;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
@@ -105,9 +116,10 @@ public final class Server implements AutoCloseable {
         return new Launch(config, failStop, warmUpTimeoutNs, false).run();
     }
 
-    /** Starts a member of a {@link ScratchCluster}, with its client ports closed, and does not wait for a leader. */
-    static Server openScratch(ServerConfig config, FailStop failStop) {
-        return new Launch(config, failStop, 0, true).open();
+    static ScratchMember launchScratch(ServerConfig config, FailStop failStop) {
+        Server server = new Launch(config, failStop, 0, true).open();
+        return new ScratchMember(
+                server.node, server.link, server.clientUrls().get(0).port(), server::abandon);
     }
 
     /**
@@ -123,10 +135,6 @@ public final class Server implements AutoCloseable {
             LockSupport.parkNanos(WARM_UP_POLL_NS);
         }
         return true;
-    }
-
-    NettyClientLink link() {
-        return link;
     }
 
     /** Whether the file system that holds the peer buffers by default has no space left. */
@@ -293,7 +301,7 @@ public final class Server implements AutoCloseable {
         Server open() {
             boolean dedicated = config.threadingMode() == ThreadingMode.DEDICATED;
             Node node = openNode(dedicated);
-            warmUp = new WarmUp(config, node, warmUpTimeoutNs, link::reopenClientPorts);
+            warmUp = new WarmUp(config, node, warmUpTimeoutNs, link::reopenClientPorts, Server::launchScratch);
             return new Server(
                     this,
                     node,

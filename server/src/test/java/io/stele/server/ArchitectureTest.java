@@ -100,7 +100,7 @@ class ArchitectureTest {
     @Test
     void shouldReachEachResourceOnlyThroughItsOwner() {
         onlyUsedBy(Raft.class, "log\\..*");
-        onlyUsedBy(Wal.class, "(log|agent)\\..*|state\\.MemberDirectory");
+        onlyUsedBy(Wal.class, "(log|agent)\\..*|snapshot\\.MemberDirectory");
         onlyUsedBy(
                 PageStore.class,
                 "(state|agent)\\..*|snapshot\\.Snapshot(Receiver|Entries)|snapshot\\..*(Restore|Source).*");

@@ -1,10 +1,10 @@
 package io.stele.testkit;
 
 import io.stele.client.SteleClient;
-import io.stele.server.FreePorts;
 import io.stele.server.Server;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ServerOptions;
+import io.stele.server.platform.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -25,7 +25,7 @@ public final class WarmUp {
     }
 
     /** {@code compiledMs} gives the total compilation time so far. */
-    WarmUp(LoadRunner runner, PhaseListener listener, LongSupplier compiledMs, long stepMs) {
+    public WarmUp(LoadRunner runner, PhaseListener listener, LongSupplier compiledMs, long stepMs) {
         this.runner = runner;
         this.listener = listener;
         this.compiledMs = compiledMs;

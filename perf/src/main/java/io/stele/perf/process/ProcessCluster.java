@@ -2,7 +2,7 @@ package io.stele.perf.process;
 
 import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
-import io.stele.server.FreePorts;
+import io.stele.server.platform.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

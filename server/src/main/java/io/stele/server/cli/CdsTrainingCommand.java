@@ -1,6 +1,5 @@
 package io.stele.server.cli;
 
-import io.stele.server.FreePorts;
 import io.stele.server.Server;
 import io.stele.server.config.AutoCompaction;
 import io.stele.server.config.ClusterConfig;
@@ -9,6 +8,7 @@ import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
+import io.stele.server.platform.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.stele.server.cli;
 
-import io.stele.server.WalDirectory;
 import io.stele.server.check.DirectoryCheck;
+import io.stele.server.directory.WalDirectory;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.wal.Superblock;

@@ -1,7 +1,7 @@
 package io.stele.server.cli;
 
-import io.stele.server.FreePorts;
 import io.stele.server.config.ConfigException;
+import io.stele.server.platform.FreePorts;
 import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.io.Reader;

@@ -2,7 +2,6 @@ package io.stele.server.cli;
 
 import io.stele.server.MemberRejectedException;
 import io.stele.server.Server;
-import io.stele.server.ThreadScheduling;
 import io.stele.server.WalDamageException;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.EtcdFlags;
@@ -14,6 +13,8 @@ import io.stele.server.config.ServerOptions;
 import io.stele.server.config.Version;
 import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.member.RollbackDetectedException;
+import io.stele.server.platform.NativeLibraries;
+import io.stele.server.platform.ThreadScheduling;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.client.DirectMemory;

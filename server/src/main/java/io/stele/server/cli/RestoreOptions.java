@@ -1,10 +1,10 @@
 package io.stele.server.cli;
 
 import io.stele.backup.snapshot.RestoreSource;
-import io.stele.server.WalDirectory;
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.InitialMember;
 import io.stele.server.config.ListenUrl;
+import io.stele.server.directory.WalDirectory;
 import io.stele.server.node.snapshot.SnapshotRestore;
 import java.io.IOException;
 import java.nio.file.Path;

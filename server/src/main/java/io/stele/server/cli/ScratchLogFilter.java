@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
-import io.stele.server.WarmUp;
+import io.stele.server.warmup.WarmUp;
 import org.slf4j.Marker;
 
 /** Drops the log lines of the warm-up's scratch members. */

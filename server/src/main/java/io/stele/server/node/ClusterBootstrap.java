@@ -4,7 +4,7 @@ import io.stele.machine.FeatureLevel;
 import io.stele.machine.StateBootstrap;
 import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ClusterConfig;
-import io.stele.server.node.state.MemberDirectory;
+import io.stele.server.node.snapshot.MemberDirectory;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.PageStore;

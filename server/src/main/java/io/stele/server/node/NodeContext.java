@@ -7,7 +7,7 @@ import io.stele.machine.record.MachineLimits;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.node.agent.SpaceListener;
 import io.stele.server.node.backup.BackupContext;
-import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.watch.WatchLimits;
 import io.stele.storage.file.FileStore;

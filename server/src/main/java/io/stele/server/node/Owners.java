@@ -6,7 +6,7 @@ import io.stele.server.node.diagnostics.Diagnostics;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.PeerRegistry;
 import io.stele.server.node.request.RequestPipeline;
-import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateStore;
 
 /** The main owners of the node's state, with the settings and observers that they share. Used for wiring only. */

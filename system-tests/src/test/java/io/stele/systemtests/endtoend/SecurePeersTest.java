@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.ClientContext;
 import io.stele.client.SteleClient;
-import io.stele.server.FreePorts;
 import io.stele.server.Server;
 import io.stele.server.config.ServerOptions;
+import io.stele.server.platform.FreePorts;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateFiles;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.stele.server.node.diagnostics;
 import io.stele.consensus.RaftStatus;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.member.Peers;
-import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.settings.NodeConfig;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -6,7 +6,7 @@ import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.PeerConnections;
 import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.member.Peers;
-import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.storage.wal.EntryView;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.metrics.GrpcCodes;

@@ -1,9 +1,9 @@
 package io.stele.server.node.diagnostics;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.stele.server.node.counters.SnapshotTransfers;
+import io.stele.server.node.counters.SnapshotTransfers.Transfer;
 import io.stele.server.node.member.Peers;
-import io.stele.server.node.state.SnapshotTransfers;
-import io.stele.server.node.state.SnapshotTransfers.Transfer;
 import io.stele.transport.metrics.MetricType;
 import io.stele.transport.metrics.MetricsWriter;
 import java.io.IOException;

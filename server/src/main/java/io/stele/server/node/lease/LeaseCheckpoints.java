@@ -5,7 +5,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.record.LeaseRecord;
 import io.stele.server.node.envelope.InternalRequests;
-import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.codec.LeaseCheckpointRequestEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;

@@ -6,7 +6,7 @@ import io.stele.machine.lease.LeaseObserver;
 import io.stele.machine.record.LeaseRecord;
 import io.stele.server.node.envelope.InternalRequests;
 import io.stele.server.node.lease.LeaseTimers.State;
-import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.codec.LeaseExpireRequestEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;

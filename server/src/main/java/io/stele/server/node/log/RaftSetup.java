@@ -8,7 +8,7 @@ import io.stele.consensus.RaftTrace;
 import io.stele.membership.Membership;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.node.metadata.MemberMetadata;
-import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.storage.wal.Wal;
 
 /** The limits of the replicated log, and the Raft instance that follows from them and the recovered storage. */

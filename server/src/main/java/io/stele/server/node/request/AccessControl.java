@@ -20,7 +20,7 @@ import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.log.AuthFloor;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.request.ParkedRequests.Wait;
-import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.storage.file.StorageException;
 import io.stele.transport.ApiError;

@@ -5,7 +5,7 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.membership.MembershipChange;
 import io.stele.server.node.member.PeerVersion;
 import io.stele.server.node.member.Peers;
-import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import java.util.List;
 import org.agrona.collections.Long2ObjectHashMap;

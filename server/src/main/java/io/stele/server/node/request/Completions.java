@@ -3,9 +3,9 @@ package io.stele.server.node.request;
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.StateMachine;
 import io.stele.machine.kv.ReplyEncoder;
+import io.stele.server.node.counters.NodeCounters;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
-import io.stele.server.node.state.NodeCounters;
 import io.stele.storage.wal.EntryView;
 import io.stele.transport.ApiError;
 

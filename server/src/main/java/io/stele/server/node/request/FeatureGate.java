@@ -5,7 +5,7 @@ import io.stele.machine.RequestLevel;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.member.Peers;
-import io.stele.server.node.state.MemberLevel;
+import io.stele.server.node.metadata.MemberLevel;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;

@@ -12,7 +12,7 @@ import io.stele.server.node.envelope.PeerConnections;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.envelope.Stage;
 import io.stele.server.node.member.Peers;
-import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.transport.ApiError;
 import io.stele.transport.LongBuffer;
 import io.stele.transport.MalformedMessageException;

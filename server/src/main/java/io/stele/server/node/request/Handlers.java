@@ -1,11 +1,11 @@
 package io.stele.server.node.request;
 
+import io.stele.server.node.counters.NodeCounters;
 import io.stele.server.node.diagnostics.Reports;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.snapshot.SnapshotStreams;
-import io.stele.server.node.state.NodeConfig;
-import io.stele.server.node.state.NodeCounters;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;

@@ -1,13 +1,13 @@
 package io.stele.server.node.request;
 
 import io.stele.machine.request.RequestType;
+import io.stele.server.node.counters.NodeCounters;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.lease.LeaseKeeper;
 import io.stele.server.node.lease.LeaseTimers;
 import io.stele.server.node.lease.LeaseTimers.State;
-import io.stele.server.node.state.NodeCounters;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;

@@ -14,7 +14,7 @@ import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Origin;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.log.ReplicatedLog;
-import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import io.stele.transport.LongBuffer;

@@ -2,7 +2,7 @@ package io.stele.server.node.request;
 
 import io.stele.machine.request.QuotaCost;
 import io.stele.machine.request.RequestType;
-import io.stele.server.node.health.AlarmKeeper;
+import io.stele.server.node.maintenance.AlarmKeeper;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.MessageSequence;
 import org.agrona.DirectBuffer;

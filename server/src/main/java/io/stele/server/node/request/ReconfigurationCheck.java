@@ -6,7 +6,7 @@ import io.stele.membership.Membership;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.member.PeerVersion;
 import io.stele.server.node.member.Peers;
-import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.stele.consensus.RaftStatus;
 import io.stele.machine.index.Selection;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
-import io.stele.server.node.state.NodeConfig;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.server.watch.WatchHub;
 import io.stele.server.watch.WatchLimits;

@@ -2,9 +2,9 @@ package io.stele.server.node.snapshot;
 
 import io.stele.consensus.RaftStatus;
 import io.stele.membership.Membership;
+import io.stele.server.node.counters.NodeCounters;
 import io.stele.server.node.log.ReplicatedLog;
-import io.stele.server.node.state.NodeConfig;
-import io.stele.server.node.state.NodeCounters;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateStore;
 import java.util.concurrent.TimeUnit;
 

@@ -6,7 +6,6 @@ import io.stele.machine.MachineRestore;
 import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.TreeIds;
 import io.stele.server.config.ClusterConfig;
-import io.stele.server.node.state.MemberDirectory;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.storage.file.DiskFileStore;
 import io.stele.storage.page.PageStore;

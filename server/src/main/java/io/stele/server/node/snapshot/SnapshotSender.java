@@ -2,8 +2,8 @@ package io.stele.server.node.snapshot;
 
 import io.stele.backup.snapshot.SnapshotEntries;
 import io.stele.consensus.RaftStatus;
+import io.stele.server.node.counters.SnapshotTransfers;
 import io.stele.server.node.member.Peers;
-import io.stele.server.node.state.SnapshotTransfers;
 import io.stele.server.node.state.StateView;
 import io.stele.storage.page.Cursor;
 import io.stele.storage.page.PageStoreContext;

@@ -1,10 +1,10 @@
 package io.stele.server.node.snapshot;
 
 import io.stele.consensus.RaftStatus;
+import io.stele.server.node.counters.SnapshotTransfers;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.Peers;
-import io.stele.server.node.state.NodeConfig;
-import io.stele.server.node.state.SnapshotTransfers;
+import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;

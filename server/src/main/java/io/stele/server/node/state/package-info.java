@@ -1,2 +1,2 @@
-/** The applied state and its maintenance, with the node's identity, settings and counters. */
+/** The applied state: its owner, its views, its integrity and its background work. */
 package io.stele.server.node.state;

@@ -1,0 +1,2 @@
+/** Opens and pairs the data and WAL directories. */
+package io.stele.server.directory;

@@ -1,0 +1,164 @@
+package io.stele.server.network;
+
+import io.stele.server.config.ListenUrl;
+import io.stele.server.config.ServerConfig;
+import io.stele.server.config.Version;
+import io.stele.server.platform.DescriptorBudget;
+import io.stele.server.tls.ServerTls;
+import io.stele.transport.client.ClientLinkContext;
+import io.stele.transport.client.DirectMemory;
+import io.stele.transport.client.FrontEnd;
+import io.stele.transport.client.FrontEndContext;
+import io.stele.transport.client.NettyClientLink;
+import io.stele.transport.client.PortProtocol;
+import io.stele.transport.client.PortSecurity;
+import io.stele.transport.client.PortUse;
+import io.stele.transport.tls.TlsContext;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.SystemNanoClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A member's TCP and Unix listeners, and the front ends that serve other protocols than the native one on them. */
+public final class ClientListeners implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientListeners.class);
+
+    /** Minimum memory for partly received native requests; raised to hold several of the longest requests. */
+    private static final long PARTIAL_BYTES_MIN = DirectMemory.budget(64 * 1024 * 1024);
+
+    private static final long QUEUED_BYTES_MAX = DirectMemory.budget(64 * 1024 * 1024);
+
+    private static final int PARTIAL_REQUESTS_MIN = 5;
+
+    private final ServerConfig config;
+    private final ServerTls tls;
+    private final List<FrontEnd> frontEnds = new ArrayList<>();
+    private final ClientLinkContext context = new ClientLinkContext();
+    private final List<Binding> bindings = new ArrayList<>();
+    private int socketCount;
+    private int[] ports;
+
+    /** A URL, and the position of its socket among those of the link. */
+    private record Binding(ListenUrl url, PortUse use, int socket) {}
+
+    public ClientListeners(ServerConfig config, ServerTls tls) {
+        this.config = config;
+        this.tls = tls;
+        ServiceLoader.load(FrontEnd.class).forEach(frontEnds::add);
+        frontEnds.forEach(FrontEnd::preload);
+    }
+
+    /** The settings of the link, with the client, HTTP and metrics listeners. Call it once. */
+    public ClientLinkContext context(long clusterId, long memberId) {
+        context.identity(clusterId, memberId, config.name(), Version.NUMBER)
+                .requestBytesMax(config.maxRequestBytes())
+                .partialBytesMax(Math.max(PARTIAL_BYTES_MIN, (long) PARTIAL_REQUESTS_MIN * config.maxRequestBytes()))
+                .queueBytesMax(QUEUED_BYTES_MAX)
+                .socketsMax(DescriptorBudget.clientSockets(
+                        ClientLinkContext.CONNECTIONS_MAX_DEFAULT,
+                        !config.faces().listenMetricsUrls().isEmpty()))
+                .goodbyes(new GoodbyeLog(SystemNanoClock.INSTANCE, LOG::warn));
+        addClients(config.listenClientUrls(), clientUse());
+        addClients(config.faces().listenHttpUrls(), PortUse.HTTP);
+        addClients(config.faces().listenMetricsUrls(), PortUse.METRICS);
+        return context;
+    }
+
+    /** Adds peer ports to the {@link #context}. {@code tlsProtocols} are served on those with TLS. */
+    void addPeers(List<ListenUrl> urls, List<PortProtocol> tlsProtocols) {
+        add(urls, PortUse.MEMBERS, tls.peer(), List.of(), tlsProtocols);
+    }
+
+    /** Starts the front ends, once the link listens. */
+    public void start(NettyClientLink link, long clusterId, long memberId) {
+        ports = link.ports();
+        for (FrontEnd frontEnd : frontEnds) {
+            frontEnd.start(new FrontEndContext(
+                    link,
+                    clusterId,
+                    memberId,
+                    config.name(),
+                    Version.ETCD_API,
+                    config.maxRequestBytes(),
+                    config.electionTimeoutMs(),
+                    config.faces().settings(),
+                    LOG::info,
+                    tls::expiries));
+        }
+    }
+
+    public void awaitReady() {
+        frontEnds.forEach(FrontEnd::awaitReady);
+    }
+
+    /** The client URLs with the ports actually bound. The next two methods do the same. */
+    public List<ListenUrl> clientUrls() {
+        return bound(clientUse());
+    }
+
+    public List<ListenUrl> httpUrls() {
+        return bound(PortUse.HTTP);
+    }
+
+    public List<ListenUrl> metricsUrls() {
+        return bound(PortUse.METRICS);
+    }
+
+    /** Closes the front ends. The sockets belong to the link. */
+    @Override
+    public void close() {
+        CloseHelper.closeAll(frontEnds);
+    }
+
+    private PortUse clientUse() {
+        return config.faces().listenHttpUrls().isEmpty() ? PortUse.CLIENTS : PortUse.CLIENTS_WITHOUT_HTTP;
+    }
+
+    private void addClients(List<ListenUrl> urls, PortUse use) {
+        List<PortProtocol> protocols = new ArrayList<>();
+        frontEnds.forEach(frontEnd -> protocols.addAll(frontEnd.protocols(use)));
+        add(urls, use, tls.client(), protocols, protocols);
+    }
+
+    /** As in etcd, URLs with the same address share a socket, even if only one of them has TLS. */
+    private void add(
+            List<ListenUrl> urls,
+            PortUse use,
+            TlsContext secure,
+            List<PortProtocol> plainProtocols,
+            List<PortProtocol> tlsProtocols) {
+        Map<Object, List<ListenUrl>> sockets = new LinkedHashMap<>();
+        for (ListenUrl url : urls) {
+            boolean takesFreePort = !url.isUnix() && url.port() == 0;
+            sockets.computeIfAbsent(takesFreePort ? new Object() : url.socketAddress(), key -> new ArrayList<>())
+                    .add(url);
+        }
+        for (List<ListenUrl> sharing : sockets.values()) {
+            boolean hasTls = false;
+            boolean hasPlaintext = false;
+            for (ListenUrl url : sharing) {
+                hasTls |= url.isTls();
+                hasPlaintext |= !url.isTls();
+                bindings.add(new Binding(url, use, socketCount));
+            }
+            context.address(
+                    sharing.get(0).socketAddress(),
+                    use,
+                    hasTls ? tlsProtocols : plainProtocols,
+                    new PortSecurity(hasTls ? secure : null, hasPlaintext));
+            socketCount++;
+        }
+    }
+
+    private List<ListenUrl> bound(PortUse use) {
+        return bindings.stream()
+                .filter(binding -> binding.use() == use)
+                .map(binding -> binding.url().withPort(ports[binding.socket()]))
+                .toList();
+    }
+}

@@ -1,0 +1,44 @@
+package io.stele.server.network;
+
+import io.stele.transport.peer.SocketWatcher;
+import java.nio.channels.DatagramChannel;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Connects the peer transport's sockets to the watcher that wakes the node thread, in whichever order they appear.
+ * Thread-safe, because a transport with its own thread opens and closes sockets there.
+ */
+final class PeerSockets implements SocketWatcher {
+    /** Sockets that have no watcher yet, with their callbacks. */
+    private final Map<DatagramChannel, Runnable> waiting = new LinkedHashMap<>();
+
+    /** The actions that cancel the active watches. */
+    private final Map<DatagramChannel, Runnable> ends = new LinkedHashMap<>();
+
+    private SocketWatcher watcher;
+
+    @Override
+    public synchronized Runnable watch(DatagramChannel channel, Runnable onPacket) {
+        if (watcher == null) {
+            waiting.put(channel, onPacket);
+        } else {
+            ends.put(channel, watcher.watch(channel, onPacket));
+        }
+        return () -> end(channel);
+    }
+
+    private synchronized void end(DatagramChannel channel) {
+        waiting.remove(channel);
+        Runnable end = ends.remove(channel);
+        if (end != null) {
+            end.run();
+        }
+    }
+
+    synchronized void watchWith(SocketWatcher newWatcher) {
+        watcher = newWatcher;
+        waiting.forEach((channel, onPacket) -> ends.put(channel, newWatcher.watch(channel, onPacket)));
+        waiting.clear();
+    }
+}

@@ -1,0 +1,150 @@
+package io.stele.server.node.leadership;
+
+import io.stele.consensus.Leadership;
+import io.stele.server.node.diagnostics.LeadershipLog;
+import io.stele.server.node.member.Peers;
+import io.stele.server.node.settings.NodeConfig;
+import io.stele.server.node.state.StateView;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Transfers leadership when the leader is about to stop, is too slow, or is fenced, so that clients wait neither for an
+ * election nor for a slow leader.
+ *
+ * <p>Transfers for slowness back off exponentially, so leadership does not circulate among equally slow members.
+ */
+public final class LeadershipTransfer {
+    private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
+    private static final long BACK_OFF_MIN_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long BACK_OFF_MAX_NS = TimeUnit.MINUTES.toNanos(8);
+    private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Leadership raft;
+    private final StateView state;
+    private final Peers peers;
+    private final LongPredicate isConnected;
+    private final LeaderHealth health;
+    private final LeadershipLog changes;
+    private final long timeoutNs;
+    private final long lingerNs;
+    private volatile boolean requested;
+    private long backOffNs = BACK_OFF_MIN_NS;
+    private long handedOverNs;
+    private long nextNs;
+    private long lingerUntilNs;
+    private long lostSinceNs;
+    private long transferCount;
+    private boolean hasHandedOver;
+
+    public LeadershipTransfer(
+            Leadership raft,
+            StateView state,
+            Peers peers,
+            LeaderHealth health,
+            LeadershipLog changes,
+            NodeConfig config,
+            long nowNs) {
+        this.raft = raft;
+        this.state = state;
+        this.peers = peers;
+        isConnected = peers::isConnected;
+        this.health = health;
+        this.changes = changes;
+        timeoutNs = config.electionTimeoutNs();
+        lingerNs = config.heartbeatNs();
+        lingerUntilNs = nowNs;
+        nextNs = nowNs;
+    }
+
+    /** Any thread. */
+    public void request() {
+        requested = true;
+    }
+
+    /**
+     * Whether this member should not stop yet: it leads and has a possible successor, it sees no new leader after its
+     * transfer, or followers may still be forwarding requests to it.
+     */
+    public boolean isNeededAsLeader(long nowNs) {
+        if (raft.isLeader()) {
+            return successor() != 0;
+        }
+        return (hasHandedOver && !peers.isConnected(raft.leaderId())) || nowNs - lingerUntilNs < 0;
+    }
+
+    /** The number of leadership transfers for slowness. */
+    public long transferCount() {
+        return transferCount;
+    }
+
+    public int doWork(long nowNs) {
+        if (requested) {
+            health.onStopping();
+        }
+        if (!raft.isLeader()) {
+            lostSinceNs = 0;
+            return 0;
+        }
+        lingerUntilNs = nowNs + lingerNs;
+        if (state.isFenced()) {
+            changes.onTransfer("the leader is fenced", nowNs);
+            return giveUp(nowNs);
+        }
+        if (raft.transferTarget() != 0) {
+            return 0;
+        }
+        if (requested) {
+            hasHandedOver = true;
+            changes.onTransfer("the leader is shutting down", nowNs);
+            return transferTo(successor());
+        }
+        return transferIfUnhealthy(nowNs);
+    }
+
+    private int transferTo(long successor) {
+        if (successor == 0) {
+            return 0;
+        }
+        raft.transferLeadership(successor);
+        return 1;
+    }
+
+    /** A fenced leader transfers to any voter, and steps down if there is none. */
+    private int giveUp(long nowNs) {
+        if (lostSinceNs == 0) {
+            lostSinceNs = nowNs;
+        }
+        if (nowNs - lostSinceNs >= timeoutNs || (raft.transferTarget() == 0 && successor() == 0)) {
+            raft.stepDown();
+            return 1;
+        }
+        return raft.transferTarget() == 0 ? transferTo(successor()) : 0;
+    }
+
+    private int transferIfUnhealthy(long nowNs) {
+        String reason = health.reason();
+        if (reason == null || nowNs - nextNs < 0) {
+            return 0;
+        }
+        long successor = successor();
+        if (successor == 0 || !raft.hasNormalPriority(successor)) {
+            nextNs = nowNs + RETRY_NS;
+            return 0;
+        }
+        boolean isAgain = transferCount > 0 && nowNs - handedOverNs < 2 * backOffNs;
+        backOffNs = isAgain ? Math.min(2 * backOffNs, BACK_OFF_MAX_NS) : BACK_OFF_MIN_NS;
+        handedOverNs = nowNs;
+        nextNs = nowNs + backOffNs;
+        transferCount++;
+        LOG.warn("transferring leadership to member {}, because {}", peers.describe(successor), reason);
+        changes.onTransfer(reason, nowNs);
+        return transferTo(successor);
+    }
+
+    private long successor() {
+        return raft.successor(isConnected);
+    }
+}

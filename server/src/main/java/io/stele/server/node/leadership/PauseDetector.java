@@ -1,0 +1,41 @@
+package io.stele.server.node.leadership;
+
+import org.agrona.concurrent.NanoClock;
+
+/**
+ * Distinguishes time in which the node's thread was paused from time in which it worked. A busy leader should keep its
+ * role, because its successor would have the same work; a paused one should not.
+ */
+final class PauseDetector {
+    /** Reading the CPU time is a system call, so it is done at most this often in the time of one pause. */
+    private static final int SAMPLES_PER_PAUSE = 8;
+
+    private final NanoClock cpuClock;
+    private final long pauseNs;
+    private long sampledNs;
+    private long sampledCpuNs;
+    private boolean hasSample;
+
+    /**
+     * @param cpuClock CPU time of the calling thread
+     * @param pauseNs the least time off the CPU that is a pause
+     */
+    PauseDetector(NanoClock cpuClock, long pauseNs) {
+        this.cpuClock = cpuClock;
+        this.pauseNs = pauseNs;
+    }
+
+    /** Whether the thread was paused in the {@code gapNs} since the last call. */
+    boolean wasPaused(long gapNs, long nowNs) {
+        if (hasSample && nowNs - sampledNs < pauseNs / SAMPLES_PER_PAUSE) {
+            return false;
+        }
+        long cpuNs = cpuClock.nanoTime();
+        long beforeGapNs = nowNs - gapNs - sampledNs;
+        long workedNs = hasSample ? Math.max(0, cpuNs - sampledCpuNs - beforeGapNs) : gapNs;
+        hasSample = true;
+        sampledNs = nowNs;
+        sampledCpuNs = cpuNs;
+        return gapNs - workedNs >= pauseNs;
+    }
+}

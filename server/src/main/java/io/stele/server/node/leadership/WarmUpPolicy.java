@@ -1,0 +1,86 @@
+package io.stele.server.node.leadership;
+
+import io.stele.consensus.RaftStatus;
+import io.stele.server.node.counters.SnapshotTransfers;
+import io.stele.server.node.member.Peers;
+import io.stele.server.node.state.StateView;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The node's side of the warm-up: a member that is warming up has low election priority, and ends the warm-up when its
+ * cluster needs it. A cluster that has never had a write has no clients to keep waiting.
+ */
+public final class WarmUpPolicy {
+    /** A snapshot of this size needs the CPU, and the cluster is a member short until it is installed. */
+    static final long SNAPSHOT_BYTES_MAX = 16L * 1024 * 1024;
+
+    /** Running peers have connected within this time. */
+    static final long CONNECT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long FIRST_REVISION = 1;
+
+    private final RaftStatus raft;
+    private final StateView state;
+    private final Peers peers;
+    private final LeaderHealth health;
+    private final SnapshotTransfers snapshots;
+
+    private volatile boolean isWarmingUp;
+    private volatile String need;
+    private long dispensableNs;
+
+    public WarmUpPolicy(
+            RaftStatus raft,
+            StateView state,
+            Peers peers,
+            LeaderHealth health,
+            SnapshotTransfers snapshots,
+            long nowNs) {
+        this.raft = raft;
+        this.state = state;
+        this.peers = peers;
+        this.health = health;
+        this.snapshots = snapshots;
+
+        dispensableNs = nowNs;
+    }
+
+    /** Any thread. */
+    public void warmingUp(boolean value) {
+        isWarmingUp = value;
+    }
+
+    /** Why the warm-up should end now, or null; any thread. */
+    public String need() {
+        return need;
+    }
+
+    public void onTick(long nowNs) {
+        health.warmingUp(isWarmingUp);
+        if (isWarmingUp && need == null) {
+            need = findNeed(nowNs);
+        }
+    }
+
+    private String findNeed(long nowNs) {
+        if (snapshots.receivedBytes() >= SNAPSHOT_BYTES_MAX) {
+            return "this member is receiving a large snapshot";
+        }
+        boolean isInUse = state.machine().revision() > FIRST_REVISION;
+        if (isInUse && raft.isLeader()) {
+            return "this member is the leader";
+        }
+        if (!isInUse || raft.leaderId() == 0 || haveOthersQuorum()) {
+            dispensableNs = nowNs;
+        }
+        return nowNs - dispensableNs >= CONNECT_NS ? "the other members have no quorum without this one" : null;
+    }
+
+    private boolean haveOthersQuorum() {
+        int connected = 0;
+        for (long voter : raft.membership().voters()) {
+            connected += voter != raft.memberId() && peers.isConnected(voter) ? 1 : 0;
+        }
+        return connected > raft.membership().voterCount() / 2;
+    }
+}

@@ -1,0 +1,55 @@
+package io.stele.server.platform;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chooses where Netty and JNA unpack their native libraries. Hardened hosts mount the temporary directory {@code
+ * noexec}, and JNA would use the home directory, which Java calls {@code ?} for a user without a passwd entry.
+ */
+public final class NativeLibraries {
+    private static final Logger LOG = LoggerFactory.getLogger(NativeLibraries.class);
+    private static final List<String> PROPERTIES = List.of("io.netty.native.workdir", "jna.tmpdir");
+
+    private NativeLibraries() {}
+
+    /** Call it before a library is loaded. Properties that the operator has set stay. */
+    public static void chooseDirectory(Path dataDirectory) {
+        Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+        List<Path> candidates = Stream.of(
+                        temporary, dataDirectory, Path.of("/var/tmp"), Path.of("/dev/shm"), Path.of(""))
+                .map(Path::toAbsolutePath)
+                .toList();
+        Path chosen = candidates.stream()
+                .filter(NativeLibraries::allowsExecution)
+                .findFirst()
+                .orElse(null);
+        if (chosen == null && !PROPERTIES.stream().allMatch(System.getProperties()::containsKey)) {
+            LOG.warn(
+                    "none of {} is writable and allows execution, so epoll, BoringSSL and read-ahead control are off;"
+                            + " name such a directory with STELE_JAVA_OPTS=-Djava.io.tmpdir=DIR",
+                    candidates);
+        }
+        String directory = (chosen == null ? temporary : chosen).toString();
+        PROPERTIES.forEach(name -> System.getProperties().putIfAbsent(name, directory));
+    }
+
+    static boolean allowsExecution(Path directory) {
+        try {
+            Path probe = Files.createTempFile(directory, ".stele-exec", ".probe");
+            try {
+                return probe.toFile().setExecutable(true) && Files.isExecutable(probe);
+            } finally {
+                Files.delete(probe);
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot unpack native libraries into {}: {}", directory, e.toString());
+            return false;
+        }
+    }
+}

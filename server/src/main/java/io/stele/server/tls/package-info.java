@@ -1,0 +1,2 @@
+/** A member's TLS contexts, generated certificates and warnings. */
+package io.stele.server.tls;

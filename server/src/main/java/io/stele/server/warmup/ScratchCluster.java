@@ -1,0 +1,129 @@
+package io.stele.server.warmup;
+
+import io.stele.server.config.AutoCompaction;
+import io.stele.server.config.ClusterConfig;
+import io.stele.server.config.FaceConfig;
+import io.stele.server.config.InitialMember;
+import io.stele.server.config.ListenUrl;
+import io.stele.server.config.ServerConfig;
+import io.stele.server.config.ThreadingMode;
+import io.stele.server.network.PeerBuffers;
+import io.stele.server.node.agent.FailStop;
+import io.stele.server.platform.FreePorts;
+import io.stele.transport.tls.CertificateAuthority;
+import io.stele.transport.tls.TlsContext;
+import io.stele.transport.tls.TlsSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.agrona.CloseHelper;
+
+/**
+ * A leader and a follower inside this process, on the loopback interface, with data that is thrown away. They run the
+ * same code as the real member, with TLS where it has TLS, and share nothing else with it.
+ */
+public final class ScratchCluster implements AutoCloseable {
+    private static final String HOST = "127.0.0.1";
+    private static final int MEMBER_COUNT = 2;
+    private static final int HEARTBEAT_MS = 20;
+    private static final int ELECTION_TIMEOUT_MS = 300;
+    private static final int REQUEST_BYTES_MAX = 64 * 1024;
+    private static final int SEGMENT_BYTES = 8 * 1024 * 1024;
+    private static final long QUOTA_BYTES = 256L * 1024 * 1024;
+    private static final long KEY_INDEX_BYTES = 4L * 1024 * 1024;
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private final ServerConfig real;
+    private final Path directory;
+    private final boolean hasClientTls;
+    private final boolean hasPeerTls;
+    private final List<ScratchMember> members = new ArrayList<>();
+    private TlsSettings tls = TlsSettings.NONE;
+
+    public ScratchCluster(ServerConfig real, Path directory) {
+        this.real = real;
+        this.directory = directory;
+        hasClientTls = real.listenClientUrls().stream().anyMatch(ListenUrl::isTls);
+        hasPeerTls = real.cluster().listenPeerUrls().stream().anyMatch(ListenUrl::isTls);
+    }
+
+    /** Starts the members and connects the load to them; false if it was stopped first. */
+    public boolean start(ScratchMember.Launcher launcher, WarmUpLoad load, FailStop failStop, BooleanSupplier isStopped)
+            throws IOException {
+        Files.createDirectory(directory);
+        if (hasClientTls || hasPeerTls) {
+            CertificateAuthority authority = CertificateAuthority.create(directory, "ca");
+            tls = authority.settings(authority.issue("warm-up", HOST)).build();
+        }
+        List<InitialMember> initial = Arrays.stream(FreePorts.find(MEMBER_COUNT))
+                .mapToObj(port -> new InitialMember("m" + port, List.of(url(port, hasPeerTls))))
+                .toList();
+        String token = UUID.randomUUID().toString();
+        for (InitialMember member : initial) {
+            if (!isStopped.getAsBoolean()) {
+                members.add(launcher.launch(config(member, initial, token), failStop));
+            }
+        }
+        while (!isStopped.getAsBoolean()
+                && !members.stream().allMatch(member -> member.node().status().ready())) {
+            LockSupport.parkNanos(POLL_NS);
+        }
+        if (isStopped.getAsBoolean()) {
+            return false;
+        }
+        TlsContext clientTls = hasClientTls ? TlsContext.forClient(tls) : null;
+        for (ScratchMember member : members) { // only the load gets in: nothing here checks users
+            member.link().reopenClientPorts();
+            load.connect(HOST, member.clientPort(), clientTls);
+            member.link().closeClientPorts();
+        }
+        return true;
+    }
+
+    private ServerConfig config(InitialMember member, List<InitialMember> initial, String token) {
+        List<ListenUrl> clientUrls = List.of(url(0, hasClientTls));
+        return new ServerConfig(
+                        member.name(),
+                        directory.resolve(member.name()),
+                        clientUrls,
+                        clientUrls,
+                        new ClusterConfig(token, member.peerUrls(), member.peerUrls(), initial, false),
+                        HEARTBEAT_MS,
+                        ELECTION_TIMEOUT_MS,
+                        REQUEST_BYTES_MAX,
+                        ServerConfig.MAX_TXN_OPS_DEFAULT,
+                        SEGMENT_BYTES,
+                        SEGMENT_BYTES,
+                        QUOTA_BYTES,
+                        Math.min(1, real.ioThreads()),
+                        ThreadingMode.SHARED,
+                        AutoCompaction.OFF,
+                        ServerConfig.WATCH_PROGRESS_NOTIFY_MS_DEFAULT,
+                        FaceConfig.DEFAULT,
+                        real.logLevel())
+                .with(settings -> settings.clientTls(hasClientTls ? tls : TlsSettings.NONE)
+                        .peerTls(hasPeerTls ? tls : TlsSettings.NONE)
+                        .keyIndexBytes(Math.min(KEY_INDEX_BYTES, real.optional().keyIndexBytes())));
+    }
+
+    private static ListenUrl url(int port, boolean hasTls) {
+        return new ListenUrl(HOST, port, hasTls ? ListenUrl.Scheme.HTTPS : ListenUrl.Scheme.HTTP);
+    }
+
+    /** Stops the members without a leadership transfer or a checkpoint, and deletes their data. */
+    @Override
+    public void close() throws IOException {
+        try {
+            CloseHelper.closeAll(members.stream().map(ScratchMember::stop).toList());
+        } finally {
+            PeerBuffers.deleteTree(directory);
+        }
+    }
+}

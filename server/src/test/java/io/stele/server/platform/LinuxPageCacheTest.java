@@ -1,0 +1,43 @@
+package io.stele.server.platform;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.storage.file.DiskFileStore;
+import io.stele.storage.file.MappedRegion;
+import io.stele.storage.file.StoredFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+final class LinuxPageCacheTest {
+    @TempDir
+    private Path directory;
+
+    @Test
+    @EnabledOnOs(
+            value = OS.LINUX,
+            architectures = {"amd64", "aarch64"})
+    void shouldTellTheKernelThatAMappingIsReadAtRandom() throws IOException {
+        try (DiskFileStore files = DiskFileStore.open(directory).pageCache(LinuxPageCache.INSTANCE);
+                StoredFile file = files.create("large", 4096)) {
+            file.reserve(32 << 20);
+            file.expectRandomReads();
+            try (MappedRegion region = file.map(0, 1 << 20)) {
+                file.prefetch(0, 1 << 20);
+                assertEquals(0, region.buffer().getLong(0));
+                String flags = Files.readAllLines(Path.of("/proc/self/smaps")).stream()
+                        .dropWhile(line -> !line.endsWith(directory.getFileName() + "/large"))
+                        .filter(line -> line.startsWith("VmFlags:"))
+                        .findFirst()
+                        .orElseThrow();
+                assertTrue(List.of(flags.split(" ")).contains("rr"), flags);
+            }
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package io.stele.server.platform;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NativeLibrariesTest {
+    @Test
+    void shouldProbeADirectoryAndLeaveNothingThere(@TempDir Path directory) {
+        assertTrue(NativeLibraries.allowsExecution(directory));
+        assertFalse(NativeLibraries.allowsExecution(directory.resolve("absent")));
+        assertEquals(0, directory.toFile().list().length);
+    }
+}
