@@ -154,7 +154,8 @@
                 <filter>
                   <artifact>io.stele:stele-transport</artifact>
                   <includes>
-                    <include>io/stele/transport/client/*</include>
+                    <include>io/stele/transport/dial/*</include>
+                    <include>io/stele/transport/socket/*</include>
                     <include>io/stele/transport/tls/*</include>
                   </includes>
                 </filter>
@@ -175,8 +176,12 @@
                   <shadedPattern>io.stele.client.shaded.io.netty</shadedPattern>
                 </relocation>
                 <relocation>
-                  <pattern>io.stele.transport.client</pattern>
-                  <shadedPattern>io.stele.client.shaded.transport</shadedPattern>
+                  <pattern>io.stele.transport.dial</pattern>
+                  <shadedPattern>io.stele.client.shaded.dial</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>io.stele.transport.socket</pattern>
+                  <shadedPattern>io.stele.client.shaded.socket</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>io.stele.transport.tls</pattern>

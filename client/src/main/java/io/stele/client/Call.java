@@ -9,11 +9,11 @@ import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.TimingsFlag;
-import io.stele.transport.client.ServerIdentity;
 import io.stele.transport.codec.ContinuationDecoder;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.RangeReplyDecoder;
 import io.stele.transport.codec.SnapshotReplyDecoder;
+import io.stele.transport.dial.ServerIdentity;
 import org.agrona.DirectBuffer;
 
 /**

@@ -1,7 +1,7 @@
 package io.stele.client;
 
 import io.stele.transport.HostAndPort;
-import io.stele.transport.client.Dialer;
+import io.stele.transport.dial.Dialer;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;

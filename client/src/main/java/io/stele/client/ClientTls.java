@@ -1,6 +1,6 @@
 package io.stele.client;
 
-import io.stele.transport.client.Dialer;
+import io.stele.transport.dial.Dialer;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsException;
 import io.stele.transport.tls.TlsProvider;

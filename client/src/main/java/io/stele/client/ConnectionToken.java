@@ -1,7 +1,7 @@
 package io.stele.client;
 
 import io.stele.transport.SendResult;
-import io.stele.transport.client.ServerConnection;
+import io.stele.transport.dial.ServerConnection;
 
 /**
  * Keeps the token of one connection up to date. The token is sent before the first request instead of in the handshake,

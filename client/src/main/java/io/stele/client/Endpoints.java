@@ -1,8 +1,8 @@
 package io.stele.client;
 
 import io.stele.client.ClientContext.Endpoint;
-import io.stele.transport.client.Dialer;
-import io.stele.transport.client.ServerHandler;
+import io.stele.transport.dial.Dialer;
+import io.stele.transport.dial.ServerHandler;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

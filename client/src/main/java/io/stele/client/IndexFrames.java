@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.client.ServerIdentity;
 import io.stele.transport.codec.IndexCreateRequestEncoder;
 import io.stele.transport.codec.IndexDropRequestEncoder;
 import io.stele.transport.codec.IndexItemDecoder;
@@ -12,6 +11,7 @@ import io.stele.transport.codec.IndexListRequestEncoder;
 import io.stele.transport.codec.IndexReplyDecoder;
 import io.stele.transport.codec.IndexState;
 import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.dial.ServerIdentity;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

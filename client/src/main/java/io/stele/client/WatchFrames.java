@@ -4,7 +4,6 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.MessageSequence;
-import io.stele.transport.client.ServerIdentity;
 import io.stele.transport.codec.EventFlagsDecoder;
 import io.stele.transport.codec.KeyValueDecoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
@@ -15,6 +14,7 @@ import io.stele.transport.codec.WatchEventDecoder;
 import io.stele.transport.codec.WatchEventsDecoder;
 import io.stele.transport.codec.WatchFlagsEncoder;
 import io.stele.transport.codec.WatchProgressRequestEncoder;
+import io.stele.transport.dial.ServerIdentity;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

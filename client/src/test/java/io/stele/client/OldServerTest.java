@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.stele.client.recipes.PrefixCache;
 import io.stele.transport.HeapBuffer;
-import io.stele.transport.client.FrameDescriptor;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.ServerHelloEncoder;
+import io.stele.transport.socket.FrameDescriptor;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

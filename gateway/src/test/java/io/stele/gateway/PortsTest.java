@@ -11,7 +11,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
-import io.stele.transport.client.FrameDescriptor;
+import io.stele.transport.socket.FrameDescriptor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

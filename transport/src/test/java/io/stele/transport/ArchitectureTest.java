@@ -16,10 +16,17 @@ class ArchitectureTest {
             .importPackages("io.stele");
 
     @Test
-    void shouldKeepNettyBehindTheClientPort() {
+    void shouldKeepNettyInTheSocketPackages() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.stele.transport.client", "io.stele.transport.tls")
+                .resideOutsideOfPackages(
+                        "..transport.client",
+                        "..transport.dial",
+                        "..transport.socket",
+                        "..transport.frontend",
+                        "..transport.platform",
+                        "..transport.peer.tcp",
+                        "..transport.tls")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.netty..")

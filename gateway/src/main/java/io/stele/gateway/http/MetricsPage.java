@@ -11,7 +11,7 @@ import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.StatusReader;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.client.Caller;
-import io.stele.transport.client.FrontEndContext;
+import io.stele.transport.frontend.FrontEndContext;
 import io.stele.transport.metrics.GrpcCodes;
 import io.stele.transport.metrics.MetricType;
 import io.stele.transport.metrics.MetricsWriter;

@@ -6,7 +6,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.stele.gateway.call.MethodTable;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.StatusReader;
-import io.stele.transport.client.FrontEndContext;
+import io.stele.transport.frontend.FrontEndContext;
 import java.util.List;
 import java.util.function.Supplier;
 

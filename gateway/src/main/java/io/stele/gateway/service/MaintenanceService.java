@@ -26,7 +26,7 @@ import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.StatusReader;
 import io.stele.gateway.node.Statuses;
 import io.stele.transport.ApiError;
-import io.stele.transport.client.FrontEndContext;
+import io.stele.transport.frontend.FrontEndContext;
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -1,7 +1,7 @@
 package io.stele.server.warmup;
 
-import io.stele.transport.client.FrontEnd;
-import io.stele.transport.client.SampleClient;
+import io.stele.transport.frontend.FrontEnd;
+import io.stele.transport.frontend.SampleClient;
 import io.stele.transport.tls.TlsContext;
 import java.io.BufferedInputStream;
 import java.io.IOException;

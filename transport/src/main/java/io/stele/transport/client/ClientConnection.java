@@ -1,9 +1,9 @@
 package io.stele.transport.client;
 
-import static io.stele.transport.client.FrameDescriptor.FRAME_LENGTH_MIN;
-import static io.stele.transport.client.FrameDescriptor.HANDSHAKE_FRAME_LENGTH_MAX;
-import static io.stele.transport.client.FrameDescriptor.LENGTH_LENGTH;
-import static io.stele.transport.client.FrameDescriptor.PREFACE_LENGTH;
+import static io.stele.transport.socket.FrameDescriptor.FRAME_LENGTH_MIN;
+import static io.stele.transport.socket.FrameDescriptor.HANDSHAKE_FRAME_LENGTH_MAX;
+import static io.stele.transport.socket.FrameDescriptor.LENGTH_LENGTH;
+import static io.stele.transport.socket.FrameDescriptor.PREFACE_LENGTH;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -18,6 +18,7 @@ import io.stele.transport.codec.ClientHelloDecoder;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.PingRequestDecoder;
 import io.stele.transport.codec.SetCredentialsDecoder;
+import io.stele.transport.socket.FrameDescriptor;
 import java.util.concurrent.TimeUnit;
 import org.agrona.collections.IntArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;

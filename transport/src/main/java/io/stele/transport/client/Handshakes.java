@@ -4,12 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.stele.transport.HeapBuffer;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.ClientHelloDecoder;
-import io.stele.transport.codec.ClientHelloEncoder;
 import io.stele.transport.codec.GoodbyeEncoder;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.MessageHeaderDecoder;
@@ -17,12 +15,10 @@ import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.PingReplyEncoder;
 import io.stele.transport.codec.ServerHelloEncoder;
 import io.stele.transport.codec.SetCredentialsDecoder;
-import io.stele.transport.codec.SetCredentialsEncoder;
-import java.util.Arrays;
+import io.stele.transport.socket.FrameDescriptor;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
-import org.agrona.MutableDirectBuffer;
 
 /**
  * Encodes and decodes the messages that the network layer handles itself. Each network thread has one. These messages
@@ -65,27 +61,6 @@ final class Handshakes {
         byte[] token = new byte[decoder.credentialsLength()];
         decoder.getCredentials(token, 0, token.length);
         return new String(token, UTF_8);
-    }
-
-    static DirectBuffer setCredentials(String token) {
-        MutableDirectBuffer message = new HeapBuffer();
-        byte[] bytes = token.getBytes(UTF_8);
-        SetCredentialsEncoder encoder =
-                new SetCredentialsEncoder().wrapAndApplyHeader(message, 0, new MessageHeaderEncoder());
-        encoder.putCredentials(bytes, 0, bytes.length);
-        return new HeapBuffer(Arrays.copyOf(message.byteArray(), encoder.limit()));
-    }
-
-    static ByteBuf clientHello(ByteBufAllocator allocator, int frameLengthMax, String clientName, String token) {
-        MutableDirectBuffer message = new HeapBuffer();
-        ClientHelloEncoder encoder =
-                new ClientHelloEncoder().wrapAndApplyHeader(message, 0, new MessageHeaderEncoder());
-        encoder.wireVersion(ClientHelloEncoder.SCHEMA_VERSION).frameLengthMax(frameLengthMax);
-        byte[] credentials = token.getBytes(UTF_8);
-        encoder.clientName(clientName).putCredentials(credentials, 0, credentials.length);
-        ByteBuf bytes = allocator.directBuffer();
-        bytes.writeBytes(FrameDescriptor.preface().byteArray());
-        return frame(bytes, message, encoder.limit());
     }
 
     ByteBuf serverHello(ByteBufAllocator allocator, int wireVersion) {

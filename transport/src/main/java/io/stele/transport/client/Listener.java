@@ -11,6 +11,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.stele.transport.codec.GoodbyeReason;
+import io.stele.transport.socket.NetworkThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;

@@ -2,6 +2,7 @@ package io.stele.transport.client;
 
 import io.netty.channel.EventLoop;
 import io.stele.transport.codec.GoodbyeReason;
+import io.stele.transport.socket.RunFlag;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

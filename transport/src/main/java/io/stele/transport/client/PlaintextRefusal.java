@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.stele.transport.codec.GoodbyeReason;
+import io.stele.transport.socket.FrameDescriptor;
 
 /** Tells a client that sent plaintext to a TLS port about its mistake, in the protocol that it used. */
 final class PlaintextRefusal {
-    static final String TEXT = "this port requires TLS: use an https:// endpoint";
     /** The text that etcd's HTTP server sends. */
     private static final String HTTP =
             "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
@@ -22,7 +22,8 @@ final class PlaintextRefusal {
     static ByteBuf reply(ByteBuf received, ByteBufAllocator allocator, ClientLinkContext context) {
         String start = received.toString(received.readerIndex(), Math.min(2, received.readableBytes()), US_ASCII);
         return switch (start) {
-            case "ST" -> new Handshakes(context).goodbye(allocator, GoodbyeReason.BAD_PREFACE, TEXT);
+            case "ST" ->
+                new Handshakes(context).goodbye(allocator, GoodbyeReason.BAD_PREFACE, FrameDescriptor.TLS_REQUIRED);
             case "PR" -> goAway(allocator.buffer());
             default -> allocator.buffer().writeBytes(HTTP.getBytes(US_ASCII));
         };
@@ -30,8 +31,10 @@ final class PlaintextRefusal {
 
     private static ByteBuf goAway(ByteBuf out) {
         frameHeader(out, HTTP2_SETTINGS, 0);
-        frameHeader(out, HTTP2_GOAWAY, 2 * Integer.BYTES + TEXT.length());
-        return out.writeInt(0).writeInt(HTTP2_INADEQUATE_SECURITY).writeBytes(TEXT.getBytes(US_ASCII));
+        frameHeader(out, HTTP2_GOAWAY, 2 * Integer.BYTES + FrameDescriptor.TLS_REQUIRED.length());
+        return out.writeInt(0)
+                .writeInt(HTTP2_INADEQUATE_SECURITY)
+                .writeBytes(FrameDescriptor.TLS_REQUIRED.getBytes(US_ASCII));
     }
 
     private static void frameHeader(ByteBuf out, int type, int length) {

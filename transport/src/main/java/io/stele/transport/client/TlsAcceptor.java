@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.stele.transport.codec.GoodbyeReason;
+import io.stele.transport.socket.NetworkThreads;
 import io.stele.transport.tls.Certificates;
 import io.stele.transport.tls.TlsContext;
 import io.stele.transport.tls.TlsFailures;

@@ -1,2 +1,2 @@
-/** Both ends of client connections on Netty: listeners, TLS handshakes, limits, and the queues to the node. */
+/** The server's end of client connections: listeners, TLS handshakes, limits, and the queues to the node. */
 package io.stele.transport.client;

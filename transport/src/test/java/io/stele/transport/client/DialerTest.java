@@ -3,6 +3,11 @@ package io.stele.transport.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.transport.dial.Dialer;
+import io.stele.transport.dial.DialerContext;
+import io.stele.transport.dial.ServerConnection;
+import io.stele.transport.dial.ServerHandler;
+import io.stele.transport.dial.ServerIdentity;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;

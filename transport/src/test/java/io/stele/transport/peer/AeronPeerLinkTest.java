@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.stele.transport.SendResult;
-import io.stele.transport.client.LinuxUdpOffload;
+import io.stele.transport.platform.LinuxUdpOffload;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.DatagramSocket;

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientLinkContext;
-import io.stele.transport.client.KeyExchangeProtocol;
-import io.stele.transport.client.LinuxUdpOffload;
 import io.stele.transport.client.NettyClientLink;
 import io.stele.transport.client.PortSecurity;
 import io.stele.transport.client.PortUse;
+import io.stele.transport.peer.tcp.KeyExchangeProtocol;
+import io.stele.transport.platform.LinuxUdpOffload;
 import io.stele.transport.tls.CertificateAuthority;
 import io.stele.transport.tls.CertificateFiles;
 import io.stele.transport.tls.TlsContext;

@@ -1,4 +1,4 @@
-package io.stele.transport.client;
+package io.stele.transport.platform;
 
 import io.netty.channel.IoEvent;
 import io.netty.channel.IoEventLoop;
@@ -19,11 +19,11 @@ import java.nio.channels.SelectableChannel;
  * Lets a client event loop notice datagrams on a socket that another component reads, so that a thread that serves both
  * can sleep in one place. It never reads the socket. If the registration fails, the thread wakes only at its timeout.
  */
-final class SocketWatch {
+public final class SocketWatch {
     private SocketWatch() {}
 
     /** Calls back on the loop when the socket becomes readable, if that is supported. Returns a task that stops it. */
-    static Runnable begin(IoEventLoop loop, DatagramChannel channel, Runnable onReadable) {
+    public static Runnable begin(IoEventLoop loop, DatagramChannel channel, Runnable onReadable) {
         if (loop.isCompatible(NioWatch.class)) {
             return register(loop, channel, new NioWatch(channel, onReadable), NioIoOps.READ);
         }

@@ -1,10 +1,12 @@
-package io.stele.transport.client;
+package io.stele.transport.peer.tcp;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.stele.transport.client.ChannelCaller;
+import io.stele.transport.client.PortProtocol;
 import io.stele.transport.peer.KeyExchange;
 import java.io.IOException;
 import java.nio.ByteOrder;

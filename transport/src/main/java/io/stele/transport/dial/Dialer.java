@@ -1,4 +1,4 @@
-package io.stele.transport.client;
+package io.stele.transport.dial;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBufAllocator;
@@ -10,6 +10,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import io.netty.util.concurrent.EventExecutor;
+import io.stele.transport.socket.NetworkThreads;
 import io.stele.transport.tls.TlsContext;
 import java.io.FileNotFoundException;
 import java.net.InetAddress;

@@ -1,6 +1,7 @@
-package io.stele.transport.client;
+package io.stele.transport.socket;
 
 import io.netty.channel.Channel;
+import io.netty.channel.DefaultSelectStrategyFactory;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -34,13 +35,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** The network threads, on epoll where it is available and otherwise on the JDK's selector. */
-final class NetworkThreads implements AutoCloseable {
+public final class NetworkThreads implements AutoCloseable {
     private final boolean isEpoll;
     private final List<SelectStrategy> strategies = new ArrayList<>();
     private final EventLoopGroup group;
 
     /** {@code strategy} is called once per thread, and its result decides when that thread sleeps. */
-    NetworkThreads(String name, int count, boolean useEpoll, Supplier<SelectStrategy> strategy) {
+    public NetworkThreads(String name, int count, boolean useEpoll, Supplier<SelectStrategy> strategy) {
         isEpoll = useEpoll && Epoll.isAvailable();
         // The group creates one strategy per thread, in the order of the threads.
         SelectStrategyFactory factory = () -> {
@@ -51,18 +52,18 @@ final class NetworkThreads implements AutoCloseable {
         group = new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name, true), handlers(factory));
     }
 
-    IoHandlerFactory handlers(SelectStrategyFactory factory) {
+    public IoHandlerFactory handlers(SelectStrategyFactory factory) {
         return isEpoll
                 ? EpollIoHandler.newFactory(0, factory)
                 : NioIoHandler.newFactory(SelectorProvider.provider(), factory);
     }
 
-    EventLoopGroup group() {
+    public EventLoopGroup group() {
         return group;
     }
 
     /** The strategy of one of the group's threads. */
-    SelectStrategy strategy(EventLoop eventLoop) {
+    public SelectStrategy strategy(EventLoop eventLoop) {
         int index = 0;
         for (EventExecutor executor : group) {
             if (executor == eventLoop) {
@@ -74,40 +75,40 @@ final class NetworkThreads implements AutoCloseable {
     }
 
     /** An event loop without a thread, which its owner runs. */
-    ManualIoEventLoop drivenLoop() {
-        return new ManualIoEventLoop(null, handlers(() -> new SpinStrategy(0)));
+    public ManualIoEventLoop drivenLoop() {
+        return new ManualIoEventLoop(null, handlers(DefaultSelectStrategyFactory.INSTANCE));
     }
 
     /** Starts the threads now, so that a lack of threads fails the start and not a client. */
-    void start() {
+    public void start() {
         group.forEach(thread -> thread.execute(() -> {}));
     }
 
-    boolean isEpoll() {
+    public boolean isEpoll() {
         return isEpoll;
     }
 
     /** Epoll has an address type of its own for Unix domain sockets. */
-    SocketAddress nettyAddress(SocketAddress address) {
+    public SocketAddress nettyAddress(SocketAddress address) {
         return isEpoll && address instanceof UnixDomainSocketAddress unix
                 ? new DomainSocketAddress(unix.getPath().toString())
                 : address;
     }
 
-    static String describe(SocketAddress address) {
+    public static String describe(SocketAddress address) {
         return address instanceof InetSocketAddress inet
                 ? NetUtil.toSocketAddressString(inet.getHostString(), inet.getPort())
                 : String.valueOf(address);
     }
 
-    Class<? extends ServerChannel> serverChannelType(SocketAddress address) {
+    public Class<? extends ServerChannel> serverChannelType(SocketAddress address) {
         if (address instanceof UnixDomainSocketAddress) {
             return isEpoll ? EpollServerDomainSocketChannel.class : NioServerDomainSocketChannel.class;
         }
         return isEpoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 
-    Class<? extends Channel> channelType(SocketAddress address) {
+    public Class<? extends Channel> channelType(SocketAddress address) {
         if (address instanceof UnixDomainSocketAddress) {
             return isEpoll ? EpollDomainSocketChannel.class : NioDomainSocketChannel.class;
         }

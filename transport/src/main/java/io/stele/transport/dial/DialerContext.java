@@ -1,4 +1,4 @@
-package io.stele.transport.client;
+package io.stele.transport.dial;
 
 import io.stele.transport.tls.TlsContext;
 import java.net.InetAddress;
@@ -19,7 +19,7 @@ public final class DialerContext {
     Supplier<String> credentials = () -> "";
     TlsContext tls;
     String clientName = "stele-java";
-    Function<String, List<InetAddress>> resolver = DialerContext::resolve;
+    public Function<String, List<InetAddress>> resolver = DialerContext::resolve;
     long replyWaitNs = Runtime.getRuntime().availableProcessors() > 1 ? TimeUnit.MICROSECONDS.toNanos(500) : 0;
 
     /** The number of network threads. */

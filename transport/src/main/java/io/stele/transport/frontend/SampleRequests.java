@@ -1,4 +1,4 @@
-package io.stele.transport.client;
+package io.stele.transport.frontend;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 

@@ -1,4 +1,4 @@
-package io.stele.transport.client;
+package io.stele.transport.socket;
 
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -13,11 +13,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * <p>If both sides keep this order, no item is missed.
  */
-final class RunFlag {
+public final class RunFlag {
     private final AtomicBoolean isScheduled = new AtomicBoolean();
 
     /** Call after enqueuing. Returns whether the caller must schedule a run. */
-    boolean request() {
+    public boolean request() {
         // Queues publish with a release store, which the following load may overtake. The producer would then count on
         // a run that has already drained the queue, and the item would wait for the next one.
         VarHandle.fullFence();
@@ -25,7 +25,7 @@ final class RunFlag {
     }
 
     /** Call at the start of a run, so that later items schedule another. */
-    void begin() {
+    public void begin() {
         isScheduled.set(false);
     }
 }

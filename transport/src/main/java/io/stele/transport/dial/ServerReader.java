@@ -1,8 +1,8 @@
-package io.stele.transport.client;
+package io.stele.transport.dial;
 
-import static io.stele.transport.client.FrameDescriptor.FRAME_LENGTH_CEILING;
-import static io.stele.transport.client.FrameDescriptor.FRAME_LENGTH_MIN;
-import static io.stele.transport.client.FrameDescriptor.LENGTH_LENGTH;
+import static io.stele.transport.socket.FrameDescriptor.FRAME_LENGTH_CEILING;
+import static io.stele.transport.socket.FrameDescriptor.FRAME_LENGTH_MIN;
+import static io.stele.transport.socket.FrameDescriptor.LENGTH_LENGTH;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
@@ -15,6 +15,8 @@ import io.stele.transport.codec.GoodbyeDecoder;
 import io.stele.transport.codec.GoodbyeReason;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.ServerHelloDecoder;
+import io.stele.transport.socket.FrameDescriptor;
+import io.stele.transport.socket.NetworkThreads;
 import io.stele.transport.tls.TlsFailures;
 import java.util.concurrent.TimeUnit;
 
@@ -45,7 +47,7 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext channelContext) {
-        channelContext.writeAndFlush(Handshakes.clientHello(
+        channelContext.writeAndFlush(ClientHandshake.clientHello(
                 channelContext.alloc(), context.frameLengthMax, context.clientName, context.credentials.get()));
         channelContext
                 .executor()
@@ -133,9 +135,9 @@ final class ServerReader extends ChannelInboundHandlerAdapter {
             GoodbyeDecoder goodbye = new GoodbyeDecoder().wrapAndApplyHeader(view, 0, headerDecoder);
             GoodbyeReason reason = goodbye.reason();
             ending = reason + ": " + goodbye.text();
-            isTlsFailure = !isOpen && ending.endsWith(PlaintextRefusal.TEXT);
+            isTlsFailure = !isOpen && ending.endsWith(FrameDescriptor.TLS_REQUIRED);
             if (isTlsFailure) {
-                ending = PlaintextRefusal.TEXT;
+                ending = FrameDescriptor.TLS_REQUIRED;
             }
             if (isOpen && reason == GoodbyeReason.CLOSING && handler.onGoodbye(ending)) {
                 return true;

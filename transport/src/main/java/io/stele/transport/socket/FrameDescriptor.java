@@ -1,4 +1,4 @@
-package io.stele.transport.client;
+package io.stele.transport.socket;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
 
@@ -25,6 +25,9 @@ import org.agrona.DirectBuffer;
  * </pre>
  */
 public final class FrameDescriptor {
+    /** The text of the Goodbye for plaintext on a TLS port. */
+    public static final String TLS_REQUIRED = "this port requires TLS: use an https:// endpoint";
+
     public static final int WIRE_VERSION = 1;
     public static final int PREFACE_LENGTH = 8;
     public static final int LENGTH_LENGTH = 4;
@@ -46,7 +49,7 @@ public final class FrameDescriptor {
     }
 
     /** The payload length of the frame at {@code offset}, as the peer states it: not yet validated. */
-    static int frameLength(DirectBuffer buffer, int offset) {
+    public static int frameLength(DirectBuffer buffer, int offset) {
         return buffer.getInt(offset, LITTLE_ENDIAN);
     }
 }

@@ -1,9 +1,10 @@
-package io.stele.transport.client;
+package io.stele.transport.dial;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInboundHandler;
 import io.stele.transport.SendResult;
+import io.stele.transport.socket.RunFlag;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -50,7 +51,7 @@ public final class ServerConnection implements Runnable {
 
     /** Replaces the token for the requests that are sent after this call. Returns a SendResult. */
     public int setCredentials(String token) {
-        DirectBuffer message = Handshakes.setCredentials(token);
+        DirectBuffer message = ClientHandshake.setCredentials(token);
         return send(message, 0, message.capacity(), 0);
     }
 

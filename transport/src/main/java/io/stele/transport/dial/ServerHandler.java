@@ -1,4 +1,4 @@
-package io.stele.transport.client;
+package io.stele.transport.dial;
 
 import java.net.InetAddress;
 import java.util.List;

@@ -1,5 +1,7 @@
-package io.stele.transport.client;
+package io.stele.transport.frontend;
 
+import io.stele.transport.client.PortProtocol;
+import io.stele.transport.client.PortUse;
 import java.util.List;
 
 /**

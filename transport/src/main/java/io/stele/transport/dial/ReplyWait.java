@@ -1,4 +1,4 @@
-package io.stele.transport.client;
+package io.stele.transport.dial;
 
 import io.netty.channel.SelectStrategy;
 import io.netty.util.IntSupplier;

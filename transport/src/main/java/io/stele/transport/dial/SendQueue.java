@@ -1,10 +1,11 @@
-package io.stele.transport.client;
+package io.stele.transport.dial;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.stele.transport.SendResult;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.SetCredentialsDecoder;
+import io.stele.transport.socket.FrameDescriptor;
 import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
 import org.agrona.DirectBuffer;

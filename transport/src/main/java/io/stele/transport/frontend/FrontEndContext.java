@@ -1,5 +1,7 @@
-package io.stele.transport.client;
+package io.stele.transport.frontend;
 
+import io.stele.transport.client.FaceSettings;
+import io.stele.transport.client.LocalLink;
 import io.stele.transport.tls.CertificateExpiry;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,4 +1,4 @@
-package io.stele.transport.client;
+package io.stele.transport.frontend;
 
 import java.io.IOException;
 import java.io.InputStream;

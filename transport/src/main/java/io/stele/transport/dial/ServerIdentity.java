@@ -1,4 +1,4 @@
-package io.stele.transport.client;
+package io.stele.transport.dial;
 
 /** The server's identity and limits, from its handshake. */
 public record ServerIdentity(

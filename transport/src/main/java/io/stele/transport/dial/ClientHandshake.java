@@ -1,0 +1,40 @@
+package io.stele.transport.dial;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.stele.transport.HeapBuffer;
+import io.stele.transport.codec.ClientHelloEncoder;
+import io.stele.transport.codec.MessageHeaderEncoder;
+import io.stele.transport.codec.SetCredentialsEncoder;
+import io.stele.transport.socket.FrameDescriptor;
+import java.util.Arrays;
+import org.agrona.DirectBuffer;
+import org.agrona.MutableDirectBuffer;
+
+/** Encodes what a client sends to open a connection and to change its credentials. */
+final class ClientHandshake {
+    private ClientHandshake() {}
+
+    static DirectBuffer setCredentials(String token) {
+        MutableDirectBuffer message = new HeapBuffer();
+        byte[] bytes = token.getBytes(UTF_8);
+        SetCredentialsEncoder encoder =
+                new SetCredentialsEncoder().wrapAndApplyHeader(message, 0, new MessageHeaderEncoder());
+        encoder.putCredentials(bytes, 0, bytes.length);
+        return new HeapBuffer(Arrays.copyOf(message.byteArray(), encoder.limit()));
+    }
+
+    static ByteBuf clientHello(ByteBufAllocator allocator, int frameLengthMax, String clientName, String token) {
+        MutableDirectBuffer message = new HeapBuffer();
+        ClientHelloEncoder encoder =
+                new ClientHelloEncoder().wrapAndApplyHeader(message, 0, new MessageHeaderEncoder());
+        encoder.wireVersion(ClientHelloEncoder.SCHEMA_VERSION).frameLengthMax(frameLengthMax);
+        byte[] credentials = token.getBytes(UTF_8);
+        encoder.clientName(clientName).putCredentials(credentials, 0, credentials.length);
+        ByteBuf bytes = allocator.directBuffer();
+        bytes.writeBytes(FrameDescriptor.preface().byteArray());
+        return bytes.writeIntLE(encoder.limit()).writeBytes(message.byteArray(), 0, encoder.limit());
+    }
+}
