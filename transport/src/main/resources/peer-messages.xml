@@ -45,19 +45,19 @@
         | DigestVerdict{logIndex, digest}            ====> |    to members that differ: the majority's digest
         | <====                 StateRequest{logIndex}     |    repeated until a snapshot starts
 
-  INCARNATIONS. A member has an incarnation number (the field `life`), and its peers persist the highest they have seen. It
+  INCARNATIONS. A member has an incarnation number, and its peers persist the highest they have seen. It
   votes only after a quorum has acknowledged its incarnation. If they have seen that number with another boot ID, it was
   started from an old copy of its directory: it may have lost votes and entries, and is treated accordingly.
       member                                        peer
-        | Introduction{life, bootId, asks=1}         ====> |    persisted if it is higher
-        | <====   Introduction{knownLife, knownBootId}     |
+        | Introduction{incarnation, bootId, asks=1}  ====> |    persisted if it is higher
+        | <====   Introduction{knownIncarnation, knownBootId} |
 
   PROVISIONAL PEERS. A member that was down while others were added does not know them, and one of them may lead. If its
   Introduction shows a different membership at an older log index, the peer sends it all members. It exchanges messages with
   them until it has applied that entry itself; its configuration and its quorums come only from its log.
       member, behind                                peer
         | Introduction{appliedIndex, memberDigest}   ====> |
-        | <====  Newcomer{asOfIndex, memberId, peerUrl} *n |    from a known member, about possibly unknown ones
+        | <====  ProvisionalPeer{index, memberId, url} *n |    from a known member, about possibly unknown ones
 
   FEATURE LEVEL. Each Introduction carries the sender's levels; a member that sends none is at level 1. When all members
   offer a higher level, the leader writes it to its superblock, and its followers do the same. When all report it as
@@ -162,9 +162,9 @@
     </sbe:message>
 
     <sbe:message name="Introduction" id="16" description="The incarnation handshake">
-        <field name="life" id="1" type="int64" description="The sender's incarnation number"/>
+        <field name="incarnation" id="1" type="int64" description="The sender's incarnation number"/>
         <field name="bootId" id="2" type="int64" description="The sender's boot ID, as in the frame header"/>
-        <field name="knownLife" id="3" type="int64" description="The receiver's highest incarnation that the sender has seen; 0: none"/>
+        <field name="knownIncarnation" id="3" type="int64" description="The receiver's highest incarnation that the sender has seen; 0: none"/>
         <field name="knownBootId" id="4" type="int64" description="The boot ID of that incarnation"/>
         <field name="term" id="5" type="int64" description="The sender's"/>
         <field name="asks" id="6" type="int8" description="1: requests the receiver's Introduction"/>
@@ -177,7 +177,7 @@
         <field name="release" id="13" type="releaseName" sinceVersion="4" description="The sender's version"/>
     </sbe:message>
 
-    <sbe:message name="Newcomer" id="25" sinceVersion="2" description="A member that the receiver may not know yet">
+    <sbe:message name="ProvisionalPeer" id="25" sinceVersion="2" description="A member that the receiver may not know yet">
         <field name="asOfIndex" id="1" type="int64" description="The entry up to which the sender has applied"/>
         <field name="memberId" id="2" type="int64"/>
         <data name="peerUrl" id="3" type="varBytes" description="Where it listens, in UTF-8"/>

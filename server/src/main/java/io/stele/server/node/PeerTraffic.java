@@ -26,7 +26,7 @@ import io.stele.transport.peer.codec.DigestVerdictDecoder;
 import io.stele.transport.peer.codec.ForwardedReplyDecoder;
 import io.stele.transport.peer.codec.ForwardedRequestDecoder;
 import io.stele.transport.peer.codec.IntroductionDecoder;
-import io.stele.transport.peer.codec.NewcomerDecoder;
+import io.stele.transport.peer.codec.ProvisionalPeerDecoder;
 import io.stele.transport.peer.codec.RaftMessageDecoder;
 import io.stele.transport.peer.codec.SnapshotAckDecoder;
 import io.stele.transport.peer.codec.SnapshotChunkDecoder;
@@ -141,7 +141,7 @@ final class PeerTraffic implements PeerHandler {
             case DigestReplyDecoder.TEMPLATE_ID -> corruptionCheck.onReply(from, buffer, offset, length);
             case DigestVerdictDecoder.TEMPLATE_ID -> corruptionCheck.onVerdict(from, buffer, offset, length);
             case IntroductionDecoder.TEMPLATE_ID -> handshake.onHandshake(from, buffer, offset, length, nowNs);
-            case NewcomerDecoder.TEMPLATE_ID -> provisionalPeers.onAnnouncement(from, buffer, offset, length);
+            case ProvisionalPeerDecoder.TEMPLATE_ID -> provisionalPeers.onAnnouncement(from, buffer, offset, length);
             case StateRequestDecoder.TEMPLATE_ID -> recovery.onRequest(from, buffer, offset, length);
             default -> throw new MalformedMessageException("unknown message type");
         }

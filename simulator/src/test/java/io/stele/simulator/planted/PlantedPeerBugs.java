@@ -103,7 +103,7 @@ final class PlantedPeerBugs {
             boolean onSend(long to, PeerFrame frame) {
                 if (frame.templateId == IntroductionDecoder.TEMPLATE_ID) {
                     bootId = introduction(frame).bootId();
-                    incarnation = introduction(frame).life();
+                    incarnation = introduction(frame).incarnation();
                 }
                 return true;
             }
@@ -111,11 +111,11 @@ final class PlantedPeerBugs {
             @Override
             boolean onReceive(long from, PeerFrame frame) {
                 if (frame.templateId == IntroductionDecoder.TEMPLATE_ID
-                        && introduction(frame).knownLife() >= incarnation
+                        && introduction(frame).knownIncarnation() >= incarnation
                         && introduction(frame).knownBootId() != bootId) {
                     new IntroductionEncoder()
                             .wrap(frame.bytes, PeerFrame.BODY)
-                            .knownLife(incarnation)
+                            .knownIncarnation(incarnation)
                             .knownBootId(bootId);
                 }
                 return true;

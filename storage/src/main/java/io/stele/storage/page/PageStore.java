@@ -52,7 +52,7 @@ public final class PageStore implements AutoCloseable {
     private final BTree[] trees = new BTree[TREE_COUNT];
     private final UnsafeBuffer userMetadata = new UnsafeBuffer(new byte[USER_METADATA_BYTES]);
     private final UnsafeBuffer scratch;
-    private final SpaceKeeper space;
+    private final FileSpace space;
     private final Reclaimer reclaimer;
     private final LeafRotation rotation;
     private boolean isReclaiming;
@@ -93,7 +93,7 @@ public final class PageStore implements AutoCloseable {
         pages.unwritten(valueWriter);
         this.hasExtents = meta.hasExtents;
         this.converter = new ValueConverter(this, meta.hasUnconvertedValues);
-        this.space = new SpaceKeeper(files, file, map, values, writes);
+        this.space = new FileSpace(files, file, map, values, writes);
         adopt();
         loadMap(meta);
         userMetadata.putBytes(0, meta.userMetadata, 0, USER_METADATA_BYTES);
@@ -403,7 +403,7 @@ public final class PageStore implements AutoCloseable {
         return valueWriter;
     }
 
-    SpaceKeeper space() {
+    FileSpace space() {
         return space;
     }
 

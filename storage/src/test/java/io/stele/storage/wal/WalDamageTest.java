@@ -346,7 +346,7 @@ class WalDamageTest {
         assertEquals(0, wal.lastIndex());
         append(wal, 1);
         disk.kill();
-        assertEquals(1, open(disk, "second life"));
+        assertEquals(1, open(disk, "second start"));
     }
 
     /** A client stores a value that looks like a record of this log, at exactly the position that the record names. */

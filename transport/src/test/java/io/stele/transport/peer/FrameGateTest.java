@@ -141,7 +141,7 @@ class FrameGateTest {
         say(laterBoot);
         assertEquals(2, received.frames.size());
         say(sealer);
-        assertEquals(2, received.frames.size(), "the earlier life is not heard any more");
+        assertEquals(2, received.frames.size(), "the earlier boot is not heard any more");
         assertEquals(1, counters.refused(PeerRefusal.STALE_BOOT_ID));
     }
 
@@ -203,7 +203,7 @@ class FrameGateTest {
         assertTrue(!said.contains("refuse 9"));
         assertEquals(0, counters.refused(PeerRefusal.CLONE));
         say(new FrameSealer(new PeerIdentity(1, 9, 6)));
-        assertEquals(2, received.frames.size(), "the third life is believed, as nobody has answered in time");
+        assertEquals(2, received.frames.size(), "the third boot is believed, as nobody has answered in time");
     }
 
     @Test
@@ -229,7 +229,7 @@ class FrameGateTest {
         say(sealer);
         nowMs = BootIdTracker.TIMEOUT_MS;
         say(sealer);
-        assertEquals(2, received.frames.size(), "the late one is taken for a newer life");
+        assertEquals(2, received.frames.size(), "the late one is taken for a newer boot");
         for (int i = 1; i < BootIdTracker.INSISTENT_PIECES; i++) {
             say(laterBoot);
         }

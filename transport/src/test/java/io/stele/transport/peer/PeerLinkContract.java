@@ -197,18 +197,18 @@ public abstract class PeerLinkContract {
         Member one = member(1);
         Member two = member(2);
         connect(one, two);
-        two.send(1, StreamKind.URGENT, "first life");
-        until("arrived", () -> one.received.events.contains("2: first life"));
+        two.send(1, StreamKind.URGENT, "first boot");
+        until("arrived", () -> one.received.events.contains("2: first boot"));
 
         Member again = reopen(two, new PeerIdentity(CLUSTER, 2, 999));
         members.remove(two);
         members.add(again);
         again.link.addPeer(1, one.address);
-        until("heard from the new life", () -> {
-            again.send(1, StreamKind.URGENT, "second life");
-            return one.received.events.contains("2: second life");
+        until("heard from the new boot", () -> {
+            again.send(1, StreamKind.URGENT, "second boot");
+            return one.received.events.contains("2: second boot");
         });
-        until("the new life hears", () -> {
+        until("the new boot hears", () -> {
             one.send(2, StreamKind.BULK, "welcome");
             return again.received.events.contains("1: welcome");
         });

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Detects a member that was started from an old copy of its data directory, and so has forgotten votes and acknowledged
- * entries. The message schema calls the handshake {@code Introduction}, and the incarnation number {@code life}.
+ * entries. The message schema calls the handshake {@code Introduction}.
  *
  * <ol>
  *   <li>A member persists an incarnation number and sends it to all peers, which persist it before they acknowledge it.
@@ -190,9 +190,9 @@ public final class IncarnationHandshake {
 
     private void sendHandshake(long memberId, boolean asks) {
         encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
-                .life(metadata.incarnation())
+                .incarnation(metadata.incarnation())
                 .bootId(config.bootId())
-                .knownLife(metadata.peerIncarnation(memberId))
+                .knownIncarnation(metadata.peerIncarnation(memberId))
                 .knownBootId(metadata.peerBootId(memberId))
                 .term(raft.term())
                 .asks((byte) (asks ? 1 : 0))
@@ -215,12 +215,13 @@ public final class IncarnationHandshake {
         }
         introduction.wrap(source, offset + MessageHeaderDecoder.ENCODED_LENGTH, header.blockLength(), header.version());
         peers.onVersion(memberId, readVersion(nowNs));
-        recordPeer(memberId, introduction.life(), introduction.bootId());
+        recordPeer(memberId, introduction.incarnation(), introduction.bootId());
         if (header.blockLength() >= BLOCK_LENGTH_WITH_VOTERS) {
             configurations.put(
                     memberId, introduction.appliedIndex(), introduction.memberDigest(), introduction.voterCount());
         }
-        checkOwnIncarnation(memberId, introduction.knownLife(), introduction.knownBootId(), introduction.term(), nowNs);
+        checkOwnIncarnation(
+                memberId, introduction.knownIncarnation(), introduction.knownBootId(), introduction.term(), nowNs);
         if (introduction.asks() == 1) {
             sendHandshake(memberId, false);
         }

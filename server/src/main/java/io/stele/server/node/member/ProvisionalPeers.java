@@ -8,8 +8,8 @@ import io.stele.transport.MalformedMessageException;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.MessageHeaderDecoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
-import io.stele.transport.peer.codec.NewcomerDecoder;
-import io.stele.transport.peer.codec.NewcomerEncoder;
+import io.stele.transport.peer.codec.ProvisionalPeerDecoder;
+import io.stele.transport.peer.codec.ProvisionalPeerEncoder;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -49,8 +49,8 @@ public final class ProvisionalPeers {
     private final List<ProvisionalPeer> provisionalPeers = new ArrayList<>();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
-    private final NewcomerDecoder decoder = new NewcomerDecoder();
-    private final NewcomerEncoder encoder = new NewcomerEncoder();
+    private final ProvisionalPeerDecoder decoder = new ProvisionalPeerDecoder();
+    private final ProvisionalPeerEncoder encoder = new ProvisionalPeerEncoder();
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(128);
 
     public ProvisionalPeers(RaftStatus raft, StateView state, PeerRegistry peers) {
@@ -120,11 +120,13 @@ public final class ProvisionalPeers {
         header.wrap(source, offset);
         int blockAt = offset + MessageHeaderDecoder.ENCODED_LENGTH;
         int left = length - MessageHeaderDecoder.ENCODED_LENGTH - header.blockLength();
-        if (header.blockLength() < NewcomerDecoder.BLOCK_LENGTH || left < NewcomerDecoder.peerUrlHeaderLength()) {
+        if (header.blockLength() < ProvisionalPeerDecoder.BLOCK_LENGTH
+                || left < ProvisionalPeerDecoder.peerUrlHeaderLength()) {
             throw new MalformedMessageException("a member announcement is truncated");
         }
         int urlLength = source.getInt(blockAt + header.blockLength(), ByteOrder.LITTLE_ENDIAN);
-        if (urlLength < 0 || urlLength > Math.min(URL_LENGTH_MAX, left - NewcomerDecoder.peerUrlHeaderLength())) {
+        if (urlLength < 0
+                || urlLength > Math.min(URL_LENGTH_MAX, left - ProvisionalPeerDecoder.peerUrlHeaderLength())) {
             throw new MalformedMessageException("a member announcement has an invalid URL length");
         }
         decoder.wrap(source, blockAt, header.blockLength(), header.version());

@@ -14,7 +14,7 @@ import io.stele.storage.file.StorageException;
  * <p>On a full disk, puts are rejected while blocks remain for removals, and removals are rejected while blocks remain
  * for a checkpoint's free map. Operations that free space can therefore always make progress.
  */
-final class SpaceKeeper {
+final class FileSpace {
     private static final long DISK_FREE_REGIONS = 4;
     private static final int LEAD_MAX = 64;
 
@@ -37,7 +37,7 @@ final class SpaceKeeper {
     private volatile int stepsWanted;
     private volatile boolean growsForPages;
 
-    SpaceKeeper(FileStore files, PageFile file, BlockMap map, ValueSpace values, DiskWrites writes) {
+    FileSpace(FileStore files, PageFile file, BlockMap map, ValueSpace values, DiskWrites writes) {
         this.files = files;
         this.file = file;
         this.map = map;
