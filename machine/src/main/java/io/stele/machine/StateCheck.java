@@ -88,8 +88,8 @@ public final class StateCheck {
             checkIndexed(index, key);
             if (record.lease != 0) {
                 attached++;
-                boolean known = machine.leases().isAttached(key.buffer(), key.offset(), key.length(), record.lease);
-                expect(known && machine.leaseTtl(record.lease) >= 0, "key is not attached to its lease", key);
+                boolean known = machine.leaseTable().isAttached(key.buffer(), key.offset(), key.length(), record.lease);
+                expect(known && machine.leases().ttl(record.lease) >= 0, "key is not attached to its lease", key);
             }
         }
     }
@@ -206,13 +206,13 @@ public final class StateCheck {
             expect(space.revisions.get(key.buffer(), key.offset(), key.length(), null), "listed version is gone", key);
         }
         expect(
-                bytes == machine.compactedBytes(),
+                bytes == machine.sweep().compactedBytes(),
                 "the size of the compacted versions differs from their counter",
                 null);
     }
 
     private void checkLeases() {
-        machine.forEachLease(lease -> {
+        machine.leases().forEach(lease -> {
             digest.addLease(lease.leaseId(), lease.digest());
             leaseCount++;
             boolean isPast = lease.grantedIndex() <= lease.epoch() && lease.epoch() <= machine.appliedIndex();
@@ -222,7 +222,10 @@ public final class StateCheck {
                     "lease " + lease.leaseId() + " has more time left than its TTL",
                     null);
         });
-        expect(leaseCount == machine.leaseCount(), leaseCount + " leases, " + machine.leaseCount() + " counted", null);
+        expect(
+                leaseCount == machine.leases().count(),
+                leaseCount + " leases, " + machine.leases().count() + " counted",
+                null);
         long attachments = machine.store().tree(TreeIds.LEASES).countedEntries();
         expect(attachments == attached, attachments + " attachments for " + attached + " keys with a lease", null);
     }

@@ -107,7 +107,7 @@ class AllocationTest {
                 ask(compact.buffer(), compact.encode(new Request.Compact(machine.revision() - 100), 1));
                 int done;
                 do {
-                    done = machine.doBackgroundWork(500);
+                    done = machine.sweep().doBackgroundWork(500);
                 } while (done > 0);
             }
             return operations;
@@ -115,14 +115,14 @@ class AllocationTest {
 
         private void ask(MutableDirectBuffer buffer, int length) {
             reply.reset();
-            assertTrue(machine.validate(buffer, 0, length) == null);
+            assertTrue(machine.checks().validate(buffer, 0, length) == null);
             if (router.route(RequestType.of(buffer, 0), buffer, 0, length) == Route.PROPOSE) {
                 int block = MessageHeaderDecoder.ENCODED_LENGTH;
                 buffer.putLong(block + PutRequestDecoder.sessionIdEncodingOffset(), sessionId);
                 buffer.putLong(block + PutRequestDecoder.sequenceEncodingOffset(), sessionId == 0 ? 0 : ++sequence);
                 apply(buffer, length);
             } else {
-                machine.read(buffer, 0, length, 1 << 20, reply);
+                machine.reads().read(buffer, 0, length, 1 << 20, reply);
             }
             assertTrue(reply.length() > 0);
         }

@@ -91,15 +91,18 @@ class AuthTest {
     @Test
     void shouldRejectOverlongNamesBeforeTheProposal() {
         encode(AuthChange.USER_ADD, "u".repeat(70_000), "", "", "");
-        assertEquals(ApiError.REQUEST_TOO_LARGE, fixture.machine().validate(buffer, 0, length));
+        assertEquals(ApiError.REQUEST_TOO_LARGE, fixture.machine().checks().validate(buffer, 0, length));
         encode(AuthChange.USER_ADD, "u", "", "", "");
-        assertNull(fixture.machine().validate(buffer, 0, length));
+        assertNull(fixture.machine().checks().validate(buffer, 0, length));
 
-        assertEquals(-1, fixture.machine().removalCount(buffer, 0, length));
+        assertEquals(-1, fixture.machine().checks().removalCount(buffer, 0, length));
         encode(AuthChange.USER_DELETE, "u", "", "", "");
-        assertEquals(0, fixture.machine().removalCount(buffer, 0, length));
+        assertEquals(0, fixture.machine().checks().removalCount(buffer, 0, length));
         encode(AuthChange.ROLE_DELETE, "r", "", "", "");
-        assertEquals(-1, fixture.machine().removalCount(buffer, 0, length), "every user with the role is rewritten");
+        assertEquals(
+                -1,
+                fixture.machine().checks().removalCount(buffer, 0, length),
+                "every user with the role is rewritten");
     }
 
     @Test
@@ -128,7 +131,7 @@ class AuthTest {
                 new AuthReadRequestEncoder().wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder());
         encoder.correlationId(1).question(question).putName(bytes(name), 0, name.length());
         fixture.encoder.reset();
-        fixture.machine().read(buffer, 0, encoder.limit(), Integer.MAX_VALUE, fixture.encoder);
+        fixture.machine().reads().read(buffer, 0, encoder.limit(), Integer.MAX_VALUE, fixture.encoder);
         return answer(fixture);
     }
 

@@ -209,7 +209,7 @@ class AuthorizerTest {
     private ApiError listLeases() {
         DirectBuffer request = blank(RequestType.LEASE_LEASES);
         fixture.encoder.reset();
-        fixture.machine().read(user("u"), request, 0, request.capacity(), 4096, fixture.encoder);
+        fixture.machine().reads().read(user("u"), request, 0, request.capacity(), 4096, fixture.encoder);
         return AuthRequests.error(fixture.encoder.buffer());
     }
 

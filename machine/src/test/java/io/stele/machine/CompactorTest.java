@@ -42,7 +42,7 @@ class CompactorTest {
             }
             fixture.settle();
             fixture.ask(new Request.Compact(9));
-            fixture.machine().doBackgroundWork(1000);
+            fixture.machine().sweep().doBackgroundWork(1000);
             assertTrue(fixture.machine().space().revisions.entryCount() >= 5);
             fixture.settle();
             assertEquals(1, fixture.machine().space().revisions.entryCount());
@@ -57,7 +57,7 @@ class CompactorTest {
 
     private static List<String> changesFrom(MachineFixture fixture, long revision) {
         List<String> changes = new ArrayList<>();
-        fixture.machine().history().read(revision, 0, 100, new ChangeListener() {
+        fixture.machine().reads().history().read(revision, 0, 100, new ChangeListener() {
             @Override
             public boolean onChange(long main, int sub, RevisionView change) {
                 byte[] key = new byte[change.keyLength()];

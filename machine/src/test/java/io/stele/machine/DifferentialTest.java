@@ -79,7 +79,7 @@ class DifferentialTest {
                     sinceCheckpoint.add(request);
                 }
                 if (random.nextInt(4) == 0) {
-                    fixture.machine().doBackgroundWork(1 + random.nextInt(30));
+                    fixture.machine().sweep().doBackgroundWork(1 + random.nextInt(30));
                 }
                 if (random.nextInt(200) == 0) {
                     disturb(random, fixture, sinceCheckpoint);
@@ -125,8 +125,10 @@ class DifferentialTest {
     private static void compareStates(long seed, ReferenceModel model, MachineFixture fixture) {
         Reply.Range all = (Reply.Range) fixture.ask(Request.range("\0", "\0"));
         assertEquals(model.liveKeys(), all.pairs(), "seed " + seed);
-        assertEquals(model.leases().size(), fixture.machine().leaseCount(), "seed " + seed);
-        model.leases().forEach((id, ttl) -> assertEquals(ttl, fixture.machine().leaseTtl(id)));
+        assertEquals(model.leases().size(), fixture.machine().leases().count(), "seed " + seed);
+        model.leases()
+                .forEach((id, ttl) ->
+                        assertEquals(ttl, fixture.machine().leases().ttl(id)));
         fixture.check();
         fixture.settle();
         fixture.check();

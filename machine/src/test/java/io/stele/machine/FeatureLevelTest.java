@@ -133,7 +133,7 @@ class FeatureLevelTest {
                         random.nextInt(256));
                 int length = request.capacity();
                 if (RequestFrame.check(request, 0, length) == GoodbyeReason.CLOSING
-                        && fixture.machine().validate(request, 0, length) == null
+                        && fixture.machine().checks().validate(request, 0, length) == null
                         && router.route(type, request, 0, length) == Route.PROPOSE) {
                     fixture.applyAs(null, request);
                     applied++;

@@ -295,7 +295,7 @@ class KvSemanticsTest {
             fixture.ask(Request.put("k" + i % 7, "v"));
         }
         fixture.ask(new Request.Compact(250));
-        fixture.machine().doBackgroundWork(100);
+        fixture.machine().sweep().doBackgroundWork(100);
         fixture.checkpoint();
         fixture.restart();
         assertEquals(250, fixture.machine().compactRevision());

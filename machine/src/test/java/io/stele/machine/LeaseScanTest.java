@@ -50,7 +50,7 @@ class LeaseScanTest {
                 new LeaseLeasesRequestEncoder().wrapAndApplyHeader(request, 0, new MessageHeaderEncoder());
         encoder.correlationId(7);
         fixture.encoder.reset();
-        return fixture.machine().read(request, 0, encoder.limit(), sliceBytes, fixture.encoder);
+        return fixture.machine().reads().read(request, 0, encoder.limit(), sliceBytes, fixture.encoder);
     }
 
     /** Collects the slice's leases. Returns whether more follow; true for an empty slice. */
@@ -117,7 +117,7 @@ class LeaseScanTest {
             grant(i, 100);
         }
         boolean[] isGone = {false};
-        fixture.machine().leaseObserver(new LeaseObserver() {
+        fixture.machine().leases().observer(new LeaseObserver() {
             @Override
             public long msLeft(LeaseRecord lease) {
                 assertFalse(isGone[0]);
@@ -126,7 +126,7 @@ class LeaseScanTest {
         });
         try (SlicedRead scan = begin(Integer.MAX_VALUE)) {
             isGone[0] = true;
-            fixture.machine().leaseObserver(LeaseObserver.NONE);
+            fixture.machine().leases().observer(LeaseObserver.NONE);
             while (!scan.isDone()) {
                 fixture.encoder.reset();
                 scan.next(fixture.encoder, Integer.MAX_VALUE);

@@ -32,7 +32,7 @@ class LeaseTest {
         Reply.LeaseGrant second = (Reply.LeaseGrant) fixture.ask(new Request.LeaseGrant(0, 60));
         assertTrue(first.id() > 0 && second.id() > 0 && first.id() != second.id());
         assertEquals(1, first.revision(), "a grant takes no revision");
-        assertEquals(2, fixture.machine().leaseCount());
+        assertEquals(2, fixture.machine().leases().count());
     }
 
     @Test
@@ -54,7 +54,7 @@ class LeaseTest {
             assertEquals(ApiError.TOO_MANY_REQUESTS.text(), refused.text());
             small.ask(new Request.LeaseRevoke(5));
             small.ask(new Request.LeaseGrant(7, 60));
-            assertEquals(2, small.machine().leaseCount());
+            assertEquals(2, small.machine().leases().count());
         }
     }
 
@@ -65,7 +65,8 @@ class LeaseTest {
         assertEquals(new Reply.LeaseGrant(1, 7, 60), fixture.ask(new Request.LeaseGrant(7, 60)));
         List<String> seen = new ArrayList<>();
         fixture.machine()
-                .forEachLease(lease -> seen.add(lease.leaseId() + ":" + lease.ttl() + "@" + lease.grantedIndex()));
+                .leases()
+                .forEach(lease -> seen.add(lease.leaseId() + ":" + lease.ttl() + "@" + lease.grantedIndex()));
         assertEquals(List.of("5:2@1", "6:2@2", "7:60@3"), seen);
     }
 
@@ -79,7 +80,7 @@ class LeaseTest {
         assertEquals(new Reply.LeaseRevoke(1003), fixture.ask(new Request.LeaseRevoke(5)));
         assertNull(fixture.get("k0"));
         assertEquals("v", fixture.get("other").value());
-        assertEquals(-1, fixture.machine().leaseTtl(5));
+        assertEquals(-1, fixture.machine().leases().ttl(5));
         RevisionView first = fixture.machine().space().content(1003, 0, new RevisionView());
         assertTrue(first.isTombstone());
         assertEquals(2, first.keyLength(), "k0");
@@ -109,7 +110,7 @@ class LeaseTest {
         assertEquals("1", fixture.get("a").value());
         fixture.applyUnheard(new Request.LeaseExpire(MachineFixture.TERM, 5, 1));
         assertNull(fixture.get("a"));
-        assertEquals(0, fixture.machine().leaseCount());
+        assertEquals(0, fixture.machine().leases().count());
     }
 
     @Test
@@ -118,12 +119,12 @@ class LeaseTest {
         fixture.ask(new Request.LeaseRevoke(5));
         fixture.ask(new Request.LeaseGrant(5, 60));
         fixture.applyUnheard(new Request.LeaseExpire(MachineFixture.TERM, 5, 1));
-        assertEquals(60, fixture.machine().leaseTtl(5));
+        assertEquals(60, fixture.machine().leases().ttl(5));
         fixture.applyUnheard(new Request.LeaseCheckpoint(MachineFixture.TERM, 5, 3, 0));
         fixture.applyUnheard(new Request.LeaseExpire(MachineFixture.TERM, 5, 3));
-        assertEquals(60, fixture.machine().leaseTtl(5));
+        assertEquals(60, fixture.machine().leases().ttl(5));
         fixture.applyUnheard(new Request.LeaseExpire(MachineFixture.TERM, 5, 5));
-        assertEquals(-1, fixture.machine().leaseTtl(5));
+        assertEquals(-1, fixture.machine().leases().ttl(5));
     }
 
     @Test
@@ -134,13 +135,13 @@ class LeaseTest {
         fixture.check();
         fixture.checkpoint();
         fixture.restart();
-        assertTrue(fixture.machine().findLease(5, seen));
+        assertTrue(fixture.machine().leases().find(5, seen));
         assertEquals("600 200 1 2", text(seen));
         fixture.applyUnheard(new Request.LeaseCheckpoint(MachineFixture.TERM, 5, 1, 0));
         fixture.applyUnheard(new Request.LeaseCheckpoint(MachineFixture.TERM, 5, 2, 100)); // another lease
         fixture.applyUnheard(new Request.LeaseCheckpoint(MachineFixture.TERM, 6, 1, 100)); // none
         fixture.applyUnheard(new Request.LeaseCheckpoint(MachineFixture.TERM + 1, 5, 1, 100));
-        assertTrue(fixture.machine().findLease(5, seen));
+        assertTrue(fixture.machine().leases().find(5, seen));
         assertEquals("600 600 1 3", text(seen));
         fixture.ask(new Request.LeaseRevoke(5));
     }
@@ -155,7 +156,7 @@ class LeaseTest {
         fixture.ask(Request.put("a", "1", 5));
         fixture.checkpoint();
         fixture.restart();
-        assertEquals(60, fixture.machine().leaseTtl(5));
+        assertEquals(60, fixture.machine().leases().ttl(5));
         fixture.ask(new Request.LeaseRevoke(5));
         assertNull(fixture.get("a"));
     }

@@ -71,7 +71,7 @@ public final class MachineFixture implements AutoCloseable {
     public Reply ask(Request request) {
         int length = requests.encode(request, ++correlationId);
         assertEquals(GoodbyeReason.CLOSING, RequestFrame.check(requests.buffer(), 0, length));
-        ApiError error = machine.validate(requests.buffer(), 0, length);
+        ApiError error = machine.checks().validate(requests.buffer(), 0, length);
         if (error != null) {
             return new Reply.Refusal(error.code().value(), error.text(), machine.revision());
         }
@@ -79,7 +79,7 @@ public final class MachineFixture implements AutoCloseable {
             return apply(length);
         }
         encoder.reset();
-        SlicedRead scan = machine.read(requests.buffer(), 0, length, Integer.MAX_VALUE, encoder);
+        SlicedRead scan = machine.reads().read(requests.buffer(), 0, length, Integer.MAX_VALUE, encoder);
         return finish(scan, Integer.MAX_VALUE);
     }
 
@@ -131,11 +131,11 @@ public final class MachineFixture implements AutoCloseable {
     }
 
     public long removalCount(Request request) {
-        return machine.removalCount(requests.buffer(), 0, requests.encode(request, ++correlationId));
+        return machine.checks().removalCount(requests.buffer(), 0, requests.encode(request, ++correlationId));
     }
 
     public long lookupCount(Request request) {
-        return machine.lookupCount(requests.buffer(), 0, requests.encode(request, ++correlationId));
+        return machine.checks().lookupCount(requests.buffer(), 0, requests.encode(request, ++correlationId));
     }
 
     Route path(Request request) {
@@ -149,7 +149,8 @@ public final class MachineFixture implements AutoCloseable {
     /** Starts a read; its first slice is in {@link #encoder}. */
     public SlicedRead startRead(Request request, int sliceBytes) {
         encoder.reset();
-        return machine.read(requests.buffer(), 0, requests.encode(request, ++correlationId), sliceBytes, encoder);
+        return machine.reads()
+                .read(requests.buffer(), 0, requests.encode(request, ++correlationId), sliceBytes, encoder);
     }
 
     /** Reads the rest of a range and joins the slices. */
@@ -193,7 +194,7 @@ public final class MachineFixture implements AutoCloseable {
     public void settle() {
         int done;
         do {
-            done = machine.doBackgroundWork(1000);
+            done = machine.sweep().doBackgroundWork(1000);
         } while (done > 0);
     }
 

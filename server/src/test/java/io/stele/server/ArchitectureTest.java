@@ -17,6 +17,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.stele.consensus.Raft;
 import io.stele.machine.StateMachine;
+import io.stele.machine.Sweep;
 import io.stele.machine.auth.TokenTable;
 import io.stele.machine.cluster.AlarmTable;
 import io.stele.machine.cluster.DowngradeTarget;
@@ -38,10 +39,11 @@ import org.junit.jupiter.api.Test;
 class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.stele.server");
+            .importPackages("io.stele.server", "io.stele.machine", "io.stele.backup");
 
     private static final Set<Class<?>> MUTABLE_STATE = Set.of(
             StateMachine.class,
+            Sweep.class,
             AlarmTable.class,
             DowngradeTarget.class,
             TokenTable.class,
@@ -55,7 +57,7 @@ class ArchitectureTest {
 
     @Test
     void shouldHaveNoCycles() {
-        slices().matching("io.stele.server.(**)").should().beFreeOfCycles().check(CLASSES);
+        slices().matching("io.stele.(**)").should().beFreeOfCycles().check(CLASSES);
     }
 
     @Test

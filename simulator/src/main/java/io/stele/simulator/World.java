@@ -415,7 +415,7 @@ public final class World {
         if (node.store().writes().bytes(DiskWrites.Cause.RELOCATION) > 0) {
             coverage.note(Sometimes.PAGE_OR_VALUE_RELOCATED);
         }
-        if (node.machine().compactedBytes() > 0) {
+        if (node.machine().sweep().compactedBytes() > 0) {
             coverage.note(Sometimes.COMPACTED_VERSION_LEFT_IN_LEAF);
         }
     }

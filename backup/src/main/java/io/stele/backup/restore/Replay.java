@@ -115,8 +115,8 @@ public final class Replay implements RestoreSource {
                     return;
                 }
                 apply(entry);
-                if (machine.isCompacting()) {
-                    machine.doBackgroundWork(SWEPT_PER_ENTRY);
+                if (machine.sweep().isCompacting()) {
+                    machine.sweep().doBackgroundWork(SWEPT_PER_ENTRY);
                 }
                 while (store.wantsBackgroundWork()) {
                     store.doBackgroundWork();

@@ -80,7 +80,7 @@ class EtcdExportTest {
                     assertEquals(swept.ask(request), lazy.ask(request));
                     if (i % 50 == 0) {
                         lazy.checkpoint();
-                        lazy.machine().doBackgroundWork(i % 200 == 0 ? 10_000 : 7);
+                        lazy.machine().sweep().doBackgroundWork(i % 200 == 0 ? 10_000 : 7);
                         swept.settle();
                         listedCount += lazy.store().tree(TreeIds.COMPACTED).entryCount();
                         assertArrayEquals(export(swept), export(lazy), "seed " + seed + ", request " + i);
@@ -142,7 +142,7 @@ class EtcdExportTest {
             long index = state.machine().appliedIndex();
             state.applyAs(null, AuthRequests.of(new Request.LeaseCheckpoint(3, 7, index, 5)));
             LeaseRecord lease = new LeaseRecord();
-            assertTrue(state.machine().findLease(7, lease));
+            assertTrue(state.machine().leases().find(7, lease));
             assertEquals(5, lease.remaining());
             export(state);
             assertEquals(
@@ -233,7 +233,9 @@ class EtcdExportTest {
         try (MachineFixture restored = load()) {
             assertEquals(revision, restored.machine().revision());
             assertEquals(compactRevision, restored.machine().compactRevision());
-            assertEquals(state.machine().leaseCount(), restored.machine().leaseCount());
+            assertEquals(
+                    state.machine().leases().count(),
+                    restored.machine().leases().count());
             for (long at = Math.max(1, compactRevision); at <= revision; at++) {
                 Request all = Request.rangeAt("\0", "\0", at);
                 assertEquals(assertInstanceOf(Reply.Range.class, state.ask(all)), restored.ask(all));

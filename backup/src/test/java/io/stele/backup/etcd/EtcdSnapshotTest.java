@@ -92,7 +92,7 @@ class EtcdSnapshotTest {
     void shouldWriteRevokeAndCompactAfterwards() throws IOException {
         patch("authEnabled\1", "authEnabled\0");
         try (MachineFixture state = load(false)) {
-            assertEquals(100_000, state.machine().leaseTtl(77));
+            assertEquals(100_000, state.machine().leases().ttl(77));
             state.ask(Request.put("hot", "new"));
             state.ask(new Request.LeaseRevoke(77));
             assertEquals(new Reply.Compact(53), state.ask(new Request.Compact(53)));
@@ -119,7 +119,7 @@ class EtcdSnapshotTest {
         patch("*\00110" + (char) 77, "*\00110" + (char) 78); // value "1", then the lease field
         try (MachineFixture state = load(false)) {
             assertEquals(78, get(state, "leased", 0).get(0).lease());
-            assertEquals(MachineLimits.LEASE_TTL_MAX, state.machine().leaseTtl(78));
+            assertEquals(MachineLimits.LEASE_TTL_MAX, state.machine().leases().ttl(78));
         }
     }
 

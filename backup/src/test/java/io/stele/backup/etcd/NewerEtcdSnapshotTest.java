@@ -44,7 +44,7 @@ public class NewerEtcdSnapshotTest {
             assertEquals(List.of(new Reply.Pair("kept", "old", 2, 3, 2, LEASE)), get(state, "kept", 5));
             assertEquals(List.of(), get(state, "gone", 5));
             assertEquals(List.of(new Reply.Pair("hot", "v".repeat(2000), 6, 20, 15, 0)), get(state, "hot", 20));
-            assertEquals(600, state.machine().leaseTtl(LEASE));
+            assertEquals(600, state.machine().leases().ttl(LEASE));
             assertTrue(state.machine().auth().user(text("root")).hasRole(text("root")));
             assertTrue(state.machine().auth().user(text("service")).hasNoPassword);
         }

@@ -76,7 +76,7 @@ class IndexPropertyTest {
         int choice = random.nextInt(1000);
         if (choice < 450) {
             DirectBuffer write = AuthRequests.of(workload.write());
-            if (machine.validate(write, 0, write.capacity()) == null) {
+            if (machine.checks().validate(write, 0, write.capacity()) == null) {
                 apply(write);
             }
         } else if (choice < 650) {
@@ -86,7 +86,7 @@ class IndexPropertyTest {
         } else if (choice < 920) {
             apply(random.nextBoolean() ? IndexRequests.build(1 + random.nextInt(40)) : IndexRequests.purge(50));
         } else if (choice < 950) {
-            machine.doBackgroundWork(1 + random.nextInt(100));
+            machine.sweep().doBackgroundWork(1 + random.nextInt(100));
         } else if (choice < 960) {
             apply(AuthRequests.of(new Request.Compact(machine.revision() - random.nextInt(60))));
         } else if (choice < 984) {

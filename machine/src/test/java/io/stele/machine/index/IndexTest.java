@@ -91,7 +91,8 @@ class IndexTest {
         assertRefused("must be json or kubernetes", IndexRequests.create("b", "q/", 0, ""));
         assertRefused("index not found: \"b\"", drop("b"));
         DirectBuffer unknown = IndexRequests.create("b", "q/", 3, "");
-        assertEquals(ApiError.INDEX_FORMAT_UNKNOWN, fixture.machine().validate(unknown, 0, unknown.capacity()));
+        assertEquals(
+                ApiError.INDEX_FORMAT_UNKNOWN, fixture.machine().checks().validate(unknown, 0, unknown.capacity()));
         assertThrows(UnsupportedVersionException.class, () -> apply(unknown));
 
         assertEquals(
@@ -302,7 +303,7 @@ class IndexTest {
     private List<String> list() {
         DirectBuffer request = IndexRequests.list();
         fixture.encoder.reset();
-        fixture.machine().read(request, 0, request.capacity(), 1, fixture.encoder);
+        fixture.machine().reads().read(request, 0, request.capacity(), 1, fixture.encoder);
         return IndexRequests.describe(fixture.encoder.buffer());
     }
 }

@@ -22,7 +22,7 @@ final class SelectReader {
 
     SelectReader(StateMachine machine, DirectBuffer request, int sliceBytes) {
         this.sliceBytes = sliceBytes;
-        read = machine.read(request, 0, request.capacity(), sliceBytes, encoder);
+        read = machine.reads().read(request, 0, request.capacity(), sliceBytes, encoder);
         take();
     }
 

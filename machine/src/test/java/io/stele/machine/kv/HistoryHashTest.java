@@ -24,7 +24,7 @@ class HistoryHashTest {
                     long revision = swept.machine().revision();
                     compact(revision - random.nextInt(20), swept, late);
                     swept.settle();
-                    late.machine().doBackgroundWork(random.nextInt(40));
+                    late.machine().sweep().doBackgroundWork(random.nextInt(40));
                     assertEquals(hash(swept, revision), hash(late, revision), "seed " + seed);
                     long earlier = Math.max(swept.machine().compactRevision(), revision - random.nextInt(10));
                     assertEquals(hash(swept, earlier), hash(late, earlier), "seed " + seed);
@@ -50,7 +50,7 @@ class HistoryHashTest {
                     long revision = Math.max(compacted + 1, fixture.machine().revision() - random.nextInt(60));
                     expected.add(List.of(revision, compacted, (long) hash(fixture, revision)));
                     compact(revision, fixture);
-                    fixture.machine().doBackgroundWork(random.nextInt(70));
+                    fixture.machine().sweep().doBackgroundWork(random.nextInt(70));
                     for (List<Long> before : expected.subList(Math.max(0, round - 9), round + 1)) {
                         try (HistoryHash hash = HistoryHash.of(fixture.store(), before.get(0), recent)) {
                             while (hash.add(100)) {}

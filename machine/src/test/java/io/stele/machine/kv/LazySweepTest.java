@@ -34,9 +34,9 @@ final class LazySweepTest {
         for (int round = 0; round < 25; round++) {
             overwrite(100, 900);
             compact();
-            assertTrue(lazy.machine().compactedBytes() < lazy.store().spaceUsed() / 2);
+            assertTrue(lazy.machine().sweep().compactedBytes() < lazy.store().spaceUsed() / 2);
         }
-        assertTrue(lazy.machine().compactedBytes() > 0);
+        assertTrue(lazy.machine().sweep().compactedBytes() > 0);
         assertTrue(3 * (pageBytesWritten(lazy) - lazyBefore) < pageBytesWritten(eager) - eagerBefore);
         assertSameHistory();
     }
@@ -46,12 +46,12 @@ final class LazySweepTest {
         load(300);
         overwrite(300, 300);
         compact();
-        assertTrue(lazy.machine().compactedBytes() > 0);
+        assertTrue(lazy.machine().sweep().compactedBytes() > 0);
 
         overwrite(1, 300);
         long revision = lazy.machine().revision();
         lazy.ask(new Request.Compact(revision, true));
-        lazy.machine().doBackgroundWork(20);
+        lazy.machine().sweep().doBackgroundWork(20);
         assertFalse(lazy.machine().isPhysicallyCompacted(revision));
         lazy.checkpoint();
         lazy.restart();
@@ -65,7 +65,7 @@ final class LazySweepTest {
         load(300);
         overwrite(300, 300);
         compact();
-        while (lazy.machine().doBackgroundWork(1, true) > 0) {}
+        while (lazy.machine().sweep().doBackgroundWork(1, true) > 0) {}
         assertNothingIsLeft();
     }
 
@@ -95,18 +95,18 @@ final class LazySweepTest {
             lazy.checkpoint();
             ask(new Request.Compact(revision, false));
             eager.settle();
-            lazy.machine().doBackgroundWork(round % 2 == 0 ? random.nextInt(200) : 2 * KEYS);
+            lazy.machine().sweep().doBackgroundWork(round % 2 == 0 ? random.nextInt(200) : 2 * KEYS);
             assertSameHistory();
             for (long compaction : new long[] {revision, previous == 0 ? revision : previous}) {
                 assertEquals(hashBefore(eager, compaction), hashBefore(lazy, compaction), "round " + round);
             }
             previous = revision;
         }
-        assertTrue(lazy.machine().compactedBytes() > 0);
+        assertTrue(lazy.machine().sweep().compactedBytes() > 0);
     }
 
     private void assertNothingIsLeft() {
-        assertEquals(0, lazy.machine().compactedBytes());
+        assertEquals(0, lazy.machine().sweep().compactedBytes());
         assertEquals(KEYS, lazy.store().tree(TreeIds.REVISIONS).entryCount());
         lazy.check();
     }

@@ -169,7 +169,7 @@ class RangeScanTest {
                 fixture.apply(Request.deleteRange("key" + from, "key" + (from + 3)));
             }
             case 3 -> fixture.apply(new Request.Compact(fixture.machine().revision() - 20 - random.nextInt(20)));
-            default -> fixture.machine().doBackgroundWork(100);
+            default -> fixture.machine().sweep().doBackgroundWork(100);
         }
     }
 

@@ -48,7 +48,7 @@ class VersionChainTest {
                     if (newest - oldest > 100) {
                         long target = oldest + 1 + random.nextInt((int) (newest - oldest));
                         fixture.ask(new Request.Compact(target));
-                        fixture.machine().doBackgroundWork(random.nextInt(400));
+                        fixture.machine().sweep().doBackgroundWork(random.nextInt(400));
                         oldest = target;
                     }
                     for (int i = 0; i < 50; i++) {

@@ -103,7 +103,7 @@ public class KeyIndexBenchmark {
                 .putKey(keys.key(number), 0, BenchKeys.KEY_LENGTH)
                 .putRangeEnd(request, 0, 0);
         reply.reset();
-        machine.read(request, 0, range.limit(), Integer.MAX_VALUE, reply);
+        machine.reads().read(request, 0, range.limit(), Integer.MAX_VALUE, reply);
         return reply.length();
     }
 }

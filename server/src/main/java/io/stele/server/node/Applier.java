@@ -98,7 +98,7 @@ final class Applier {
     /** The payload of a long put is not read here: its checksum goes with the value, and is verified on each read. */
     private void verify(long logIndex) {
         boolean isCarried =
-                state.machine().carriesChecksum(entry.type(), entry.buffer(), entry.offset(), entry.length());
+                state.machine().checks().carriesChecksum(entry.type(), entry.buffer(), entry.offset(), entry.length());
         log.verifyCopy(logIndex, isCarried ? entry.crc() : crc.of(entry.buffer(), entry.offset(), entry.length()));
     }
 

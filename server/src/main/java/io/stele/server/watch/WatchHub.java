@@ -95,8 +95,9 @@ public final class WatchHub {
         indexedAt = -1;
         machine.listener(log);
         // Retain history for synced watchers, so that a compaction cannot cancel them while events are batched.
-        machine.historyHold(() -> live.count() == 0 || live.main > value.revision() ? Long.MAX_VALUE : oldestNeeded());
-        history = machine.history();
+        machine.reads()
+                .historyHold(() -> live.count() == 0 || live.main > value.revision() ? Long.MAX_VALUE : oldestNeeded());
+        history = machine.reads().history();
         slices.history(history);
         dispatcher.history(history);
         if (watchCount > 0) {

@@ -74,7 +74,8 @@ final class BackupRestoreTest {
         for (int revision = 1; revision <= 30; revision++) {
             long leases = revision;
             long digest = restore(
-                            Target.atRevision(history, revision), state -> assertEquals(leases, state.leaseCount()))
+                            Target.atRevision(history, revision),
+                            state -> assertEquals(leases, state.leases().count()))
                     .digest();
             assertEquals(digests.get(revision - 1), digest);
         }

@@ -61,7 +61,7 @@ class LeaseClusterTest {
         assertEquals("none", node.getNow("a", false));
         assertEquals("none", node.getNow("b", false));
         assertEquals(revision + 1, node.node.machine().revision(), "all its keys in one revision");
-        assertEquals(0, node.node.machine().leaseCount());
+        assertEquals(0, node.node.machine().leases().count());
         assertEquals(0, keepAlive(node, 7));
         assertEquals(-1, timeToLive(node, 7));
     }
@@ -169,9 +169,9 @@ class LeaseClusterTest {
         cluster.nowNs += 450_000_000L; // too short to be a pause
         assertEquals("3", grant(node, 7, 3));
         cluster.rounds(2990);
-        assertEquals(1, node.node.machine().leaseCount());
+        assertEquals(1, node.node.machine().leases().count());
         cluster.rounds(200);
-        assertEquals(0, node.node.machine().leaseCount());
+        assertEquals(0, node.node.machine().leases().count());
     }
 
     @Test
@@ -209,7 +209,7 @@ class LeaseClusterTest {
             deleteAll(node);
         }
         node.removalNs = 0;
-        assertEquals(0, node.node.machine().leaseCount());
+        assertEquals(0, node.node.machine().leases().count());
     }
 
     private void deleteAll(SimCluster.Member at) {
@@ -267,7 +267,7 @@ class LeaseClusterTest {
 
     private static long remaining(SimCluster.Member member, long leaseId) {
         LeaseRecord record = new LeaseRecord();
-        return member.node.machine().findLease(leaseId, record) ? record.remaining() : -1;
+        return member.node.machine().leases().find(leaseId, record) ? record.remaining() : -1;
     }
 
     @Test
@@ -278,7 +278,8 @@ class LeaseClusterTest {
             grant(node, i, 4);
         }
         long grantedAt = cluster.nowNs;
-        cluster.until("all leases have expired", () -> node.node.machine().leaseCount() == 0);
+        cluster.until(
+                "all leases have expired", () -> node.node.machine().leases().count() == 0);
         assertTrue(
                 cluster.nowNs - grantedAt < 4_500_000_000L, "took " + (cluster.nowNs - grantedAt) / 1_000_000 + " ms");
         assertEquals("ok", node.putNow("k", "v"));
@@ -299,7 +300,7 @@ class LeaseClusterTest {
             step(node);
         }
         assertNull(node.receiveFrame());
-        assertEquals(1, node.node.machine().leaseCount());
+        assertEquals(1, node.node.machine().leases().count());
         assertEquals(0, receiveKeepAlive(node));
     }
 
@@ -346,7 +347,7 @@ class LeaseClusterTest {
             cluster.rounds(10);
         }
         cluster.until("healed", () -> !victim.node.isFenced());
-        assertEquals(count, victim.node.machine().leaseCount());
+        assertEquals(count, victim.node.machine().leases().count());
         assertEquals("ok", cluster.leader().putNow("a", "1"));
     }
 

@@ -205,7 +205,7 @@ class WatchDifferentialTest {
             });
             truth.put(revision, events);
             RowCount rows = new RowCount();
-            fixture.machine.history().read(revision, 0, Integer.MAX_VALUE, rows);
+            fixture.machine.reads().history().read(revision, 0, Integer.MAX_VALUE, rows);
             if (rows.count > events.size()) {
                 repeating.add(revision);
             }

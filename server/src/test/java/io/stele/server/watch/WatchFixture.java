@@ -77,7 +77,7 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
     /** Applies a request unless it is invalid. Its events wait for {@link #deliver}. */
     Reply apply(Request request) {
         int length = requests.encode(request, ++correlationId);
-        if (machine.validate(requests.buffer(), 0, length) != null) {
+        if (machine.checks().validate(requests.buffer(), 0, length) != null) {
             return null;
         }
         encoder.reset();
@@ -88,7 +88,7 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
     Reply read(Request request) {
         int length = requests.encode(request, ++correlationId);
         encoder.reset();
-        machine.read(requests.buffer(), 0, length, Integer.MAX_VALUE, encoder);
+        machine.reads().read(requests.buffer(), 0, length, Integer.MAX_VALUE, encoder);
         return replies.decode(encoder.buffer(), 0, encoder.length());
     }
 
@@ -156,7 +156,7 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
 
     /** Sweeps the compacted versions. */
     void sweep() {
-        while (machine.doBackgroundWork(1000) > 0) {
+        while (machine.sweep().doBackgroundWork(1000) > 0) {
             // all of it
         }
     }

@@ -161,7 +161,7 @@ final class MetricsPage {
         page.counter("etcd_debugging_lease_revoked_total", "Leases that ended.", counts.leasesRevoked());
         page.counter("etcd_debugging_lease_renewed_total", "Renewals here.", counters.leaseRenewalCount());
         page.counter("etcd_debugging_server_lease_expired_total", "Leases that expired.", counts.leasesExpired());
-        page.gauge("stele_leases", "Leases.", state.machine().leaseCount());
+        page.gauge("stele_leases", "Leases.", state.machine().leases().count());
     }
 
     private void network() {

@@ -91,7 +91,7 @@ final class LeaseCheckpoints {
     }
 
     private void put(long leaseId, long seconds) {
-        if (state.machine().findLease(leaseId, record)) {
+        if (state.machine().leases().find(leaseId, record)) {
             items.putLong(length, leaseId, LITTLE_ENDIAN);
             items.putLong(length + Long.BYTES, record.grantedIndex(), LITTLE_ENDIAN);
             items.putLong(length + 2 * Long.BYTES, seconds, LITTLE_ENDIAN);

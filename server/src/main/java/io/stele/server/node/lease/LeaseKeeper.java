@@ -139,11 +139,11 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         hasPaused = false;
         checkpoints.begin();
         machine = state.machine();
-        machine.leaseObserver(this);
+        machine.leases().observer(this);
     }
 
     private void end() {
-        machine.leaseObserver(LeaseObserver.NONE);
+        machine.leases().observer(LeaseObserver.NONE);
         machine = null;
         timers = null;
         clock = null;
@@ -155,7 +155,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
         if (isLoaded) {
             return 0;
         }
-        int count = state.machine().visitLeases(nextToLoad, STEPS_PER_CYCLE, lease -> {
+        int count = state.machine().leases().visit(nextToLoad, STEPS_PER_CYCLE, lease -> {
             nextToLoad = lease.leaseId() + 1;
             startTimer(lease);
         });
@@ -177,7 +177,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
     /** The slot of a lease, loading it if necessary; {@link LeaseTimers#NONE} if it does not exist. */
     public int find(long leaseId) {
         int slot = timers.find(leaseId);
-        return slot == LeaseTimers.NONE && !isLoaded && state.machine().findLease(leaseId, record)
+        return slot == LeaseTimers.NONE && !isLoaded && state.machine().leases().find(leaseId, record)
                 ? startTimer(record)
                 : slot;
     }
@@ -248,7 +248,7 @@ public final class LeaseKeeper implements LeaseObserver, LeaseTimers.Handler {
     }
 
     private boolean propose(int slot) {
-        boolean found = state.machine().findLease(timers.leaseId(slot), record);
+        boolean found = state.machine().leases().find(timers.leaseId(slot), record);
         assert found : "every lease that ends is reported to the keeper";
         expire.wrapAndApplyHeader(buffer, 0, header)
                 .correlationId(0)

@@ -28,7 +28,9 @@ final class Admission {
     /** Why the request is refused, in etcd's order; null if it is accepted. */
     ApiError refusal(Envelope request) {
         ApiError error = unavailability(request);
-        return error != null ? error : state.machine().validate(request.buffer(), request.offset(), request.length());
+        return error != null
+                ? error
+                : state.machine().checks().validate(request.buffer(), request.offset(), request.length());
     }
 
     /** Why this member does not serve the request's type now; null if it does. */
@@ -53,7 +55,7 @@ final class Admission {
         Route route = tableRoute(request);
         boolean isLongRead = route != Route.PROPOSE
                 && request.type().routeRule() == RouteRule.BY_TXN_OPERATIONS
-                && state.machine().lookupCount(request.buffer(), request.offset(), request.length())
+                && state.machine().checks().lookupCount(request.buffer(), request.offset(), request.length())
                         > LOCAL_LOOKUPS_MAX;
         return isLongRead ? Route.PROPOSE : route;
     }

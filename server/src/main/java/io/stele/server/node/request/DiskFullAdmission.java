@@ -29,7 +29,7 @@ final class DiskFullAdmission {
     }
 
     boolean allows(DirectBuffer request, int offset, int length) {
-        long keys = state.machine().removalCount(request, offset, length);
+        long keys = state.machine().checks().removalCount(request, offset, length);
         if (keys < 0 || !log.canAppend(length + ReplicatedLog.ENTRY_OVERHEAD_BYTES)) {
             return false;
         }

@@ -95,6 +95,7 @@ final class LeaseRequests {
                 .leaseId());
         long left = slot == LeaseTimers.NONE ? 0 : keeper.secondsLeft(slot);
         int keyCount = state.machine()
+                .reads()
                 .readTimeToLive(request.buffer(), request.offset(), request.length(), left, responder.beginReply());
         responder.complete(request);
         return 1 + keyCount;

@@ -137,10 +137,10 @@ final class Proposals {
         MachineView machine = state.machine();
         if (request.type() == RequestType.TXN
                 && length / LOOKUP_LENGTH_MIN * machine.keyCount() > LOOKUPS_MAX
-                && machine.lookupCount(buffer, offset, length) > LOOKUPS_MAX) {
+                && machine.checks().lookupCount(buffer, offset, length) > LOOKUPS_MAX) {
             return ApiError.TOO_MANY_OPERATIONS;
         }
-        ApiError alarm = machine.alarmRefusal(buffer, offset, length);
+        ApiError alarm = machine.checks().alarmRefusal(buffer, offset, length);
         if (alarm != null) {
             return alarm;
         }

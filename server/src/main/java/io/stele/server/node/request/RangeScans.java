@@ -111,6 +111,7 @@ final class RangeScans {
             return;
         }
         SlicedRead scan = state.machine()
+                .reads()
                 .read(
                         request.principal(),
                         request.buffer(),

@@ -69,11 +69,12 @@ public final class BackgroundWork {
             return 0;
         }
         int items = isDiskFull ? 1 : STEP_ITEMS;
-        isSweeping = machine.isCompacting() || (isDiskFull && machine.compactedBytes() > 0);
+        isSweeping =
+                machine.sweep().isCompacting() || (isDiskFull && machine.sweep().compactedBytes() > 0);
         int workCount = 0;
         if (isSweeping && budget.allows(Task.SWEEP, nowNs)) {
             long beginNs = clock.nanoTime();
-            workCount += machine.doBackgroundWork(items, isDiskFull);
+            workCount += machine.sweep().doBackgroundWork(items, isDiskFull);
             budget.charge(Task.SWEEP, beginNs, clock.nanoTime());
         }
         if (isRelocating && budget.allows(Task.RELOCATION, nowNs)) {
@@ -98,10 +99,10 @@ public final class BackgroundWork {
     }
 
     private void poll(boolean isDiskFull, long nowNs) {
-        long growth = forecast.update(machine.appendedBytes(), machine.compactRevision(), nowNs);
+        long growth = forecast.update(machine.sweep().appendedBytes(), machine.compactRevision(), nowNs);
         store.expectGrowth(isDiskFull ? 0 : growth);
-        if (growth == 0 && machine.compactedBytes() * PURGED_SHARE > store.spaceUsed()) {
-            machine.purgeCompacted();
+        if (growth == 0 && machine.sweep().compactedBytes() * PURGED_SHARE > store.spaceUsed()) {
+            machine.sweep().purgeCompacted();
         }
         isRelocating = true;
     }

@@ -103,7 +103,7 @@ public final class StateStore implements StateView, AutoCloseable {
 
     @Override
     public long spaceUsed() {
-        return store.spaceUsed() - machine.compactedBytes();
+        return store.spaceUsed() - machine.sweep().compactedBytes();
     }
 
     @Override
@@ -143,7 +143,7 @@ public final class StateStore implements StateView, AutoCloseable {
         return new StorageFigures(
                 store.writes(),
                 background.budget(),
-                machine.compactedBytes(),
+                machine.sweep().compactedBytes(),
                 store.spaceAwaiting(),
                 store.spaceFree(),
                 store.spaceReleased(),

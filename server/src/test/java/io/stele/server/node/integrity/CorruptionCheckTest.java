@@ -225,9 +225,9 @@ final class CorruptionCheckTest {
             }
             cluster.until("serves", () -> !leader.node.isClusterCorrupt());
             cluster.rounds(1200); // overdue leases expire once the alarm is disarmed
-            assertEquals(1, leader.node.machine().leaseCount());
+            assertEquals(1, leader.node.machine().leases().count());
             cluster.rounds(3000);
-            assertEquals(0, leader.node.machine().leaseCount());
+            assertEquals(0, leader.node.machine().leases().count());
         }
     }
 

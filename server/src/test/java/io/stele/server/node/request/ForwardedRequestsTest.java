@@ -158,7 +158,7 @@ final class ForwardedRequestsTest {
     private static SlicedRead openScan(StateMachine machine) {
         RequestCodec codec = new RequestCodec();
         int length = codec.encode(new Request.Range("\0", "\0", 0, 0, 0, 0, 0, 0, 0, 0, false, false, false), 1);
-        return machine.read(codec.buffer(), 0, length, 1, new ReplyEncoder());
+        return machine.reads().read(codec.buffer(), 0, length, 1, new ReplyEncoder());
     }
 
     @Test

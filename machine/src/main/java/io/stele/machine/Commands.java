@@ -1,0 +1,278 @@
+package io.stele.machine;
+
+import io.stele.machine.auth.AuthOperations;
+import io.stele.machine.auth.AuthTable;
+import io.stele.machine.auth.Authorizer;
+import io.stele.machine.auth.Principal;
+import io.stele.machine.auth.PrincipalEntry;
+import io.stele.machine.auth.TokenTable;
+import io.stele.machine.cluster.AlarmRules;
+import io.stele.machine.index.Indexes;
+import io.stele.machine.kv.Compactor;
+import io.stele.machine.kv.KeySpace;
+import io.stele.machine.kv.Operations;
+import io.stele.machine.kv.ReplyEncoder;
+import io.stele.machine.kv.YieldHook;
+import io.stele.machine.lease.LeaseOperations;
+import io.stele.machine.record.MachineLimits;
+import io.stele.machine.record.MachineMetadata;
+import io.stele.machine.record.SessionDescriptor;
+import io.stele.machine.request.Permission;
+import io.stele.machine.request.RequestType;
+import io.stele.transport.ApiError;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.CloseSessionRequestDecoder;
+import io.stele.transport.codec.CompactRequestDecoder;
+import io.stele.transport.codec.FeatureLevelRequestDecoder;
+import io.stele.transport.codec.LeaseExpireRequestDecoder;
+import io.stele.transport.codec.OpenSessionRequestDecoder;
+import org.agrona.DirectBuffer;
+
+/** Executes the requests in the log: authorizes each again, deduplicates it and runs its operation. */
+final class Commands {
+    private final CurrentRequest request;
+    private final MessageSequence sequence;
+    private final MachineLimits limits;
+    private final MachineMetadata metadata;
+    private final KeySpace space;
+    private final LeaseOperations leaseOperations;
+    private final Authorizer authorizer;
+    private final Indexes indexes;
+    private final AuthOperations auth;
+    private final AuthTable authTable;
+    private final SystemOperations systemOperations;
+    private final SessionTable sessions;
+    private final AlarmRules alarmRules;
+    private final Operations operations;
+    private final TokenTable tokens;
+    private final Compactor compactor;
+    private final PrincipalEntry principals = new PrincipalEntry();
+    private final CompactRequestDecoder compact = new CompactRequestDecoder();
+    private final OpenSessionRequestDecoder openSession = new OpenSessionRequestDecoder();
+    private final CloseSessionRequestDecoder closeSession = new CloseSessionRequestDecoder();
+    /** Holds a reply that a session must store when no client waits on this member. */
+    private final ReplyEncoder unsent = new ReplyEncoder();
+
+    private YieldHook yieldHook = YieldHook.NONE;
+
+    Commands(StateParts state) {
+        request = new CurrentRequest(state);
+        sequence = request.sequence;
+        limits = state.limits;
+        metadata = state.metadata;
+        space = state.space;
+        leaseOperations = state.leaseOperations;
+        authorizer = state.authorizer;
+        indexes = state.indexes;
+        auth = state.auth;
+        authTable = state.authTable;
+        systemOperations = state.systemOperations;
+        sessions = state.sessions;
+        alarmRules = state.alarmRules;
+        operations = state.operations;
+        tokens = state.tokens;
+        compactor = state.compactor;
+    }
+
+    void yieldHook(YieldHook value) {
+        yieldHook = value;
+        operations.yieldHook(value);
+        auth.yieldHook(value);
+        tokens.yieldHook(value);
+    }
+
+    void apply(
+            long logIndex,
+            long term,
+            byte entryType,
+            DirectBuffer buffer,
+            int offset,
+            int length,
+            int entryCrc,
+            ReplyEncoder reply) {
+        RequestType type = RequestType.of(buffer, offset);
+        Principal principal = entryType == StateMachine.COMMAND
+                ? impliedPrincipal(type)
+                : principals.principal(buffer, offset, length);
+        int requestLength = PrincipalEntry.requestLength(entryType, buffer, offset, length);
+        sequence.wrap(buffer, offset, requestLength).next();
+        space.onEntry(buffer, offset, length, entryCrc);
+        applyCommand(type, principal, logIndex, term, requestLength, reply);
+    }
+
+    /** No client can propose an internal request type. Any other plain command was admitted without credentials. */
+    private static Principal impliedPrincipal(RequestType type) {
+        return type.permission() == Permission.INTERNAL ? Principal.INTERNAL : Principal.ANONYMOUS;
+    }
+
+    private void applyCommand(
+            RequestType type, Principal principal, long logIndex, long term, int length, ReplyEncoder reply) {
+        if (reply != null) {
+            reply.lengthMax(limits.replyLengthMax());
+        }
+        space.begin();
+        // A denial is not remembered by the session: the client retries the same sequence with a new token.
+        ApiError denial = authorizer.check(principal, type, sequence.buffer(), sequence.messageOffset(), length);
+        if (denial != null) {
+            request.fail(denial, request.correlationId(), reply);
+        } else if (!SessionTable.concerns(type, sequence)) {
+            execute(type, principal, logIndex, term, length, reply);
+        } else if (mayUseSession(principal, SessionTable.sessionId(sequence))) {
+            executeOnce(type, principal, logIndex, term, length, reply);
+        } else {
+            request.fail(ApiError.SESSION_NOT_FOUND, request.correlationId(), reply);
+        }
+        space.end();
+    }
+
+    /** A session's stored replies may hold values, so it is unknown to every user but its owner. */
+    private boolean mayUseSession(Principal principal, long sessionId) {
+        return !authTable.isEnabled() || sessions.owner(sessionId).equals(principal.user());
+    }
+
+    /** Applies a write and stores its reply, or replays the stored reply if the write is a retry. */
+    private void executeOnce(
+            RequestType type, Principal principal, long logIndex, long term, int length, ReplyEncoder reply) {
+        long correlationId = request.correlationId();
+        switch (sessions.look(sequence)) {
+            case NEW -> {
+                ReplyEncoder answer = reply;
+                if (reply == null) { // all members remember the reply
+                    answer = unsent;
+                    answer.reset();
+                    answer.lengthMax(limits.replyLengthMax());
+                }
+                execute(type, principal, logIndex, term, length, answer);
+                sessions.remember(logIndex, answer);
+            }
+            case REPEATED -> {
+                if (reply != null) {
+                    sessions.replay(correlationId, space.revision(), reply);
+                }
+            }
+            case OVERTAKEN -> request.fail(ApiError.SEQUENCE_OVERTAKEN, correlationId, reply);
+            case UNKNOWN_SESSION -> request.fail(ApiError.SESSION_NOT_FOUND, correlationId, reply);
+        }
+    }
+
+    private void execute(
+            RequestType type, Principal principal, long logIndex, long term, int length, ReplyEncoder reply) {
+        ApiError refusal = alarmRules.refusal(sequence.buffer(), sequence.messageOffset(), length);
+        if (refusal != null) {
+            refuse(refusal, reply);
+            return;
+        }
+        switch (type) {
+            case PUT -> executePut(reply);
+            case DELETE_RANGE -> operations.deleteRange(sequence, reply, false);
+            case TXN -> {
+                request.executeTxn(sequence.messageOffset(), length, yieldHook, reply);
+                return;
+            }
+            case COMPACT -> executeCompact(reply);
+            case LEASE_GRANT -> leaseOperations.grant(sequence, logIndex, reply);
+            case LEASE_REVOKE -> leaseOperations.revoke(sequence, reply);
+            case LEASE_EXPIRE -> leaseOperations.expire(sequence, term);
+            case LEASE_CHECKPOINT -> leaseOperations.checkpoint(sequence, logIndex, term);
+            case AUTH_CHANGE -> auth.change(sequence, metadata.featureLevel() >= FeatureLevel.AUTH, reply);
+            case TOKEN -> tokens.apply(sequence, logIndex, space.revision(), reply);
+            case INDEX_CREATE -> indexes.operations().create(sequence, logIndex, reply);
+            case INDEX_DROP -> indexes.operations().drop(sequence, reply);
+            case INDEX_BUILD -> indexes.operations().build(sequence);
+            case INDEX_PURGE -> indexes.operations().purge(sequence);
+            case FEATURE_LEVEL -> raiseFeatureLevel();
+            case OPEN_SESSION -> executeOpenSession(principal, logIndex, reply);
+            case CLOSE_SESSION -> executeCloseSession(principal, reply);
+            case ALARM -> systemOperations.alarm(sequence, space.revision(), reply);
+            case DOWNGRADE -> systemOperations.downgrade(sequence, limits.clusterVersion(), space.revision(), reply);
+            case RANGE,
+                    SELECT,
+                    CANCEL,
+                    LEASE_KEEP_ALIVE,
+                    LEASE_TIME_TO_LIVE,
+                    LEASE_LEASES,
+                    WATCH_CREATE,
+                    SELECT_WATCH,
+                    WATCH_CANCEL,
+                    WATCH_PROGRESS,
+                    AUTH_READ,
+                    AUTHENTICATE,
+                    ACCESS_CHECK,
+                    MEMBER_LIST,
+                    MEMBER_CHANGE,
+                    MOVE_LEADER,
+                    STATUS,
+                    METRICS,
+                    DIAGNOSTICS,
+                    SNAPSHOT,
+                    HASH_KV,
+                    DEFRAGMENT,
+                    INDEX_LIST -> throw new IllegalStateException(type + " is not a command of the log");
+        }
+        if (reply != null) {
+            reply.finish(request.correlationId(), space.revision());
+        }
+    }
+
+    private void raiseFeatureLevel() {
+        FeatureLevelRequestDecoder raise = new FeatureLevelRequestDecoder()
+                .wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        metadata.featureLevel(Math.max(metadata.featureLevel(), raise.level()));
+        if (metadata.featureLevel() >= FeatureLevel.VALUE_EXTENTS) {
+            space.useExtents();
+        }
+    }
+
+    private void refuse(ApiError error, ReplyEncoder reply) {
+        if (sequence.templateId() == LeaseExpireRequestDecoder.TEMPLATE_ID) {
+            leaseOperations.refuseExpiry(sequence);
+        } else {
+            request.fail(error, request.correlationId(), reply);
+        }
+    }
+
+    private void executePut(ReplyEncoder reply) {
+        ApiError error = operations.checkPut(sequence);
+        if (error == null) {
+            operations.put(sequence, reply, false);
+        } else {
+            request.fail(error, request.correlationId(), reply);
+        }
+    }
+
+    private void executeCompact(ReplyEncoder reply) {
+        compact.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        ApiError error = compactor.compact(compact.revision());
+        if (error != null) {
+            request.fail(error, compact.correlationId(), reply);
+            return;
+        }
+        if (compact.flags().physical()) {
+            compactor.purge();
+        }
+        if (reply != null) {
+            reply.compact(compact.correlationId(), space.revision());
+        }
+    }
+
+    private void executeOpenSession(Principal principal, long logIndex, ReplyEncoder reply) {
+        openSession.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        long sessionId = sessions.open(openSession.nonce(), logIndex, limits.sessionsMax());
+        if (authTable.isEnabled() && principal.isUser()) {
+            sessions.owner(sessionId, principal.user());
+        }
+        if (reply != null) {
+            reply.openSession(openSession.correlationId(), space.revision(), sessionId, SessionDescriptor.SLOT_COUNT);
+        }
+    }
+
+    private void executeCloseSession(Principal principal, ReplyEncoder reply) {
+        closeSession.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        long sessionId = closeSession.closedSessionId();
+        if (!mayUseSession(principal, sessionId) || !sessions.close(sessionId)) {
+            request.fail(ApiError.SESSION_NOT_FOUND, closeSession.correlationId(), reply);
+        } else if (reply != null) {
+            reply.closeSession(closeSession.correlationId(), space.revision());
+        }
+    }
+}

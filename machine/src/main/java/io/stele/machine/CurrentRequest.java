@@ -1,0 +1,48 @@
+package io.stele.machine;
+
+import io.stele.machine.kv.KeySpace;
+import io.stele.machine.kv.OperationCounts;
+import io.stele.machine.kv.ReplyEncoder;
+import io.stele.machine.kv.Txn;
+import io.stele.machine.kv.YieldHook;
+import io.stele.transport.ApiError;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.PutRequestDecoder;
+
+/** The request that is being applied or read, and the steps that both have in common. */
+final class CurrentRequest {
+    final MessageSequence sequence = new MessageSequence();
+    private final KeySpace space;
+    private final Txn txn;
+    private final OperationCounts counts;
+
+    CurrentRequest(StateParts state) {
+        space = state.space;
+        txn = state.txn;
+        counts = state.counts;
+    }
+
+    /** The first field of every request. */
+    long correlationId() {
+        return sequence.buffer().getLong(sequence.bodyOffset(), PutRequestDecoder.BYTE_ORDER);
+    }
+
+    void fail(ApiError error, long correlationId, ReplyEncoder reply) {
+        if (reply != null) {
+            reply.error(error, correlationId, space.revision());
+        }
+    }
+
+    void executeTxn(int offset, int length, YieldHook hook, ReplyEncoder reply) {
+        ApiError error = txn.prepare(sequence.buffer(), offset, length, hook);
+        if (error == null) {
+            txn.execute(offset, reply);
+            counts.txns++;
+        } else {
+            fail(error, txn.correlationId(), reply);
+        }
+        if (reply != null) {
+            reply.finish(txn.correlationId(), space.revision());
+        }
+    }
+}

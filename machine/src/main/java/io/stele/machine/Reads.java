@@ -1,0 +1,197 @@
+package io.stele.machine;
+
+import io.stele.index.KeyRecord;
+import io.stele.machine.auth.AuthOperations;
+import io.stele.machine.auth.AuthTable;
+import io.stele.machine.auth.Authorizer;
+import io.stele.machine.auth.Principal;
+import io.stele.machine.index.Indexes;
+import io.stele.machine.kv.HistoryReader;
+import io.stele.machine.kv.KeyRange;
+import io.stele.machine.kv.KeySpace;
+import io.stele.machine.kv.RangeQuery;
+import io.stele.machine.kv.RangeScan;
+import io.stele.machine.kv.ReplyEncoder;
+import io.stele.machine.kv.SlicedRead;
+import io.stele.machine.kv.SortBudget;
+import io.stele.machine.kv.YieldHook;
+import io.stele.machine.lease.LeaseOperations;
+import io.stele.machine.record.MachineLimits;
+import io.stele.machine.record.RevisionView;
+import io.stele.machine.request.RequestType;
+import io.stele.transport.ApiError;
+import io.stele.transport.MessageSequence;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import org.agrona.DirectBuffer;
+
+/** Answers read requests from the applied state, and tracks the history that unfinished ones need. */
+public final class Reads {
+    private static final int SPARE_SCANS_MAX = 16;
+
+    private final CurrentRequest request;
+    private final MessageSequence sequence;
+    private final MachineLimits limits;
+    private final KeySpace space;
+    private final LeaseOperations leaseOperations;
+    private final Authorizer authorizer;
+    private final Indexes indexes;
+    private final AuthOperations auth;
+    private final AuthTable authTable;
+    private final SystemOperations systemOperations;
+    private final SortBudget sortBudget;
+    private final List<RangeScan> openScans = new ArrayList<>();
+    private final List<RangeScan> spareScans = new ArrayList<>();
+    private final Consumer<RangeScan> takeBack = this::release;
+    private final RangeQuery pointQuery = new RangeQuery();
+    private final KeyRecord record = new KeyRecord();
+    private final RevisionView content = new RevisionView();
+    private LongSupplier historyHold = () -> Long.MAX_VALUE;
+
+    Reads(StateParts state) {
+        request = new CurrentRequest(state);
+        sequence = request.sequence;
+        limits = state.limits;
+        space = state.space;
+        leaseOperations = state.leaseOperations;
+        authorizer = state.authorizer;
+        indexes = state.indexes;
+        auth = state.auth;
+        authTable = state.authTable;
+        systemOperations = state.systemOperations;
+        sortBudget = new SortBudget(limits.sortedRowsMax());
+    }
+
+    /**
+     * Answers a read. If the reply holds only the first slice, returns the continuation, which the caller must close.
+     */
+    public SlicedRead read(DirectBuffer buffer, int offset, int length, int sliceBytes, ReplyEncoder reply) {
+        return read(Principal.ANONYMOUS, buffer, offset, length, sliceBytes, reply);
+    }
+
+    /** The same for a principal that the {@link Authorizer} has accepted. */
+    public SlicedRead read(
+            Principal principal, DirectBuffer buffer, int offset, int length, int sliceBytes, ReplyEncoder reply) {
+        sequence.wrap(buffer, offset, length);
+        sequence.next();
+        reply.lengthMax(limits.replyLengthMax());
+        switch (RequestType.of(sequence.templateId())) {
+            case RANGE -> {
+                return readRange(sliceBytes, reply);
+            }
+            case TXN -> request.executeTxn(offset, length, YieldHook.NONE, reply);
+            case LEASE_TIME_TO_LIVE -> leaseOperations.readTimeToLive(sequence, -1, reply);
+            case LEASE_LEASES -> {
+                LongPredicate isPermitted = leaseId -> authorizer.mayListLease(principal, leaseId);
+                SlicedRead scan = leaseOperations.readAll(sequence, isPermitted, sortBudget, limits.scanRowsPerSlice());
+                return begin(scan, sliceBytes, reply);
+            }
+            case SELECT -> {
+                SlicedRead scan = indexes.queries().open(sequence, reply);
+                return scan == null ? null : begin(scan, sliceBytes, reply);
+            }
+            case INDEX_LIST -> indexes.operations().list(request.correlationId(), reply);
+            case AUTH_READ -> auth.read(sequence, reply);
+            case ALARM -> systemOperations.alarm(sequence, space.revision(), reply);
+            case ACCESS_CHECK ->
+                reply.auth(request.correlationId(), space.revision(), authTable.revision(), authTable.isEnabled(), 0);
+            default -> throw new IllegalArgumentException("not a read: " + sequence.templateId());
+        }
+        return null;
+    }
+
+    /** Answers a lease TTL request with {@code secondsLeft}, if the lease exists. Returns the number of keys. */
+    public int readTimeToLive(DirectBuffer buffer, int offset, int length, long secondsLeft, ReplyEncoder reply) {
+        sequence.wrap(buffer, offset, length);
+        sequence.next();
+        reply.lengthMax(limits.replyLengthMax());
+        return leaseOperations.readTimeToLive(sequence, secondsLeft, reply);
+    }
+
+    /** Creates a reader of past changes. */
+    public HistoryReader history() {
+        return new HistoryReader(space);
+    }
+
+    /** Retains compacted history from the revision that the supplier returns. */
+    public void historyHold(LongSupplier oldestWanted) {
+        historyHold = oldestWanted;
+    }
+
+    private SlicedRead readRange(int sliceBytes, ReplyEncoder reply) {
+        pointQuery.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        if (pointQuery.range().isSingleKey()) {
+            readPoint(reply);
+            return null;
+        }
+        RangeScan scan = spareScans.isEmpty()
+                ? new RangeScan(space, limits, sortBudget)
+                : spareScans.remove(spareScans.size() - 1);
+        scan.query().wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        scan.onClose(takeBack);
+        openScans.add(scan);
+        ApiError error = scan.open();
+        if (error != null) {
+            request.fail(error, scan.correlationId(), reply);
+            scan.close();
+            return null;
+        }
+        return begin(scan, sliceBytes, reply);
+    }
+
+    /** Makes the first slice; null if that was all. */
+    private static SlicedRead begin(SlicedRead read, int sliceBytes, ReplyEncoder reply) {
+        if (read.next(reply, sliceBytes)) {
+            return read;
+        }
+        read.close();
+        return null;
+    }
+
+    private void readPoint(ReplyEncoder reply) {
+        RangeQuery query = pointQuery;
+        long newest = space.revision();
+        long revision = query.revision <= 0 ? newest : query.revision;
+        if (revision > newest || revision < space.compactRevision()) {
+            ApiError error = revision > newest ? ApiError.FUTURE_REVISION : ApiError.COMPACTED;
+            request.fail(error, query.correlationId, reply);
+            return;
+        }
+        KeyRange key = query.range();
+        int at = reply.beginRange(query.correlationId, newest, false);
+        boolean found = space.findAt(key.buffer(), key.keyOffset(), key.keyLength(), revision, record, content);
+        boolean wanted = found && !query.countOnly && query.accepts(record.modRevision, record.createRevision);
+        if (wanted && query.keysOnly) {
+            reply.keyOnly(
+                    key.buffer(),
+                    key.keyOffset(),
+                    key.keyLength(),
+                    record.createRevision,
+                    record.modRevision,
+                    record.version,
+                    query.omitsLease() ? 0 : record.lease);
+        } else if (wanted) {
+            reply.keyValue(space.content(record.modRevision, record.modSubRevision, content), record.modRevision);
+        }
+        reply.endRange(at, wanted ? 1 : 0, found ? 1 : 0, false, false);
+    }
+
+    private void release(RangeScan scan) {
+        openScans.remove(scan);
+        if (spareScans.size() < SPARE_SCANS_MAX) {
+            spareScans.add(scan);
+        }
+    }
+
+    /** The oldest revision that an open read or a watcher still needs. */
+    long oldestScanRevision() {
+        long oldest = Math.min(historyHold.getAsLong(), indexes.queries().oldestRevision());
+        for (int i = 0; i < openScans.size(); i++) {
+            oldest = Math.min(oldest, openScans.get(i).revision());
+        }
+        return oldest;
+    }
+}

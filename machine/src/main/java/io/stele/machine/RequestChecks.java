@@ -1,0 +1,63 @@
+package io.stele.machine;
+
+import io.stele.machine.cluster.AlarmRules;
+import io.stele.machine.kv.LookupCount;
+import io.stele.machine.kv.Operations;
+import io.stele.machine.kv.RemovalCount;
+import io.stele.machine.record.KeyDescriptor;
+import io.stele.machine.request.RequestType;
+import io.stele.transport.ApiError;
+import io.stele.transport.Crc32cAlgebra;
+import io.stele.transport.MessageSequence;
+import io.stele.transport.codec.PutRequestDecoder;
+import org.agrona.DirectBuffer;
+
+/** What the node asks about a request before it proposes, reads or applies it. Changes nothing. */
+public final class RequestChecks {
+    private final AlarmRules alarmRules;
+    private final Operations operations;
+    private final RequestCheck requestCheck;
+    private final RemovalCount removals;
+    private final LookupCount lookups;
+    private final MessageSequence sequence = new MessageSequence();
+
+    RequestChecks(StateParts state) {
+        alarmRules = state.alarmRules;
+        operations = state.operations;
+        removals = new RemovalCount(state.space, state.leases);
+        lookups = new LookupCount(state.space);
+        requestCheck =
+                new RequestCheck(state.limits, KeyDescriptor.keyLengthMax(state.store.keyLengthMax()), state.leases);
+    }
+
+    /** Validates a request before it is proposed or read, in etcd's order. Returns the error, or null. */
+    public ApiError validate(DirectBuffer request, int offset, int length) {
+        RequestType type = RequestType.of(request, offset);
+        return type == null ? ApiError.UNIMPLEMENTED : requestCheck.check(type.validator(), request, offset, length);
+    }
+
+    /** Why a request would be refused for an alarm, were it applied now; null if it would not. */
+    public ApiError alarmRefusal(DirectBuffer request, int offset, int length) {
+        return alarmRules.refusal(request, offset, length);
+    }
+
+    /** Keys that a request removes at most, in the current state; -1 for one that may add data. */
+    public long removalCount(DirectBuffer request, int offset, int length) {
+        return removals.of(request, offset, length);
+    }
+
+    /** Keys that a transaction may look at, in the current state. */
+    public long lookupCount(DirectBuffer request, int offset, int length) {
+        return lookups.of(request, offset, length);
+    }
+
+    /** Whether a change of this entry's bytes would be found in the checksum of the value that it stores. */
+    public boolean carriesChecksum(byte entryType, DirectBuffer buffer, int offset, int length) {
+        return length >= Crc32cAlgebra.WORTHWHILE_LENGTH
+                && entryType == StateMachine.COMMAND
+                && MessageSequence.measure(buffer, offset, offset + length) == length
+                && sequence.wrap(buffer, offset, length).next()
+                && sequence.templateId() == PutRequestDecoder.TEMPLATE_ID
+                && operations.carriesChecksum(sequence, length);
+    }
+}
