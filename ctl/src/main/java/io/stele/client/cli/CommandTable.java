@@ -7,7 +7,7 @@ final class CommandTable {
     static final String HEX = "hex";
     static final String DIAL_TIMEOUT = "dial-timeout";
     static final String COMMAND_TIMEOUT = "command-timeout";
-    static final String VERSION = "0.3.0";
+    static final String VERSION = "0.4.0";
     static final int API_VERSION = 1;
 
     private static final String IGNORED = "ignored; accepted for compatibility with etcdctl";
