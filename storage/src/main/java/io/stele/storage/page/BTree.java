@@ -86,7 +86,7 @@ public final class BTree {
             int valueLength,
             boolean counted) {
         requireLengths(keyLength, valueLength);
-        store.requireSpaceForPut();
+        store.supply().requireSpaceForPut();
         searchKey.set(key, keyOffset, keyLength);
         sought = false;
         return put(value, valueOffset, valueLength, counted ? FLAG_COUNTED : 0);
@@ -100,7 +100,7 @@ public final class BTree {
     public boolean tryPutInExtent(DirectBuffer key, int keyOffset, int keyLength, SplitValue value, int crc) {
         assert belongsInExtent(value.length()) : "a value of " + value.length() + " bytes";
         requireLengths(keyLength, value.length());
-        store.requireSpaceForPut();
+        store.supply().requireSpaceForPut();
         searchKey.set(key, keyOffset, keyLength);
         sought = false;
         try {
@@ -132,7 +132,7 @@ public final class BTree {
     /** Puts an entry of the key that was sought, like {@link #put}. */
     public boolean putSought(DirectBuffer value, int valueOffset, int valueLength, boolean counted) {
         requireLengths(searchKey.length(), valueLength);
-        store.requireSpaceForPut();
+        store.supply().requireSpaceForPut();
         return put(value, valueOffset, valueLength, counted ? FLAG_COUNTED : 0);
     }
 
@@ -173,7 +173,7 @@ public final class BTree {
 
     /** Removes the entry that {@link #get} has just found. Nothing else may be done with this tree in between. */
     public void removeFound() {
-        store.requireSpaceForRemove();
+        store.supply().requireSpaceForRemove();
         writer.makePathWritable();
         int leaf = path.leaf();
         if (release(leaf, path.indexes[leaf]) != 0) {
@@ -225,7 +225,7 @@ public final class BTree {
             removeFound();
             return;
         }
-        store.requireSpaceForRemove();
+        store.supply().requireSpaceForRemove();
         writer.makePathWritable();
         int leaf = path.leaf();
         int first = path.indexes[leaf];

@@ -29,7 +29,6 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class PageStore implements AutoCloseable {
     private static final int MAP_PIECE_BYTES_MIN = 64 * 1024;
-    private static final int RESERVE_MAX = 256;
     private static final int VALUE_REGIONS_MAX = 5;
 
     private final int blockBytes;
@@ -53,18 +52,17 @@ public final class PageStore implements AutoCloseable {
     private final UnsafeBuffer userMetadata = new UnsafeBuffer(new byte[USER_METADATA_BYTES]);
     private final UnsafeBuffer scratch;
     private final FileSpace space;
+    private final BlockSupply supply;
     private final Reclaimer reclaimer;
     private final LeafRotation rotation;
     private boolean isReclaiming;
     private DirtyBlocks dirty;
-    private final int[] reserved = new int[RESERVE_MAX];
     private MetaPage durable;
     private Checkpoint running;
     private long epoch;
     private boolean mutatedInEpoch;
     private boolean mutatedSinceBegin;
     private boolean hasExtents;
-    private long cutBytes;
     private long[] pins = new long[16];
     private int pinCount;
     private long[] frozen = new long[18];
@@ -94,7 +92,8 @@ public final class PageStore implements AutoCloseable {
         this.hasExtents = meta.hasExtents;
         this.converter = new ValueConverter(this, meta.hasUnconvertedValues);
         this.space = new FileSpace(files, file, map, values, writes);
-        adopt();
+        this.supply = new BlockSupply(this, file, verified);
+        supply.adopt();
         loadMap(meta);
         userMetadata.putBytes(0, meta.userMetadata, 0, USER_METADATA_BYTES);
         for (int i = 0; i < TREE_COUNT; i++) {
@@ -206,7 +205,7 @@ public final class PageStore implements AutoCloseable {
             free(durable.mapBlocks[i], blocksFor(durable.mapLengths[i]), durable.epoch);
         }
         shrinkTarget.noteUse();
-        fitFile();
+        supply.fitFile();
         TreeRoot[] roots = copyRoots();
         System.arraycopy(roots, 0, meta.trees, 0, TREE_COUNT);
         meta.userMetadata.putBytes(0, userMetadata, 0, USER_METADATA_BYTES);
@@ -301,19 +300,7 @@ public final class PageStore implements AutoCloseable {
      * suffice for worst-case splits. A false result changes no data and may turn true after a checkpoint.
      */
     public boolean ensureSpace(int operations, long bytes) {
-        long allBlocks = bytes / blockBytes + operations;
-        int runBlocks = (int) Math.min(allBlocks, blocksFor(valueLengthMax()));
-        long words = (allBlocks + Long.SIZE - 1) / Long.SIZE + wordsForPages(operations, bytes);
-        int headroom = bytes > 0 ? space.putHeadroom() : space.removeHeadroom();
-        if (space.hasSpace(words, runBlocks, headroom) || space.canGrow(words)) {
-            return true;
-        }
-        while (!space.hasSpace(words, runBlocks, headroom)) {
-            if (!tryGrow()) {
-                return false;
-            }
-        }
-        return true;
+        return supply.ensureSpace(operations, bytes);
     }
 
     /**
@@ -322,7 +309,7 @@ public final class PageStore implements AutoCloseable {
      */
     public boolean growFor(int valueLength) {
         boolean isExtent = hasExtents && valueLength <= extentLengthMax();
-        return !isExtent && !canAllocate(blocksFor(valueLength)) && space.canGrow(0) && tryGrow();
+        return !isExtent && !supply.canAllocate(blocksFor(valueLength)) && space.canGrow(0) && supply.tryGrow();
     }
 
     public PageCachePolicy pageCache() {
@@ -372,7 +359,7 @@ public final class PageStore implements AutoCloseable {
 
     /** Bytes that were truncated from the file since the store was opened. */
     public long spaceCut() {
-        return cutBytes;
+        return supply.cutBytes();
     }
 
     public DiskWrites writes() {
@@ -405,6 +392,10 @@ public final class PageStore implements AutoCloseable {
 
     FileSpace space() {
         return space;
+    }
+
+    BlockSupply supply() {
+        return supply;
     }
 
     UnsafeBuffer scratch() {
@@ -442,7 +433,7 @@ public final class PageStore implements AutoCloseable {
         long position = values.findHole(length);
         while (position < 0 && !space.isOnlyRemovals()) {
             position = values.findRegion(0, Integer.MAX_VALUE);
-            if (position < 0 && !tryGrow()) {
+            if (position < 0 && !supply.tryGrow()) {
                 break;
             }
         }
@@ -478,20 +469,6 @@ public final class PageStore implements AutoCloseable {
         reclaimer.noteRemoved(bytes);
     }
 
-    /** Refuses a put, before anything changes, that would take the last free blocks. */
-    void requireSpaceForPut() {
-        if (map.freeCount() < space.putHeadroom()) {
-            grow();
-        }
-    }
-
-    /** Refuses a removal, before anything changes, that would leave too little for a checkpoint. */
-    void requireSpaceForRemove() {
-        if (map.freeCount() < space.removeHeadroom()) {
-            grow();
-        }
-    }
-
     int stepBlocks() {
         return stepBlocks;
     }
@@ -500,7 +477,7 @@ public final class PageStore implements AutoCloseable {
         mutatedInEpoch = true;
         int block = count == 1 && !isReclaiming ? rotation.allocate() : map.allocate(count);
         while (block < 0) {
-            grow();
+            supply.grow();
             block = map.allocate(count);
         }
         cache.prepareForStores(block, count);
@@ -516,37 +493,8 @@ public final class PageStore implements AutoCloseable {
         writes.add(isReclaiming ? DiskWrites.Cause.RELOCATION : cause, bytes);
     }
 
-    /** Whether an allocation would succeed without growing the file. */
-    boolean canAllocate(int count) {
-        return map.find(count) >= 0;
-    }
-
-    /** Guarantees that {@code runs} allocations of at most {@code count} blocks will succeed, or throws. */
-    void reserve(int runs, int count) {
-        if (!canReserve(runs, count)) {
-            grow();
-            reserve(runs, count);
-        }
-    }
-
-    /** Whether {@code runs} allocations of at most {@code count} blocks would succeed without growing the file. */
-    boolean canReserve(int runs, int count) {
-        if (count <= Long.SIZE && (long) map.freeWordCount() * (Long.SIZE / count) >= runs) {
-            return true;
-        }
-        int taken = 0;
-        while (taken < runs) {
-            int block = map.allocate(count);
-            if (block < 0) {
-                break;
-            }
-            reserved[taken++] = block;
-        }
-        for (int i = 0; i < taken; i++) {
-            map.unlink(reserved[i], count);
-            map.release(reserved[i], count);
-        }
-        return taken == runs;
+    void onAdded(int block, int count) {
+        dirty.onAdded(block, count);
     }
 
     void free(int block, int count, long bornEpoch) {
@@ -607,50 +555,6 @@ public final class PageStore implements AutoCloseable {
         values.releaseFreed(frozen, count);
     }
 
-    /** Adopts the steps that another thread has added, or grows the file by one step itself. */
-    private void grow() {
-        int steps = map.capacity() / stepBlocks;
-        if (file.stepCount() <= steps) {
-            space.growTo(steps + 1);
-        }
-        int firstNew = map.capacity();
-        adopt();
-        dirty.onAdded(firstNew, map.capacity() - firstNew); // no root may cover space that has not been synced
-    }
-
-    /** False if the disk is full. */
-    private boolean tryGrow() {
-        try {
-            grow();
-            return true;
-        } catch (StorageException e) {
-            if (e.kind() != StorageException.Kind.NO_SPACE) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
-    private void adopt() {
-        int blocks = file.stepCount() * stepBlocks;
-        pages.buffers(file.buffers(), blocks);
-        verified.capacity(blocks);
-        pages.table().capacity(blocks);
-        map.capacity(blocks);
-    }
-
-    /** Retires the free end of the file, or requests growth. */
-    private void fitFile() {
-        int steps = space.stepsToKeep();
-        if (steps < map.capacity() / stepBlocks) {
-            cutBytes += (map.capacity() - (long) steps * stepBlocks) * blockBytes;
-            file.retire(steps);
-            pages.buffers(file.buffers(), steps * stepBlocks);
-            map.capacity(steps * stepBlocks);
-        }
-        space.noteBegin(steps);
-    }
-
     private void allocateMap(MetaPage meta) {
         int pieceBytes = Math.min(Math.max(MAP_PIECE_BYTES_MIN, mapBytes(meta) / (MAP_PIECE_MAX / 2)), regionBytes / 4);
         pieceBytes = blocksFor(pieceBytes) * blockBytes;
@@ -693,25 +597,5 @@ public final class PageStore implements AutoCloseable {
                     "free map of file '" + file.name() + "' counts " + map.liveCount() + " used blocks, its root "
                             + meta.usedBlocks);
         }
-    }
-
-    /**
-     * The most groups of 64 blocks that the operations can need, with splits at every level. Two bounds apply: each
-     * operation's key has at most {@code bytes}, and so have all keys together.
-     */
-    private long wordsForPages(int operations, long bytes) {
-        int keyBytes = (int) Math.min(bytes, keyLengthMax);
-        long words = operations;
-        for (BTree tree : trees) {
-            long runs = 3 * (Math.max(tree.root().height, 2) + 1L);
-            int pageBytes = tree.writer().pageBytes();
-            int longest = Math.max(2 * pageBytes, tree.writer().longestBytes());
-            int runBlocks = blocksFor(Math.max(longest, TreeWriter.bytesFor(1, keyBytes, pageBytes) + pageBytes));
-            long eachAll = operations * (runs / Math.max(1, Long.SIZE / runBlocks) + 1);
-            long runBytes = operations * (long) longest + TreeWriter.BRANCH_ENTRIES_MIN * bytes;
-            long together = operations + 2 * runs * (runBytes / blockBytes + operations) / Long.SIZE;
-            words = Math.max(words, Math.min(eachAll, together));
-        }
-        return words;
     }
 }

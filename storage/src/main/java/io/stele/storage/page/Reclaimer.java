@@ -114,7 +114,7 @@ final class Reclaimer {
         path.descend(resumeKey);
         path.checkBranches();
         int pageBlocks = Math.max(tree.writer().pageBytes() / pages.blockBytes(), path.longestBlocks());
-        if (!store.canReserve(LeafPacker.GROUP_MAX + 2 * path.height(), pageBlocks)) {
+        if (!store.supply().canReserve(LeafPacker.GROUP_MAX + 2 * path.height(), pageBlocks)) {
             return 0;
         }
         int count = packer.gather(path, treeId);

@@ -89,7 +89,7 @@ final class Relocator {
         int leaf = path.leaf();
         path.guard(leaf).checkEntry(index);
         if (destination(path.buffers[leaf], path.offsets[leaf], index) < 0
-                || !store.canReserve(path.height() + 1, path.longestBlocks())) {
+                || !store.supply().canReserve(path.height() + 1, path.longestBlocks())) {
             return 0;
         }
         makeWritable(tree, leaf);

@@ -65,7 +65,7 @@ final class TreeShrinker {
         }
         pages.beginRewrite(block);
         blocks = Math.max(blocks, store.blocksFor(TreeWriter.bytesFor(0, longestEntry(block, 0), 1)));
-        if (blocks <= blocksMax && store.canAllocate(blocks)) {
+        if (blocks <= blocksMax && store.supply().canAllocate(blocks)) {
             writer.resize(leaf, blocks * pages.blockBytes());
         }
     }
@@ -132,7 +132,7 @@ final class TreeShrinker {
         int p = pages.offset(left);
         int target = left;
         if (Page.epoch(b, p) != store.epoch() || bytes != pages.pageBytes(left)) {
-            if (!store.canAllocate(bytes / pages.blockBytes())) {
+            if (!store.supply().canAllocate(bytes / pages.blockBytes())) {
                 return false; // a full disk must not stop a removal
             }
             target = writer.newPage(level, bytes);

@@ -230,7 +230,7 @@ final class TreeWriter {
             path.visit(depth);
             longest = Math.max(longest, bytesOf(depth));
         }
-        store.reserve(2 * path.height() + 2, longest / pages.blockBytes());
+        store.supply().reserve(2 * path.height() + 2, longest / pages.blockBytes());
     }
 
     /**
