@@ -104,7 +104,7 @@ final class Gateway implements AutoCloseable {
         LeaderGate gate = new LeaderGate(calls::get, monitors::get);
         methods.addAll(gate.guard(new KvService(calls::get).methods()));
         methods.addAll(gate.guard(new LeaseService(calls::get).methods()));
-        methods.addAll(new WatchService(calls::get).methods());
+        methods.addAll(gate.guard(new WatchService(calls::get).methods()));
         methods.addAll(gate.guard(new ClusterService(calls::get).methods()));
         methods.addAll(gate.guard(new MaintenanceService(calls::get, context).methods()));
         AuthService auth = new AuthService(calls::get, hashing);
@@ -112,9 +112,7 @@ final class Gateway implements AutoCloseable {
         methods.addAll(gate.guard(auth.roleMethods()));
         methods.addAll(gate.guard(new LockService(calls::get).methods()));
         methods.addAll(gate.guard(new ElectionService(calls::get).methods()));
-        IndexService indexes = new IndexService(calls::get);
-        methods.addAll(gate.guard(indexes.methods()));
-        methods.addAll(indexes.watchMethods());
+        methods.addAll(gate.guard(new IndexService(calls::get).methods()));
         methods.addAll(new HealthService().methods());
         List<HttpSite> more = context.settings().enableV2()
                 ? List.of(new VersionTwo(calls::get, context.memberName(), context.serverVersion()))

@@ -58,12 +58,16 @@ class LeaderLossTest {
                     ElectionGrpc.newBlockingStub(channel).withInterceptors(wantingLeader());
             Responses<LeaseKeepAliveResponse> renewals = renewals();
             Iterator<LeaderResponse> observed;
+            Responses<WatchResponse> idle = new Responses<>(WatchResponse::toString);
             long lease;
             try (TestNode leaves = get(starting)) {
                 assertTrue(leaves.port() > 0);
                 lease = LeaseGrpc.newBlockingStub(channel)
                         .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
                         .getID();
+                var unused = WatchGrpc.newStub(channel)
+                        .withInterceptors(wantingLeader())
+                        .watch(idle);
                 var elected = elections.campaign(CampaignRequest.newBuilder()
                         .setName(ByteString.copyFromUtf8("post"))
                         .setLease(lease)
@@ -83,6 +87,7 @@ class LeaderLossTest {
                     assertThrows(StatusRuntimeException.class, observed::next)
                             .getStatus()
                             .getDescription());
+            assertEquals(NO_LEADER, idle.next(), "a watch stream that has no watch yet");
             assertTrue(stays.endsWatches());
             Responses<LeaseKeepAliveResponse> late = renewals();
             StreamObserver<LeaseKeepAliveRequest> requests = leases.leaseKeepAlive(late);
@@ -95,26 +100,30 @@ class LeaderLossTest {
                     .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")))
                     .build());
             assertEquals(NO_LEADER, watched.next());
-            KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel).withInterceptors(wantingLeader());
-            Status refusal = assertThrows(
-                            StatusRuntimeException.class,
-                            () -> kv.put(PutRequest.newBuilder()
-                                    .setKey(ByteString.copyFromUtf8("k"))
-                                    .build()))
-                    .getStatus();
-            assertEquals(Status.Code.UNAVAILABLE, refusal.getCode());
-            assertEquals(NO_LEADER, refusal.getDescription());
-            RangeRequest stale = RangeRequest.newBuilder()
-                    .setKey(ByteString.copyFromUtf8("k"))
-                    .setSerializable(true)
-                    .build();
-            assertEquals(
-                    NO_LEADER,
-                    assertThrows(StatusRuntimeException.class, () -> kv.range(stale))
-                            .getStatus()
-                            .getDescription(),
-                    "though this member could tell");
+            assertRefusesUnaryCalls(channel);
         }
+    }
+
+    private static void assertRefusesUnaryCalls(ManagedChannel channel) {
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel).withInterceptors(wantingLeader());
+        Status refusal = assertThrows(
+                        StatusRuntimeException.class,
+                        () -> kv.put(PutRequest.newBuilder()
+                                .setKey(ByteString.copyFromUtf8("k"))
+                                .build()))
+                .getStatus();
+        assertEquals(Status.Code.UNAVAILABLE, refusal.getCode());
+        assertEquals(NO_LEADER, refusal.getDescription());
+        RangeRequest stale = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("k"))
+                .setSerializable(true)
+                .build();
+        assertEquals(
+                NO_LEADER,
+                assertThrows(StatusRuntimeException.class, () -> kv.range(stale))
+                        .getStatus()
+                        .getDescription(),
+                "though this member could tell");
     }
 
     private static TestNode member(Path directory, String name, int port, String cluster) {

@@ -30,12 +30,8 @@ public final class IndexService {
                 Method.of(LabelIndexGrpc.getIndexCreateMethod(), this::create),
                 Method.of(LabelIndexGrpc.getIndexDropMethod(), this::drop),
                 Method.of(LabelIndexGrpc.getIndexListMethod(), this::list),
-                Method.of(WireMarshaller.of(LabelIndexGrpc.getSelectMethod()), this::select));
-    }
-
-    /** Separate from the other methods, because the {@link LeaderGate} does not guard watches. */
-    public List<Method<?, ?>> watchMethods() {
-        return List.of(Method.of(WireMarshaller.of(LabelIndexGrpc.getSelectWatchMethod()), this::watch));
+                Method.of(WireMarshaller.of(LabelIndexGrpc.getSelectMethod()), this::select),
+                Method.of(WireMarshaller.of(LabelIndexGrpc.getSelectWatchMethod()), this::watch));
     }
 
     private void create(IndexCreateRequest request, ResponseSink<IndexResponse> sink) {

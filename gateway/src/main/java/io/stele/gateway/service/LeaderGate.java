@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /**
  * Implements etcd's "require leader" option: fails a call immediately while the member knows no leader, and ends a
- * stream when it loses the leader. Watches bypass it: the node ends them, and {@link WatchCall} refuses them.
+ * stream when it loses the leader.
  */
 public final class LeaderGate {
     /** The metadata with which a client requires a leader. */

@@ -20,6 +20,7 @@ import java.util.function.Consumer;
  */
 public final class LeaderMonitor {
     private static final int MISSES_MAX = 3;
+    private static final Status NO_LEADER = Statuses.of(ApiError.NO_LEADER);
 
     private final NodeCalls node;
     private final int electionTimeoutMs;
@@ -53,7 +54,8 @@ public final class LeaderMonitor {
             return;
         }
         checkLeader(node, failure -> {
-            misses = failure == null ? 0 : misses + 1;
+            // A busy node may refuse the probe, which says nothing about its leader.
+            misses = NO_LEADER.equals(failure) ? misses + 1 : 0;
             if (misses >= MISSES_MAX) {
                 List<ResponseSink<?>> ended = List.copyOf(streams);
                 streams.clear();
@@ -70,7 +72,7 @@ public final class LeaderMonitor {
             public void onReply(MessageSequence reply) {
                 StatusReplyDecoder status = new StatusReplyDecoder()
                         .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
-                then.accept(status.leaderId() != 0 ? null : Statuses.of(ApiError.NO_LEADER));
+                then.accept(status.leaderId() != 0 ? null : NO_LEADER);
             }
 
             @Override

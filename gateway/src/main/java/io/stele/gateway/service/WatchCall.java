@@ -96,13 +96,6 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
             endIfOver();
         });
         sink.onCancel(this::leave);
-        if (requireLeader) {
-            LeaderMonitor.checkLeader(node, failure -> {
-                if (failure != null) {
-                    fail(failure);
-                }
-            });
-        }
     }
 
     private void leave() {
