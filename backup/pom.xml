@@ -16,6 +16,10 @@
       <groupId>io.stele</groupId>
       <artifactId>stele-machine</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
     <!-- Decodes the records in etcd's snapshot files. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>

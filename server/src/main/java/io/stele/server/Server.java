@@ -1,6 +1,7 @@
 package io.stele.server;
 
 import io.stele.backup.DirectoryStore;
+import io.stele.backup.agent.BackupLimits;
 import io.stele.index.AbsentKeyIndex;
 import io.stele.index.ChronicleKeyIndex;
 import io.stele.index.IndexContext;
@@ -24,7 +25,6 @@ import io.stele.server.node.NodeThreads;
 import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.agent.ParkingIdleStrategy;
 import io.stele.server.node.backup.BackupContext;
-import io.stele.server.node.backup.BackupLimits;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.tls.ServerTls;
 import io.stele.server.warmup.ScratchMember;

@@ -1,5 +1,6 @@
 package io.stele.server.node;
 
+import io.stele.backup.agent.BackupAgent;
 import io.stele.consensus.Raft;
 import io.stele.machine.StateMachine;
 import io.stele.machine.record.MemberRecord;
@@ -10,7 +11,6 @@ import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.agent.SpaceAgent;
 import io.stele.server.node.agent.SyncAgent;
 import io.stele.server.node.agent.Wakeable;
-import io.stele.server.node.backup.BackupAgent;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.backup.BackupFeed;
 import io.stele.server.node.backup.BackupHooks;
@@ -101,7 +101,7 @@ public final class Node implements AutoCloseable {
                 : new BackupFeed(backupContext, identity, log, state, backgroundBudget, context.clock);
         backupAgent = backupContext == null
                 ? null
-                : new BackupAgent(backupContext, backupFeed, identity, context.clock, config.bootId());
+                : new BackupAgent(backupContext.forAgent(identity), backupFeed, context.clock, config.bootId());
         BackupHooks backup = backupFeed == null ? BackupHooks.NONE : backupFeed;
         Diagnostics diagnostics = new Diagnostics(config, log, state, peers, backup::status, time.nanoTime());
         counters = diagnostics.counters();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.stele.backup.BackupStore;
 import io.stele.backup.DirectoryStore;
+import io.stele.backup.agent.BackupLimits;
 import io.stele.backup.restore.Catalog;
 import io.stele.backup.restore.History;
 import io.stele.backup.restore.Progress;
@@ -15,7 +16,6 @@ import io.stele.machine.StateMachine;
 import io.stele.machine.record.MachineLimits;
 import io.stele.server.config.BackupConfig;
 import io.stele.server.node.backup.BackupContext;
-import io.stele.server.node.backup.BackupLimits;
 import io.stele.server.node.backup.BackupStatus;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.page.PageStore;

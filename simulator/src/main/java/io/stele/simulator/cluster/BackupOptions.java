@@ -1,7 +1,7 @@
 package io.stele.simulator.cluster;
 
+import io.stele.backup.agent.BackupLimits;
 import io.stele.server.config.BackupConfig;
-import io.stele.server.node.backup.BackupLimits;
 import io.stele.simulator.Decision;
 import io.stele.simulator.Prng;
 import java.nio.file.Path;

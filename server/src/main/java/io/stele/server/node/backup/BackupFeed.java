@@ -2,6 +2,15 @@ package io.stele.server.node.backup;
 
 import io.stele.backup.Point;
 import io.stele.backup.SegmentDescriptor;
+import io.stele.backup.agent.BackupAgent;
+import io.stele.backup.agent.BackupProgress;
+import io.stele.backup.agent.BackupSource;
+import io.stele.backup.agent.NodeCall;
+import io.stele.backup.agent.NodeView;
+import io.stele.backup.agent.RecentStates;
+import io.stele.backup.agent.Relation;
+import io.stele.backup.agent.TimeMarks;
+import io.stele.backup.snapshot.SnapshotChunk;
 import io.stele.consensus.RaftStatus;
 import io.stele.machine.MachineView;
 import io.stele.server.node.agent.BackgroundBudget;
@@ -13,7 +22,6 @@ import io.stele.server.node.state.StateView;
 import io.stele.storage.file.Checksum;
 import io.stele.storage.wal.EntryView;
 import io.stele.transport.LongBuffer;
-import io.stele.transport.snapshot.SnapshotHeader;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.MutableDirectBuffer;
@@ -23,7 +31,7 @@ import org.agrona.concurrent.NanoClock;
  * The node thread's side of continuous backup. It notes when entries were applied, and serves the {@link BackupAgent}'s
  * calls for applied entries and pinned state. Applied entries are committed, so nothing else can reach a backup.
  */
-public final class BackupFeed implements BackupHooks {
+public final class BackupFeed implements BackupHooks, BackupSource {
     /** A pinned state that the agent does not read for this long is released. */
     private static final long UNREAD_NS_MAX = TimeUnit.SECONDS.toNanos(30);
 
@@ -35,20 +43,9 @@ public final class BackupFeed implements BackupHooks {
     /** The WAL that is kept for a backup takes at most a quarter of the space that it could use. */
     private static final int DISK_SHARE = 4;
 
-    /**
-     * The entries after the requested index, up to {@code lastIndex}, behind room for a chunk's header.
-     *
-     * @param end where the segment ends
-     */
-    record LogChunk(MutableDirectBuffer buffer, int limit, long lastIndex, Point end) {}
-
-    /** The state that a snapshot is being read from. */
-    record Pinned(SnapshotHeader header, Point point) {}
-
-    final NodeCall logCall = new NodeCall();
-    final NodeCall snapshotCall = new NodeCall();
-    final BackupProgress progress;
-
+    private final NodeCall logCall = new NodeCall();
+    private final NodeCall snapshotCall = new NodeCall();
+    private final BackupProgress progress;
     private final BackupContext context;
     private final NodeIdentity identity;
     private final ReplicatedLog log;
@@ -97,8 +94,8 @@ public final class BackupFeed implements BackupHooks {
     /** Sets how the two threads are woken; call it before they start. */
     public void wakers(Wakeable node, Wakeable agent) {
         waker = node;
-        logCall.wakers(node, agent);
-        snapshotCall.wakers(node, agent);
+        logCall.wakers(node::wake, agent::wake);
+        snapshotCall.wakers(node::wake, agent::wake);
     }
 
     @Override
@@ -188,10 +185,23 @@ public final class BackupFeed implements BackupHooks {
                 progress.gapCount.get());
     }
 
-    // The agent's calls. Each returns null if this member has no state that may be backed up.
+    @Override
+    public NodeCall logCall() {
+        return logCall;
+    }
 
-    /** The node's state, and its relation to the end of each series. */
-    NodeView view(List<Point> tips) {
+    @Override
+    public NodeCall snapshotCall() {
+        return snapshotCall;
+    }
+
+    @Override
+    public BackupProgress progress() {
+        return progress;
+    }
+
+    @Override
+    public NodeView view(List<Point> tips) {
         if (!hasState()) {
             return null;
         }
@@ -211,12 +221,8 @@ public final class BackupFeed implements BackupHooks {
                 context.wallClock().time());
     }
 
-    /**
-     * Copies entries after an index; also null if the WAL has released them.
-     *
-     * @param isSegmentFull whether to end the segment before {@code wantedEnd}, at the next mark
-     */
-    LogChunk readLog(long afterIndex, Point wantedEnd, boolean isSegmentFull, MutableDirectBuffer reused) {
+    @Override
+    public LogChunk readLog(long afterIndex, Point wantedEnd, boolean isSegmentFull, MutableDirectBuffer reused) {
         if (!hasState() || afterIndex + 1 < log.reader().firstIndex() || wantedEnd.index() > markedIndex) {
             return null;
         }
@@ -250,8 +256,8 @@ public final class BackupFeed implements BackupHooks {
         return new LogChunk(buffer, limit, index - 1, end);
     }
 
-    /** Pins the current state, unless the state at {@code preferredIndex} is still pinned from the start. */
-    Pinned beginSnapshot(long preferredIndex) {
+    @Override
+    public Pinned beginSnapshot(long preferredIndex) {
         if (!hasState()) {
             return null;
         }
@@ -264,13 +270,13 @@ public final class BackupFeed implements BackupHooks {
         return new Pinned(pinned.header(), pinnedPoint);
     }
 
-    /** The next chunk of the pinned state; also null if it had to be released. */
-    PinnedState.Chunk readSnapshot(MutableDirectBuffer reused) {
+    @Override
+    public SnapshotChunk readSnapshot(MutableDirectBuffer reused) {
         if (pinned == null || !hasState()) {
             return null;
         }
         pinnedReadNs = clock.nanoTime();
-        PinnedState.Chunk chunk = pinned.next(reused, context.limits().snapshotChunkBytes());
+        SnapshotChunk chunk = pinned.next(reused, context.limits().snapshotChunkBytes());
         if (chunk.isLast()) {
             unpin();
         }

@@ -1,5 +1,6 @@
 package io.stele.server.node.backup;
 
+import io.stele.backup.agent.BackupAgent;
 import io.stele.server.node.agent.ParkingIdleStrategy;
 import io.stele.server.node.agent.Wakeable;
 import java.util.concurrent.TimeUnit;

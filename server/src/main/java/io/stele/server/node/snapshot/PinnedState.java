@@ -1,5 +1,6 @@
 package io.stele.server.node.snapshot;
 
+import io.stele.backup.snapshot.SnapshotChunk;
 import io.stele.backup.snapshot.SnapshotEntries;
 import io.stele.machine.MachineView;
 import io.stele.server.node.state.NodeIdentity;
@@ -9,7 +10,6 @@ import io.stele.storage.page.PageStoreContext;
 import io.stele.storage.page.ReadView;
 import io.stele.transport.snapshot.SnapshotDescriptor;
 import io.stele.transport.snapshot.SnapshotHeader;
-import io.stele.transport.snapshot.SnapshotWriter;
 import org.agrona.MutableDirectBuffer;
 
 /** Pins the current state and reads it as the chunks of a snapshot file. Used by the node's thread. */
@@ -19,18 +19,6 @@ public final class PinnedState implements AutoCloseable {
     private Cursor cursor;
     private int treeId = -1;
     private boolean onEntry;
-
-    /** A chunk's content, behind room for its header. */
-    public record Chunk(MutableDirectBuffer buffer, int type, int contentLength, int entryCount) {
-        public boolean isLast() {
-            return type == SnapshotDescriptor.STATE;
-        }
-
-        /** Adds the header, on any thread; returns the length of the whole chunk. */
-        public int seal(SnapshotWriter writer) {
-            return writer.chunk(buffer, 0, type, contentLength, entryCount);
-        }
-    }
 
     public PinnedState(NodeIdentity identity, StateView state) {
         view = state.pin();
@@ -60,7 +48,7 @@ public final class PinnedState implements AutoCloseable {
      *
      * @param reused an expandable buffer, which holds the chunk unless that is very long
      */
-    public Chunk next(MutableDirectBuffer reused, int lengthMax) {
+    public SnapshotChunk next(MutableDirectBuffer reused, int lengthMax) {
         MutableDirectBuffer buffer = reused;
         int length = SnapshotDescriptor.CHUNK_HEADER_LENGTH;
         int count = 0;
@@ -76,9 +64,10 @@ public final class PinnedState implements AutoCloseable {
         }
         if (count == 0) {
             buffer.putBytes(length, view.userMetadata(), 0, PageStoreContext.USER_METADATA_BYTES);
-            return new Chunk(buffer, SnapshotDescriptor.STATE, PageStoreContext.USER_METADATA_BYTES, 0);
+            return new SnapshotChunk(buffer, SnapshotDescriptor.STATE, PageStoreContext.USER_METADATA_BYTES, 0);
         }
-        return new Chunk(buffer, SnapshotDescriptor.ENTRIES, length - SnapshotDescriptor.CHUNK_HEADER_LENGTH, count);
+        return new SnapshotChunk(
+                buffer, SnapshotDescriptor.ENTRIES, length - SnapshotDescriptor.CHUNK_HEADER_LENGTH, count);
     }
 
     /** Moves on to the next tree as long as there is no entry; false when there are no more. */

@@ -1,5 +1,6 @@
 package io.stele.server.node.snapshot;
 
+import io.stele.backup.snapshot.SnapshotChunk;
 import io.stele.backup.snapshot.SnapshotContent;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.server.node.state.StateView;
@@ -70,7 +71,7 @@ final class SnapshotStream implements SnapshotContent {
     }
 
     private int chunk() {
-        PinnedState.Chunk chunk = pinned.next(reused, PIECE_BYTES);
+        SnapshotChunk chunk = pinned.next(reused, PIECE_BYTES);
         piece = chunk.buffer();
         if (chunk.isLast()) {
             part = Part.END;

@@ -1,6 +1,5 @@
-package io.stele.server.node.backup;
+package io.stele.backup.agent;
 
-import io.stele.server.node.agent.Wakeable;
 import java.io.IOException;
 import java.util.function.Supplier;
 
@@ -8,7 +7,7 @@ import java.util.function.Supplier;
  * One call at a time from the backup's thread to the node's. Neither thread waits for the other. A buffer that the call
  * refers to belongs to the node's thread until the continuation runs, so the destination sets the pace.
  */
-final class NodeCall {
+public final class NodeCall {
     /** Continues on the backup's thread. The result is null if the node could not produce it. */
     @FunctionalInterface
     interface Continuation<T> {
@@ -34,13 +33,13 @@ final class NodeCall {
         }
     }
 
-    private Wakeable node = Wakeable.NEVER_ASLEEP;
-    private Wakeable agent = Wakeable.NEVER_ASLEEP;
+    private Runnable node = () -> {};
+    private Runnable agent = () -> {};
     private volatile Call<?> requested;
     private volatile Call<?> served;
     private boolean isOpen;
 
-    void wakers(Wakeable ofNode, Wakeable ofAgent) {
+    public void wakers(Runnable ofNode, Runnable ofAgent) {
         node = ofNode;
         agent = ofAgent;
     }
@@ -50,7 +49,7 @@ final class NodeCall {
         assert !isOpen;
         isOpen = true;
         requested = new Call<>(onNode, then);
-        node.wake();
+        node.run();
     }
 
     /** Backup's thread: whether a call has been sent and its continuation has not run. */
@@ -71,19 +70,19 @@ final class NodeCall {
     }
 
     /** Node's thread. */
-    boolean isRequested() {
+    public boolean isRequested() {
         return requested != null;
     }
 
     /** Node's thread: serves the call that {@link #isRequested}. Its exceptions are the node's. */
-    void serve() {
+    public void serve() {
         Call<?> call = requested;
         requested = null;
         try {
             call.serve();
         } finally {
             served = call;
-            agent.wake();
+            agent.run();
         }
     }
 }

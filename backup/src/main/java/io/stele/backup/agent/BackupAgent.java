@@ -1,11 +1,9 @@
-package io.stele.server.node.backup;
+package io.stele.backup.agent;
 
 import io.stele.backup.BackupFile;
 import io.stele.backup.Point;
 import io.stele.backup.Series;
-import io.stele.server.config.BackupConfig;
-import io.stele.server.node.backup.BackupProblems.Activity;
-import io.stele.server.node.state.NodeIdentity;
+import io.stele.backup.agent.BackupProblems.Activity;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -43,10 +41,9 @@ public final class BackupAgent {
     private static final long SNAPSHOT_BACKOFF_NS_MAX = TimeUnit.MINUTES.toNanos(30);
     private static final long SEARCH_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    private final BackupContext context;
-    private final BackupFeed feed;
+    private final AgentContext context;
+    private final BackupSource feed;
     private final BackupProgress progress;
-    private final NodeIdentity identity;
     private final NanoClock clock;
     private final long intervalNs;
     private final SeriesChoice choice;
@@ -70,19 +67,18 @@ public final class BackupAgent {
     private volatile boolean isFinished;
 
     /** {@code seed}: differs at each start. */
-    public BackupAgent(BackupContext context, BackupFeed feed, NodeIdentity identity, NanoClock clock, long seed) {
+    public BackupAgent(AgentContext context, BackupSource feed, NanoClock clock, long seed) {
         this.context = context;
         this.feed = feed;
-        this.identity = identity;
         this.clock = clock;
         nonce = (short) Long.hashCode(seed);
-        progress = feed.progress;
-        intervalNs = TimeUnit.MILLISECONDS.toNanos(context.config().intervalMs());
+        progress = feed.progress();
+        intervalNs = TimeUnit.MILLISECONDS.toNanos(context.intervalMs());
         long nowNs = clock.nanoTime();
-        choice = new SeriesChoice(context.store(), identity.clusterId(), NEW_SERIES * intervalNs);
-        log = new LogShipper(context, feed, identity.memberId(), this::onSegmentPublished);
-        snapshots = new SnapshotShipper(feed, identity.memberId(), this::onSnapshotPublished);
-        retention = new Retention(context, identity.memberId());
+        choice = new SeriesChoice(context.store(), context.clusterId(), NEW_SERIES * intervalNs);
+        log = new LogShipper(context, feed, context.memberId(), this::onSegmentPublished);
+        snapshots = new SnapshotShipper(feed, context.memberId(), this::onSnapshotPublished);
+        retention = new Retention(context, context.memberId());
         problems = new BackupProblems(context.store().describe(""), progress, nowNs);
         nextPollNs = nowNs;
         nextIdleMarkNs = nowNs;
@@ -98,7 +94,7 @@ public final class BackupAgent {
 
     /** The time until a step is due without a wake-up, at most {@code otherwise}. */
     public long dueNs(long otherwise) {
-        return feed.logCall.isOpen() ? otherwise : Math.max(1, Math.min(otherwise, nextPollNs - clock.nanoTime()));
+        return feed.logCall().isOpen() ? otherwise : Math.max(1, Math.min(otherwise, nextPollNs - clock.nanoTime()));
     }
 
     /** Any thread: asks for a last attempt to write all that has been applied. */
@@ -119,8 +115,8 @@ public final class BackupAgent {
 
     private int stepLog() {
         try {
-            if (feed.logCall.isOpen()) {
-                return feed.logCall.resume() ? 1 : 0;
+            if (feed.logCall().isOpen()) {
+                return feed.logCall().resume() ? 1 : 0;
             }
             long nowNs = clock.nanoTime();
             if (isFinishRequested && !isFinishing) {
@@ -142,7 +138,7 @@ public final class BackupAgent {
 
     private int stepSnapshot() {
         try {
-            return feed.snapshotCall.resume() ? 1 : 0;
+            return feed.snapshotCall().resume() ? 1 : 0;
         } catch (IOException | RuntimeException e) {
             snapshots.abort();
             onSnapshotFailed(e);
@@ -156,7 +152,7 @@ public final class BackupAgent {
         context.store().checkPresent();
         List<SeriesTail> tails = choice.refresh();
         List<Point> tips = tails.stream().map(SeriesTail::tip).toList();
-        feed.logCall.send(() -> feed.view(tips), view -> {
+        feed.logCall().send(() -> feed.view(tips), view -> {
             if (view != null) {
                 onView(tails, view);
             }
@@ -172,7 +168,7 @@ public final class BackupAgent {
             nextPollNs = pollNs + Math.min(intervalNs, SEARCH_NS);
         } else {
             publishProgress();
-            boolean isWriter = view.isLeader() || tail.writerId() == identity.memberId();
+            boolean isWriter = view.isLeader() || tail.writerId() == context.memberId();
             deleteOldFiles(tails, isWriter, view.timeMs());
             considerSnapshot(isWriter, view);
             extendLog(isWriter, view);
@@ -209,7 +205,7 @@ public final class BackupAgent {
 
     private void startSeries(NodeView view) throws IOException {
         Point start = view.start();
-        Series series = Series.of(context.store(), identity.clusterId(), view.timeMs(), start.index(), nonce++);
+        Series series = Series.of(context.store(), context.clusterId(), view.timeMs(), start.index(), nonce++);
         SeriesTail started = new SeriesTail(series);
         context.store().createDirectory(series.name());
         try {
@@ -297,10 +293,9 @@ public final class BackupAgent {
         if (!tail.isRestorable() || last.index() < snapshotWantedFrom) {
             return true;
         }
-        BackupConfig config = context.config();
-        long ageMsMax = config.retentionMs() == 0
-                ? config.snapshotIntervalMs()
-                : Math.min(config.snapshotIntervalMs(), config.retentionMs());
+        long ageMsMax = context.retentionMs() == 0
+                ? context.snapshotIntervalMs()
+                : Math.min(context.snapshotIntervalMs(), context.retentionMs());
         return tail.tip().index() > last.index()
                 && (nowMs - last.timeMs() >= ageMsMax
                         || tail.replayBytes() > Math.max(context.limits().replayBytes(), last.length()));

@@ -1,9 +1,8 @@
-package io.stele.server.node.backup;
+package io.stele.backup.agent;
 
 import io.stele.backup.BackupFile;
 import io.stele.backup.BackupStore;
 import io.stele.backup.Series;
-import io.stele.server.config.BackupConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -17,14 +16,14 @@ final class Retention {
     /** Another member's partial file is abandoned after this time. */
     private static final long PARTIAL_MS_MAX = TimeUnit.HOURS.toMillis(24);
 
-    private final BackupConfig config;
+    private final AgentContext context;
     private final BackupStore store;
     private final long memberId;
     private BackupFile cleanedBefore;
     private int deletionsLeft;
 
-    Retention(BackupContext context, long memberId) {
-        config = context.config();
+    Retention(AgentContext context, long memberId) {
+        this.context = context;
         store = context.store();
         this.memberId = memberId;
     }
@@ -67,7 +66,7 @@ final class Retention {
         int kept = 1;
         while (oldest > 0 && !isExpired(snapshots.get(oldest).timeMs(), nowMs)) {
             kept += snapshots.get(oldest - 1).index() < snapshots.get(oldest).index() ? 1 : 0;
-            if (config.retentionCount() > 0 && kept > config.retentionCount()) {
+            if (context.retentionCount() > 0 && kept > context.retentionCount()) {
                 break;
             }
             oldest--;
@@ -76,7 +75,7 @@ final class Retention {
     }
 
     private boolean isExpired(long timeMs, long nowMs) {
-        return config.retentionMs() > 0 && nowMs - timeMs > config.retentionMs();
+        return context.retentionMs() > 0 && nowMs - timeMs > context.retentionMs();
     }
 
     private void requireWhole(BackupFile snapshot) throws IOException {

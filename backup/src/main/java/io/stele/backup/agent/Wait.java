@@ -1,4 +1,4 @@
-package io.stele.server.node.backup;
+package io.stele.backup.agent;
 
 /** Measures for how long a condition has held. */
 final class Wait {

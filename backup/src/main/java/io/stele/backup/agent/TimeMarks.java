@@ -1,11 +1,11 @@
-package io.stele.server.node.backup;
+package io.stele.backup.agent;
 
 /**
  * When the entries that are not yet backed up were applied. A mark says that by its wall-clock time the member had
  * applied all entries up to its index. An entry gets the time of the first mark that covers it, so that time is never
  * too early. There is one mark per millisecond; while the destination is behind, marks are merged to fit the memory.
  */
-final class TimeMarks {
+public final class TimeMarks {
     private static final int INDEX = 0;
     private static final int REVISION = 1;
     private static final int DIGEST = 2;
@@ -17,17 +17,17 @@ final class TimeMarks {
     private int count;
     private long resolutionMs = 1;
 
-    TimeMarks(int capacity) {
+    public TimeMarks(int capacity) {
         this.capacity = capacity;
         marks = new long[FIELDS * capacity];
     }
 
-    void clear() {
+    public void clear() {
         count = 0;
         resolutionMs = 1;
     }
 
-    void add(long index, long revision, long digest, long timeMs) {
+    public void add(long index, long revision, long digest, long timeMs) {
         while (count == capacity) {
             coarsen();
         }
@@ -42,7 +42,7 @@ final class TimeMarks {
     }
 
     /** Drops the marks up to an index, except for the newest mark. */
-    void dropThrough(long index) {
+    public void dropThrough(long index) {
         int dropped = Math.min(covering(index + 1), count - 1);
         if (dropped > 0) {
             count -= dropped;
@@ -51,12 +51,12 @@ final class TimeMarks {
         }
     }
 
-    int count() {
+    public int count() {
         return count;
     }
 
     /** The position of the first mark at or after an index; {@link #count} if there is none. */
-    int covering(long index) {
+    public int covering(long index) {
         int low = 0;
         int high = count;
         while (low < high) {
@@ -70,19 +70,19 @@ final class TimeMarks {
         return low;
     }
 
-    long index(int position) {
+    public long index(int position) {
         return marks[FIELDS * position + INDEX];
     }
 
-    long revision(int position) {
+    public long revision(int position) {
         return marks[FIELDS * position + REVISION];
     }
 
-    long digest(int position) {
+    public long digest(int position) {
         return marks[FIELDS * position + DIGEST];
     }
 
-    long timeMs(int position) {
+    public long timeMs(int position) {
         return marks[FIELDS * position + TIME];
     }
 

@@ -1,25 +1,25 @@
-package io.stele.server.node.backup;
+package io.stele.backup.agent;
 
 /** The revision and the digest after each of the most recently applied entries. */
-final class RecentStates {
+public final class RecentStates {
     private final long[] revisions;
     private final long[] digests;
     private long firstIndex;
     private long lastIndex = -1;
 
     /** {@code count}: a power of two. */
-    RecentStates(int count) {
+    public RecentStates(int count) {
         revisions = new long[count];
         digests = new long[count];
     }
 
     /** Forgets all states, because the next one does not follow from them. */
-    void clear() {
+    public void clear() {
         firstIndex = 0;
         lastIndex = -1;
     }
 
-    void add(long index, long revision, long digest) {
+    public void add(long index, long revision, long digest) {
         boolean follows = lastIndex >= firstIndex && index == lastIndex + 1;
         firstIndex = follows ? Math.max(firstIndex, index - revisions.length + 1) : index;
         lastIndex = index;
@@ -27,17 +27,17 @@ final class RecentStates {
         digests[slot(index)] = digest;
     }
 
-    boolean contains(long index) {
+    public boolean contains(long index) {
         return index >= firstIndex && index <= lastIndex;
     }
 
     /** 0 if it is not remembered. */
-    long revision(long index) {
+    public long revision(long index) {
         return contains(index) ? revisions[slot(index)] : 0;
     }
 
     /** 0 if it is not remembered. */
-    long digest(long index) {
+    public long digest(long index) {
         return contains(index) ? digests[slot(index)] : 0;
     }
 

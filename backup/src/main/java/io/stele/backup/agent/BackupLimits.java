@@ -1,4 +1,4 @@
-package io.stele.server.node.backup;
+package io.stele.backup.agent;
 
 /**
  * The sizes that continuous backup works with; the simulator makes them tiny.

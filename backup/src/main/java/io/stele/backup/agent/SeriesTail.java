@@ -1,4 +1,4 @@
-package io.stele.server.node.backup;
+package io.stele.backup.agent;
 
 import io.stele.backup.BackupException;
 import io.stele.backup.BackupFile;

@@ -1,4 +1,4 @@
-package io.stele.server.node.backup;
+package io.stele.backup.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,4 +1,4 @@
-package io.stele.server.node.backup;
+package io.stele.backup.agent;
 
 import io.stele.backup.Point;
 import java.util.List;
@@ -13,7 +13,7 @@ import java.util.List;
  * @param walAfterIndex the WAL holds the entries after this index
  * @param timeMs the wall-clock time of this view
  */
-record NodeView(
+public record NodeView(
         List<Relation> relations,
         boolean isLeader,
         boolean isCurrent,

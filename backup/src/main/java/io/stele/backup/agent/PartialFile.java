@@ -1,4 +1,4 @@
-package io.stele.server.node.backup;
+package io.stele.backup.agent;
 
 import io.stele.backup.BackupStore;
 import io.stele.backup.IoFailures;

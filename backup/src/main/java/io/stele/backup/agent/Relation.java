@@ -1,7 +1,7 @@
-package io.stele.server.node.backup;
+package io.stele.backup.agent;
 
 /** How the end of a series relates to this member's history. */
-enum Relation {
+public enum Relation {
     /** The member had this very state. */
     SAME,
     /** The member's WAL has the same entry there, but the member no longer knows the digest after it. */

@@ -1,4 +1,4 @@
-package io.stele.server.node.backup;
+package io.stele.backup.agent;
 
 import io.stele.backup.BackupFile;
 import io.stele.backup.Point;
@@ -17,8 +17,8 @@ final class LogShipper {
         void onPublished(boolean hasMore);
     }
 
-    private final BackupContext context;
-    private final BackupFeed feed;
+    private final AgentContext context;
+    private final BackupSource feed;
     private final long memberId;
     private final Listener listener;
     private final UnsafeBuffer buffer;
@@ -28,7 +28,7 @@ final class LogShipper {
     private long afterIndex;
     private long wantedIndex;
 
-    LogShipper(BackupContext context, BackupFeed feed, long memberId, Listener listener) {
+    LogShipper(AgentContext context, BackupSource feed, long memberId, Listener listener) {
         this.context = context;
         this.feed = feed;
         this.memberId = memberId;
@@ -63,7 +63,7 @@ final class LogShipper {
 
     private void open(String kind, Point first) throws IOException {
         String path = series.partialPath(memberId, kind, context.wallClock().time());
-        file = new PartialFile(series.store(), path, feed.progress);
+        file = new PartialFile(series.store(), path, feed.progress());
         file.append(SegmentDescriptor.encode(series.clusterId(), first));
     }
 
@@ -73,7 +73,7 @@ final class LogShipper {
             return;
         }
         boolean isFull = file.length() >= context.limits().segmentBytes();
-        feed.logCall.send(() -> feed.readLog(index, end, isFull, buffer), chunk -> {
+        feed.logCall().send(() -> feed.readLog(index, end, isFull, buffer), chunk -> {
             if (chunk == null) {
                 abort(); // the next view of the node shows why
                 return;
@@ -91,9 +91,9 @@ final class LogShipper {
         file.publish(BackupFile.segment(directory, afterIndex, end, memberId, file.length())
                 .path());
         file = null;
-        feed.progress.tipIndex = end.index();
-        if (feed.progress.isTipRestorable) {
-            feed.progress.restorableRevision = end.revision();
+        feed.progress().tipIndex = end.index();
+        if (feed.progress().isTipRestorable) {
+            feed.progress().restorableRevision = end.revision();
         }
         listener.onPublished(end.index() < wantedIndex);
     }

@@ -1,9 +1,9 @@
-package io.stele.server.node.backup;
+package io.stele.backup.agent;
 
 import io.stele.backup.BackupFile;
 import io.stele.backup.Point;
 import io.stele.backup.Series;
-import io.stele.server.node.snapshot.PinnedState;
+import io.stele.backup.snapshot.SnapshotChunk;
 import io.stele.transport.snapshot.SnapshotWriter;
 import java.io.IOException;
 import org.agrona.ExpandableArrayBuffer;
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 final class SnapshotShipper {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotShipper.class);
 
-    private final BackupFeed feed;
+    private final BackupSource feed;
     private final long memberId;
     private final Runnable onPublished;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
@@ -23,14 +23,14 @@ final class SnapshotShipper {
     private SnapshotWriter writer;
     private Point point;
 
-    SnapshotShipper(BackupFeed feed, long memberId, Runnable onPublished) {
+    SnapshotShipper(BackupSource feed, long memberId, Runnable onPublished) {
         this.feed = feed;
         this.memberId = memberId;
         this.onPublished = onPublished;
     }
 
     boolean isBusy() {
-        return feed.snapshotCall.isOpen();
+        return feed.snapshotCall().isOpen();
     }
 
     /** The path of the file that is being written; null if there is none. */
@@ -38,11 +38,11 @@ final class SnapshotShipper {
         return file == null ? null : file.path();
     }
 
-    /** See {@link BackupFeed#beginSnapshot} for {@code preferredIndex}. */
+    /** See {@link BackupSource#beginSnapshot} for {@code preferredIndex}. */
     void begin(Series into, long preferredIndex, long timeMs) throws IOException {
         series = into;
-        file = new PartialFile(series.store(), series.partialPath(memberId, "snap", timeMs), feed.progress);
-        feed.snapshotCall.send(() -> feed.beginSnapshot(preferredIndex), this::onPinned);
+        file = new PartialFile(series.store(), series.partialPath(memberId, "snap", timeMs), feed.progress());
+        feed.snapshotCall().send(() -> feed.beginSnapshot(preferredIndex), this::onPinned);
     }
 
     /** Deletes the file and releases the pinned state, at once or when the open call returns. */
@@ -52,16 +52,17 @@ final class SnapshotShipper {
             file = null;
         }
         if (!isBusy()) {
-            feed.snapshotCall.send(
-                    () -> {
-                        feed.unpin();
-                        return null;
-                    },
-                    nothing -> {});
+            feed.snapshotCall()
+                    .send(
+                            () -> {
+                                feed.unpin();
+                                return null;
+                            },
+                            nothing -> {});
         }
     }
 
-    private void onPinned(BackupFeed.Pinned pinned) throws IOException {
+    private void onPinned(BackupSource.Pinned pinned) throws IOException {
         if (file == null || pinned == null) {
             abort();
             return;
@@ -73,10 +74,10 @@ final class SnapshotShipper {
     }
 
     private void requestChunk() {
-        feed.snapshotCall.send(() -> feed.readSnapshot(buffer), this::onChunk);
+        feed.snapshotCall().send(() -> feed.readSnapshot(buffer), this::onChunk);
     }
 
-    private void onChunk(PinnedState.Chunk chunk) throws IOException {
+    private void onChunk(SnapshotChunk chunk) throws IOException {
         if (file == null) {
             abort();
             return;

@@ -1,0 +1,31 @@
+package io.stele.backup.agent;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/** What the {@link BackupAgent} publishes for the node's thread. */
+public final class BackupProgress {
+    public static final long UNKNOWN = -1;
+
+    public final AtomicLong writtenBytes = new AtomicLong();
+    public final AtomicLong errorCount = new AtomicLong();
+    public final AtomicLong gapCount = new AtomicLong();
+
+    /** The last entry of the log in the destination. */
+    public volatile long tipIndex = UNKNOWN;
+
+    /** Whether a snapshot and the log after it reach {@link #tipIndex}. */
+    public volatile boolean isTipRestorable;
+
+    public volatile long restorableRevision;
+    public volatile long snapshotTimeMs;
+
+    /** Null while the destination works. */
+    public volatile String problem;
+
+    /** When the agent last completed a step. It stands still while the destination hangs. */
+    public volatile long aliveNs;
+
+    public BackupProgress(long nowNs) {
+        aliveNs = nowNs;
+    }
+}

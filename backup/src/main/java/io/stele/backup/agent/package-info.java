@@ -1,0 +1,5 @@
+/**
+ * The thread that writes a continuous backup. It does all I/O on the destination, and reaches the node only through
+ * {@link io.stele.backup.agent.BackupSource}.
+ */
+package io.stele.backup.agent;
