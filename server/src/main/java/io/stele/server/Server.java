@@ -26,6 +26,7 @@ import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.agent.ParkingIdleStrategy;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.state.NodeIdentity;
+import io.stele.server.platform.ThreadUsage;
 import io.stele.server.tls.ServerTls;
 import io.stele.server.warmup.ScratchMember;
 import io.stele.server.warmup.WarmUp;
@@ -275,6 +276,7 @@ public final class Server implements AutoCloseable {
                     .backup(backupContext())
                     .clock(SystemNanoClock.INSTANCE)
                     .cpuClock(cpuClock())
+                    .threadUsage(ThreadUsage::ofCallingThread)
                     .seed(new SecureRandom().nextLong());
         }
 

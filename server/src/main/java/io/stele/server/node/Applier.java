@@ -10,15 +10,11 @@ import io.stele.server.node.state.StateStore;
 import io.stele.storage.wal.EntryView;
 import io.stele.transport.Crc32c;
 import io.stele.transport.LongBuffer;
-import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.NanoClock;
 
 /** Applies committed entries in slices, between which the node keeps serving. A WAL replay is a series of slices. */
 final class Applier {
     private static final int ENTRIES_PER_CYCLE = 1024;
-
-    /** Heartbeats wait while a slice is applied. */
-    private static final long CYCLE_NS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** Entries whose pages are being read while the page cache is cold, and how many join them per applied entry. */
     private static final int PREFETCH_ENTRIES_MAX = 128;
@@ -75,7 +71,7 @@ final class Applier {
         long next = from;
         long nowNs = beganNs;
         int readAhead = state.machine().readAhead(PREFETCH_ENTRIES_MAX);
-        for (; next <= to && nowNs - beganNs < CYCLE_NS_MAX; next++) {
+        for (; next <= to && (next == from || !time.quota().isUsedUp(beganNs, nowNs)); next++) {
             long entryBeganNs = nowNs;
             prefetchAfter(next, readAhead);
             boolean isAwaited = apply(next);

@@ -7,6 +7,7 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.membership.Membership;
 import io.stele.server.node.agent.BackgroundBudget;
 import io.stele.server.node.agent.CheckpointAgent;
+import io.stele.server.node.agent.CycleQuota;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.agent.SpaceAgent;
 import io.stele.server.node.agent.SyncAgent;
@@ -78,7 +79,7 @@ public final class Node implements AutoCloseable {
         checkpointAgent = new CheckpointAgent(wal, context.clock, backgroundBudget);
         spaceAgent = new SpaceAgent(metadata, wal, storage.state().store(), storage.space());
 
-        CycleTime time = new CycleTime(context.clock);
+        CycleTime time = new CycleTime(context.clock, new CycleQuota(context.cycleQuotaNs));
         state = new StateStore(
                 storage.exchange(),
                 storage.space(),
@@ -103,7 +104,8 @@ public final class Node implements AutoCloseable {
                 ? null
                 : new BackupAgent(backupContext.forAgent(identity), backupFeed, context.clock, config.bootId());
         BackupHooks backup = backupFeed == null ? BackupHooks.NONE : backupFeed;
-        Diagnostics diagnostics = new Diagnostics(config, log, state, peers, backup::status, time.nanoTime());
+        Diagnostics diagnostics =
+                new Diagnostics(config, log, state, peers, backup::status, context.threadUsage, time.nanoTime());
         counters = diagnostics.counters();
         pipeline = new RequestPipeline(clientLink, state, time, config, log, peers, diagnostics);
         nodeAgent = new NodeAgent(

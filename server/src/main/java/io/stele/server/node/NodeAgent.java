@@ -8,6 +8,7 @@ import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.backup.BackupHooks;
 import io.stele.server.node.diagnostics.Diagnostics;
+import io.stele.server.node.diagnostics.PhaseTimes.Phase;
 import io.stele.server.node.integrity.CorruptionCheck;
 import io.stele.server.node.integrity.StateRecovery;
 import io.stele.server.node.leadership.LeaderHealth;
@@ -42,7 +43,8 @@ import org.agrona.concurrent.NanoClock;
  *   replicate   tick Raft, append to the WAL, send to peers
  *   apply       committed entries, their replies and their watch events
  *   supervise   membership, alarms, corruption check, leadership transfer, index builds, backup
- *   respond     reads and long replies; on a tick, timeouts; flush both links
+ *   respond     confirmed reads; on a tick, timeouts; flush both links
+ *   continue    slices of long reads and of unsynced watchers, after what was ready has left
  *   maintain    checkpoints, compaction, page reclamation
  * </pre>
  */
@@ -128,12 +130,13 @@ public final class NodeAgent implements Agent {
     @Override
     public int doWork() {
         try {
-            int workCount = receive(time.advance());
-            workCount += replicate(time.nanoTime());
-            workCount += apply();
-            workCount += supervise(time.nanoTime());
-            workCount += respond(workCount > 0, time.nanoTime());
-            return workCount + maintain(workCount > 0, time.nanoTime());
+            int workCount = ended(Phase.RECEIVE, receive(time.advance()));
+            workCount += ended(Phase.REPLICATE, replicate(time.nanoTime()));
+            workCount += ended(Phase.APPLY, apply());
+            workCount += ended(Phase.SUPERVISE, supervise(time.nanoTime()));
+            workCount += ended(Phase.RESPOND, respond(time.nanoTime()));
+            workCount += ended(Phase.CONTINUE, continueReads(workCount > 0, time.nanoTime()));
+            return workCount + ended(Phase.MAINTAIN, maintain(workCount > 0, time.nanoTime()));
         } catch (StorageException e) {
             if (!canRepairFromPeers(e)) {
                 throw e;
@@ -143,7 +146,13 @@ public final class NodeAgent implements Agent {
         }
     }
 
+    private int ended(Phase phase, int workCount) {
+        diagnostics.phases().onEnded(phase, workCount, time.source().nanoTime());
+        return workCount;
+    }
+
     private int receive(long nowNs) {
+        time.quota().onCycle(nowNs);
         diagnostics.onCycle(nowNs - lastCycleNs, nowNs);
         lastCycleNs = nowNs;
         state.updateSpacePolicy();
@@ -178,14 +187,23 @@ public final class NodeAgent implements Agent {
                 + backup.doWork(nowNs);
     }
 
-    private int respond(boolean isBusy, long nowNs) {
-        int workCount = pipeline.serve(isBusy, nowNs) + (areTimersDue ? runTimers(nowNs) : 0);
+    private int respond(long nowNs) {
+        int workCount = pipeline.serve(nowNs) + (areTimersDue ? runTimers(nowNs) : 0);
         pipeline.flush();
         peers.flush();
         if (!status.ready() || !state.serves()) {
             publishStatus(nowNs);
         } else if (!isPublished) {
             isPublished = config.isListedIn(state.machine().members());
+        }
+        return workCount;
+    }
+
+    private int continueReads(boolean isBusy, long nowNs) {
+        int workCount = pipeline.continueReads(isBusy, nowNs);
+        if (workCount > 0) {
+            pipeline.flush();
+            peers.flush();
         }
         return workCount;
     }

@@ -5,10 +5,12 @@ import io.stele.index.KeyIndex;
 import io.stele.machine.FeatureLevel;
 import io.stele.machine.record.MachineLimits;
 import io.stele.server.config.ServerConfig;
+import io.stele.server.node.agent.CycleQuota;
 import io.stele.server.node.agent.SpaceListener;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.NodeIdentity;
+import io.stele.server.platform.ThreadUsage;
 import io.stele.server.watch.WatchLimits;
 import io.stele.storage.file.FileStore;
 import io.stele.storage.page.PageStoreContext;
@@ -34,6 +36,8 @@ public final class NodeContext {
     };
     NanoClock clock;
     NanoClock cpuClock = () -> 0;
+    Supplier<ThreadUsage> threadUsage = () -> ThreadUsage.UNKNOWN;
+    long cycleQuotaNs = CycleQuota.DEFAULT_NS;
     long seed;
     UnaryOperator<WalContext> log = UnaryOperator.identity();
     UnaryOperator<PageStoreContext> pages = UnaryOperator.identity();
@@ -97,6 +101,18 @@ public final class NodeContext {
     /** The CPU time of the calling thread. Without it, every long duty cycle counts as a pause. */
     public NodeContext cpuClock(NanoClock value) {
         cpuClock = value;
+        return this;
+    }
+
+    /** The kernel's counters for the calling thread, which explain its stalls. */
+    public NodeContext threadUsage(Supplier<ThreadUsage> value) {
+        threadUsage = value;
+        return this;
+    }
+
+    /** See {@link CycleQuota}. The simulator's clock stands still within a cycle, so only 0 ends a cycle there. */
+    public NodeContext cycleQuotaNs(long value) {
+        cycleQuotaNs = value;
         return this;
     }
 

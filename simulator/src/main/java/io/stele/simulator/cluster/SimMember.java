@@ -176,6 +176,7 @@ public final class SimMember {
                 .index(() -> world.ports.index(new HeapKeyIndex(), process))
                 .clients(identity -> world.ports.clients(observed, process))
                 .peers(identity -> world.ports.peers(peers(identity), process))
+                .cycleQuotaNs(NodeSettings.cycleQuotaNs(bootNumber))
                 .clock(world.ports.clock(clock, process))
                 .backup(backup == null ? null : backup.context())
                 .trace(world.raft.trace(this))

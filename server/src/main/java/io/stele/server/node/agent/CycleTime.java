@@ -8,9 +8,11 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class CycleTime implements NanoClock {
     private final NanoClock source;
+    private final CycleQuota quota;
     private long nowNs;
 
-    public CycleTime(NanoClock source) {
+    public CycleTime(NanoClock source, CycleQuota quota) {
+        this.quota = quota;
         this.source = source;
         nowNs = source.nanoTime();
     }
@@ -23,6 +25,10 @@ public final class CycleTime implements NanoClock {
     /** The underlying clock, for measuring work within a cycle. */
     public NanoClock source() {
         return source;
+    }
+
+    public CycleQuota quota() {
+        return quota;
     }
 
     /** Reads the clock. Only the node's agent calls this. */

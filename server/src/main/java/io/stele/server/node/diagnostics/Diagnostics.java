@@ -13,6 +13,7 @@ import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.Peers;
 import io.stele.server.node.settings.NodeConfig;
 import io.stele.server.node.state.StateView;
+import io.stele.server.platform.ThreadUsage;
 import io.stele.server.watch.WatchHub;
 import io.stele.storage.wal.EntryView;
 import io.stele.transport.codec.ErrorCode;
@@ -21,6 +22,7 @@ import io.stele.transport.metrics.MetricsWriter;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /** Observes the node for logs, metrics and the status page. It never changes what the node does. */
 public final class Diagnostics {
@@ -35,6 +37,7 @@ public final class Diagnostics {
     private final RequestStats stats = new RequestStats();
     private final LeadershipLog leadership;
     private final SlowRequestLog slowRequests;
+    private final PhaseTimes phases = new PhaseTimes();
     private final StallLog stalls;
     private final PeerMonitor peerMonitor;
     private final QuorumMonitor quorum;
@@ -47,6 +50,7 @@ public final class Diagnostics {
             StateView state,
             Peers peers,
             LongFunction<BackupStatus> backup,
+            Supplier<ThreadUsage> threadUsage,
             long nowNs) {
         this.backup = backup;
         lastTickNs = nowNs;
@@ -56,7 +60,7 @@ public final class Diagnostics {
         this.peers = peers;
         leadership = new LeadershipLog(log.status(), peers, counters, config.electionTimeoutNs(), nowNs);
         slowRequests = new SlowRequestLog(peers, config, nowNs);
-        stalls = new StallLog(log, config.tickNs(), nowNs);
+        stalls = new StallLog(log, phases, new StallCause(threadUsage, nowNs), config.tickNs(), nowNs);
         peerMonitor = new PeerMonitor(log.status(), peers, leadership);
         quorum = new QuorumMonitor(log.status(), peers, peerMonitor, config, nowNs);
         nextPeerCheckNs = nowNs;
@@ -64,6 +68,10 @@ public final class Diagnostics {
 
     public NodeCounters counters() {
         return counters;
+    }
+
+    public PhaseTimes phases() {
+        return phases;
     }
 
     public LeadershipLog leadership() {
@@ -100,6 +108,7 @@ public final class Diagnostics {
             peerMonitor.onPause(gapNs);
             quorum.onPause(gapNs);
         }
+        phases.onCycle(nowNs);
     }
 
     public void onTick(long nowNs) {
@@ -150,6 +159,7 @@ public final class Diagnostics {
     private void writeMetrics(MetricsWriter page) {
         stats.write(page);
         slowRequests.write(page);
+        phases.write(page);
         stalls.write(page);
         SnapshotReport.write(page, counters.snapshots());
         BackupReport.write(page, backup.apply(lastTickNs));

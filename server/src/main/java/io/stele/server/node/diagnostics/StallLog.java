@@ -1,6 +1,8 @@
 package io.stele.server.node.diagnostics;
 
 import io.stele.server.node.log.ReplicatedLog;
+import io.stele.server.platform.ThreadUsage;
+import io.stele.transport.metrics.MetricType;
 import io.stele.transport.metrics.MetricsWriter;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -13,6 +15,8 @@ final class StallLog {
     private static final long HUNG_NS = TimeUnit.SECONDS.toNanos(2);
 
     private final ReplicatedLog log;
+    private final PhaseTimes phases;
+    private final StallCause cause;
     private final long tickNs;
     private final RateLimit fsyncLines;
     private final RateLimit hungLines;
@@ -23,7 +27,9 @@ final class StallLog {
     private long pauseCount;
     private long slowFsyncCount;
 
-    StallLog(ReplicatedLog log, long tickNs, long nowNs) {
+    StallLog(ReplicatedLog log, PhaseTimes phases, StallCause cause, long tickNs, long nowNs) {
+        this.phases = phases;
+        this.cause = cause;
         this.log = log;
         this.tickNs = tickNs;
         fsyncLines = new RateLimit(5, nowNs);
@@ -49,9 +55,10 @@ final class StallLog {
             pauseCount++;
             if (pauseLines.allows(nowNs)) {
                 LOG.warn(
-                        "process pause: the node thread was stalled for {} ms; check CPU limits, swap, disk latency and"
-                                + " garbage collection{}",
+                        "process pause: the node thread was stalled for {} ms {}: {}{}",
                         TimeUnit.NANOSECONDS.toMillis(pauseNs),
+                        phases.longestPart(nowNs),
+                        cause.describe(nowNs),
                         pauseLines.suppressed());
             }
         }
@@ -59,6 +66,7 @@ final class StallLog {
     }
 
     void onTick(long nowNs) {
+        cause.onTick(nowNs);
         long slowestNs = log.takeSlowestFsyncNs();
         if (slowestNs >= SLOW_NS) {
             slowFsyncCount++;
@@ -81,6 +89,20 @@ final class StallLog {
 
     void write(MetricsWriter page) {
         page.counter("stele_process_pauses_total", "Stalls of the node thread of 500 ms or more.", pauseCount);
+        ThreadUsage usage = cause.current();
+        page.counter(
+                "stele_node_thread_major_faults_total",
+                "Page faults of the node thread that waited for a disk.",
+                usage.majorFaults());
+        page.counter(
+                "stele_node_thread_disk_read_bytes_total",
+                "Bytes that the node thread has read from a disk.",
+                usage.diskReadBytes());
+        page.family(
+                        "stele_node_thread_run_queue_seconds_total",
+                        "Time in which the node thread waited for a CPU.",
+                        MetricType.COUNTER)
+                .seconds(usage.runQueueNs());
         page.counter("stele_slow_fsyncs_total", "WAL fsyncs of 500 ms or more.", slowFsyncCount);
     }
 }

@@ -11,6 +11,9 @@ final class ConnectionReads {
     /** When the connection last had capacity. */
     long servedNs;
 
+    /** Whether the connection is in the queue of those with deferred reads. */
+    boolean isDeferring;
+
     private final ArrayDeque<Envelope> waiting = new ArrayDeque<>();
 
     /** In the order of their turns. */

@@ -1,5 +1,6 @@
 package io.stele.server.node.request;
 
+import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.counters.NodeCounters;
 import io.stele.server.node.diagnostics.Reports;
 import io.stele.server.node.envelope.Envelope;
@@ -10,7 +11,6 @@ import io.stele.server.node.state.StateView;
 import io.stele.transport.ApiError;
 import io.stele.transport.codec.ErrorCode;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.NanoClock;
 
 /** Executes the requests that do not go through the log. The state machine executes the others when it applies them. */
 final class Handlers {
@@ -41,12 +41,12 @@ final class Handlers {
             NodeCounters counters,
             NodeConfig config,
             StateView state,
-            NanoClock clock) {
+            CycleTime time) {
         this.shared = shared;
         this.reports = reports;
         this.responder = responder;
         this.counters = counters;
-        scans = new RangeScans(state, responder, clock, shared.fairShare::mustRest);
+        scans = new RangeScans(state, responder, time, shared.fairShare::mustRest);
         snapshots = new SnapshotStreams(config.identity(), state, responder);
         snapshotRequests = new SnapshotRequests(config, snapshots, state, responder);
         hashes = new HistoryHashes(state, responder);

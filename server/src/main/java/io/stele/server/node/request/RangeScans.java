@@ -1,6 +1,8 @@
 package io.stele.server.node.request;
 
 import io.stele.machine.kv.SlicedRead;
+import io.stele.server.node.agent.CycleQuota;
+import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.envelope.Envelope;
 import io.stele.server.node.envelope.Responder;
 import io.stele.server.node.envelope.Stage;
@@ -39,11 +41,8 @@ final class RangeScans {
     /** Heap bytes of the deferred reads of all connections. */
     static final int WAITING_BYTES_MAX = 32 * 1024 * 1024;
 
-    /** Slices sent in one duty cycle: puts come in between. */
+    /** Slices sent in one duty cycle, which bounds the memory of its unflushed replies. */
     private static final int SLICES_PER_CYCLE = 16;
-
-    /** The time for starting and continuing reads in one cycle; some read thousands of keys before replying. */
-    private static final long CYCLE_NS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final long GIVE_UP_NS = TimeUnit.SECONDS.toNanos(60);
 
@@ -56,6 +55,7 @@ final class RangeScans {
     private final Pace pace;
     private final Responder responder;
     private final NanoClock clock;
+    private final CycleQuota quota;
     private final Long2ObjectHashMap<ConnectionReads> byConnection = new Long2ObjectHashMap<>();
 
     /** Connections in round-robin order; one that is served again goes to the back. */
@@ -63,16 +63,23 @@ final class RangeScans {
 
     private final ArrayDeque<ConnectionReads> resting = new ArrayDeque<>();
 
+    /** Connections with deferred reads, likewise. They come before all slices, as most reads are short. */
+    private final ArrayDeque<ConnectionReads> deferring = new ArrayDeque<>();
+
+    /** Whether reads wait for the node's time, so that a new one must not overtake them. */
+    private boolean isBehind;
+
     private long cycleNs;
     private long beganInCycleNs;
     private int openCount;
     private int waitingBytes;
 
-    RangeScans(StateView state, Responder responder, NanoClock clock, Pace pace) {
+    RangeScans(StateView state, Responder responder, CycleTime time, Pace pace) {
         this.pace = pace;
         this.state = state;
         this.responder = responder;
-        this.clock = clock;
+        clock = time.source();
+        quota = time.quota();
     }
 
     /** Answers a read or sends its first slice, unless its connection or this cycle has no capacity left. */
@@ -80,24 +87,25 @@ final class RangeScans {
         ConnectionReads reads = byConnection.get(request.connectionId());
         if (!hasCapacity(request.connectionId())) {
             defer(request, Stage.SEND, nowNs);
-        } else if ((reads != null && reads.hasWaiting()) || isOver(beganInCycle(nowNs))) {
+        } else if ((reads != null && reads.hasWaiting()) || isBehind || isOverForNewReads(nowNs)) {
             defer(request, Stage.QUEUE, nowNs);
         } else {
             begin(request, nowNs);
         }
     }
 
-    /** When the first read of this cycle started. */
-    private long beganInCycle(long nowNs) {
-        if (cycleNs != nowNs) {
-            cycleNs = nowNs;
-            beganInCycleNs = clock.nanoTime();
+    private boolean isOverForNewReads(long nowNs) {
+        if (cycleNs == nowNs) {
+            return isOver(beganInCycleNs);
         }
-        return beganInCycleNs;
+        cycleNs = nowNs;
+        beganInCycleNs = clock.nanoTime();
+        return false;
     }
 
+    /** The time of the last reply saves reading the clock again. */
     private boolean isOver(long beganNs) {
-        return responder.lastReplyNs() - beganNs >= CYCLE_NS_MAX;
+        return quota.isUsedUp(beganNs, responder.lastReplyNs());
     }
 
     private boolean hasCapacity(long connectionId) {
@@ -143,7 +151,12 @@ final class RangeScans {
         if (stage == Stage.SEND) {
             FairShare.settle(request);
         }
-        of(request.connectionId()).defer(request);
+        ConnectionReads reads = of(request.connectionId());
+        reads.defer(request);
+        if (!reads.isDeferring) {
+            reads.isDeferring = true;
+            deferring.add(reads);
+        }
     }
 
     private ConnectionReads of(long connectionId) {
@@ -159,7 +172,7 @@ final class RangeScans {
     /** Serves each connection that has capacity: starts its deferred reads, then sends slices in turn. */
     int doWork(long nowNs) {
         try {
-            return takeTurns(nowNs);
+            return beginAllDeferred(nowNs) + takeTurns(nowNs);
         } finally {
             while (!resting.isEmpty()) { // they keep their turns
                 all.addFirst(resting.pollLast());
@@ -167,22 +180,42 @@ final class RangeScans {
         }
     }
 
+    private int beginAllDeferred(long nowNs) {
+        int workCount = 0;
+        int left = deferring.size();
+        long beganNs = left == 0 ? nowNs : clock.nanoTime();
+        for (; left > 0 && (workCount == 0 || !isOver(beganNs)); left--) {
+            ConnectionReads reads = deferring.peek();
+            while (reads.hasWaiting() && hasCapacity(reads.connectionId) && (workCount == 0 || !isOver(beganNs))) {
+                workCount++;
+                reads.servedNs = nowNs;
+                beginDeferred(reads.pollWaiting(), nowNs);
+                forgetIfEmpty(reads);
+            }
+            deferring.poll();
+            reads.isDeferring = reads.hasWaiting();
+            if (reads.isDeferring) {
+                deferring.add(reads);
+            }
+        }
+        isBehind = left > 0;
+        return workCount;
+    }
+
     private int takeTurns(long nowNs) {
         int workCount = 0;
-        int sliceCount = 0;
-        long beganNs = clock.nanoTime();
-        for (int i = all.size(); i > 0 && sliceCount < SLICES_PER_CYCLE && !isOver(beganNs); i--) {
+        long beganNs = all.isEmpty() ? nowNs : clock.nanoTime();
+        for (int i = all.size(); i > 0 && workCount < SLICES_PER_CYCLE && (workCount == 0 || !isOver(beganNs)); i--) {
             ConnectionReads reads = all.poll();
-            if (!reads.hasWaiting() && pace.mustRest(reads.nextRequest(), nowNs)) {
+            if (reads.hasScans() && pace.mustRest(reads.nextRequest(), nowNs)) {
                 resting.add(reads);
                 continue;
             }
             all.add(reads);
-            if (hasCapacity(reads.connectionId)) {
+            if (reads.hasScans() && hasCapacity(reads.connectionId)) {
                 workCount++;
-                sliceCount += reads.hasWaiting() ? 0 : 1; // deferred reads are mostly short
                 reads.servedNs = nowNs;
-                resume(reads, beganNs, nowNs);
+                sendSlice(reads);
             } else if (reads.hasScans() && nowNs - reads.servedNs >= GIVE_UP_NS) {
                 workCount++;
                 giveUp(reads);
@@ -191,20 +224,13 @@ final class RangeScans {
         return workCount;
     }
 
-    /** Starts the deferred reads, as there may be many short ones, or else sends one slice. */
-    private void resume(ConnectionReads reads, long beganNs, long nowNs) {
-        if (reads.hasWaiting()) {
-            do {
-                beginDeferred(reads.pollWaiting(), nowNs);
-            } while (reads.hasWaiting() && hasCapacity(reads.connectionId) && !isOver(beganNs));
+    private void sendSlice(ConnectionReads reads) {
+        ConnectionReads.Scan scan = reads.nextScan();
+        if (scan.read().next(responder.beginReply(), SLICE_BYTES)) {
+            responder.sendPart(scan.request());
         } else {
-            ConnectionReads.Scan scan = reads.nextScan();
-            if (scan.read().next(responder.beginReply(), SLICE_BYTES)) {
-                responder.sendPart(scan.request());
-            } else {
-                responder.complete(scan.request());
-                close(reads, scan);
-            }
+            responder.complete(scan.request());
+            close(reads, scan);
         }
         forgetIfEmpty(reads);
     }

@@ -122,7 +122,7 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
                 counters,
                 config,
                 state,
-                time.source());
+                time);
     }
 
     /** Moves password and signature checks to threads. A node that runs without threads never calls it. */
@@ -293,10 +293,14 @@ public final class RequestPipeline implements InternalRequests, AutoCloseable {
         return workCount + (state.isFenced() ? 0 : members.doWork(this, nowNs));
     }
 
-    /** Serves confirmed reads, then slices of long reads and of unsynced watchers. */
-    public int serve(boolean isNodeBusy, long nowNs) {
-        int workCount = reads.serve(state.machine().appliedIndex(), readServer);
-        workCount += forwarded.doWork(nowNs) + responder.retry() + handlers.doWork(nowNs);
+    /** Serves confirmed reads, or their first slices. */
+    public int serve(long nowNs) {
+        return reads.serve(state.machine().appliedIndex(), readServer) + forwarded.doWork(nowNs) + responder.retry();
+    }
+
+    /** Serves deferred reads, and slices of long reads and of unsynced watchers. */
+    public int continueReads(boolean isNodeBusy, long nowNs) {
+        int workCount = handlers.doWork(nowNs);
         return workCount + watches.catchUp(isNodeBusy || workCount > 0, nowNs);
     }
 

@@ -205,7 +205,7 @@ final class DiagnosticsTest {
     void shouldLogAPause() {
         follower.pausedUntilNs = cluster.nowNs + DELAY_NS;
         cluster.rounds(900);
-        find(Level.WARN, "process pause: the node thread was stalled for 800 ms.*");
+        find(Level.WARN, "process pause: the node thread was stalled for 800 ms between duty cycles: .*");
     }
 
     @Test

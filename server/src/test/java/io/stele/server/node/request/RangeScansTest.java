@@ -81,7 +81,7 @@ final class RangeScansTest {
         long beganNs = cluster.nowNs;
         member.node.nodeAgent().doWork();
         long longestNs = cluster.nowNs - beganNs;
-        assertTrue(longestNs <= TimeUnit.MILLISECONDS.toNanos(30), longestNs + " ns");
+        assertTrue(longestNs <= TimeUnit.MILLISECONDS.toNanos(4), longestNs + " ns");
         for (int i = 1; i <= LISTS; i++) {
             assertEquals("v".repeat(1024), member.answer());
         }
