@@ -7,7 +7,6 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
 import io.stele.server.node.NodeContext;
-import io.stele.server.node.agent.CycleQuota;
 import io.stele.storage.page.PageStoreContext;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,11 +61,6 @@ public final class NodeSettings {
                 .reserveBytes(reserveBytes)
                 .ballastBytes(ballastBytes)
                 .allowsInlineFsync(allowsInlineFsync);
-    }
-
-    /** Every fourth boot has no time quota, so that each duty cycle takes one step of each kind of work. */
-    public static long cycleQuotaNs(long bootNumber) {
-        return bootNumber % 4 == 0 ? 0 : CycleQuota.DEFAULT_NS;
     }
 
     private PageStoreContext pages(PageStoreContext pages) {

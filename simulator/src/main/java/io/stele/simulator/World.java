@@ -153,7 +153,6 @@ public final class World {
                 .index(() -> ports.index(new HeapKeyIndex()))
                 .clients(identity -> ports.clients(observed))
                 .clock(clock)
-                .cycleQuotaNs(NodeSettings.cycleQuotaNs(bootNumber))
                 .seed(bootNumber);
     }
 
