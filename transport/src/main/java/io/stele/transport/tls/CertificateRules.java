@@ -21,7 +21,7 @@ import java.util.Set;
 final class CertificateRules {
     private static final String KEY_USAGE = "2.5.29.15";
     private static final String BASIC_CONSTRAINTS = "2.5.29.19";
-    private static final String CRL_DISTRIBUTION_POINTS = "2.5.29.31";
+    static final String CRL_DISTRIBUTION_POINTS = "2.5.29.31";
     private static final String EXTENDED_KEY_USAGE = "2.5.29.37";
     private static final Set<String> MAY_BE_CRITICAL = Set.of(
             KEY_USAGE,
@@ -39,7 +39,7 @@ final class CertificateRules {
     private static final String CLIENT_AUTH = new Der(0, new byte[] {0x2B, 6, 1, 5, 5, 7, 3, 2}).text();
 
     private static final String SIGNATURES = "SHA(256|384|512)with(RSA|ECDSA)|Ed25519";
-    private static final String RSA_PSS = "RSASSA-PSS";
+    static final String RSA_PSS = "RSASSA-PSS";
     private static final Map<String, Integer> PSS_SALT_LENGTHS = Map.of("SHA-256", 32, "SHA-384", 48, "SHA-512", 64);
     private static final int RSA_BITS_MIN = 1024;
     private static final int KEY_CERT_SIGN = 5;

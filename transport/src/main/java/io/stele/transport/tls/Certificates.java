@@ -84,7 +84,11 @@ public final class Certificates {
 
     /** The certificate as messages name it. */
     public static String describe(X509Certificate certificate) {
-        return "certificate \"" + certificate.getSubjectX500Principal().getName() + "\"";
+        String subject = certificate.getSubjectX500Principal().getName();
+        return subject.isEmpty()
+                ? "certificate without a subject (serial "
+                        + certificate.getSerialNumber().toString(16) + ")"
+                : "certificate \"" + subject + "\"";
     }
 
     /** Why the certificate is not valid now; null if it is. */

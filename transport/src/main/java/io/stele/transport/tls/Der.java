@@ -2,6 +2,7 @@ package io.stele.transport.tls;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -9,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One DER element of a certificate extension. The JDK has no public parser for name and policy constraints, and the
+ * One DER element of a certificate. The JDK has no public parser for name and policy constraints, and the
  * client carries no ASN.1 library. Malformed input throws {@link TlsException}.
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -68,9 +69,27 @@ record Der(int tag, byte[] content) {
                 .intValue();
     }
 
+    static Der of(int tag, List<Der> children) {
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        children.forEach(child -> content.writeBytes(child.encoded()));
+        return new Der(tag, content.toByteArray());
+    }
+
+    byte[] encoded() {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.write(tag);
+        int lengthBytes = (Integer.SIZE - Integer.numberOfLeadingZeros(content.length) + Byte.SIZE - 1) / Byte.SIZE;
+        out.write(content.length < LONG_LENGTH ? content.length : LONG_LENGTH + lengthBytes);
+        for (int i = lengthBytes - 1; content.length >= LONG_LENGTH && i >= 0; i--) {
+            out.write(content.length >>> (i * Byte.SIZE));
+        }
+        out.writeBytes(content);
+        return out.toByteArray();
+    }
+
     private static void require(boolean isWellFormed) {
         if (!isWellFormed) {
-            throw new TlsException("a certificate extension is malformed");
+            throw new TlsException("a certificate or its extension is malformed");
         }
     }
 }

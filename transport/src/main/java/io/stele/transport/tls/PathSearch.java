@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * One search for a valid path from a presented leaf to a trusted CA, by the rules of Go's {@code crypto/x509}. The
- * other presented certificates are candidates in any order, and one valid path is enough.
+ * other presented certificates are candidates in any order, and one valid path is enough. A path must also pass {@link JdkValidation}.
  */
 final class PathSearch {
     /** Go's bound on the work that one handshake can cause. */
@@ -83,7 +83,8 @@ final class PathSearch {
                 return false;
             }
         }
-        return PolicyConstraints.hold(path) || passes("it has no certificate policy that its CAs require");
+        return (PolicyConstraints.hold(path) || passes("it has no certificate policy that its CAs require"))
+                && passes(JdkValidation.problem(path));
     }
 
     private static String nameProblem(X509Certificate ca, List<X509Certificate> below) {

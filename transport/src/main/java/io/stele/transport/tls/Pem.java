@@ -157,8 +157,7 @@ public final class Pem {
 
     private static X509Certificate certificate(Block block) {
         try {
-            return (X509Certificate)
-                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(block.der()));
+            return NamelessCertificate.parse(block.der(), CertificateFactory.getInstance("X.509"));
         } catch (CertificateException e) {
             throw block.invalid(e);
         }

@@ -19,6 +19,11 @@ public final class TlsFailures {
         }
     }
 
+    private static final Cause NAMELESS = new Cause(
+            "Empty (issuer|subject) DN|subject field is empty",
+            "the remote end's certificate has no subject, which this JVM cannot parse: issue it with one, in"
+                    + " cert-manager by setting spec.commonName or spec.subject.organizations");
+
     /** The first match counts. */
     private static final List<Cause> CAUSES = List.of(
             new Cause("Empty client certificate", "the client sent no certificate"),
@@ -73,6 +78,9 @@ public final class TlsFailures {
     private static String knownCause(Throwable failure) {
         StringBuilder symptoms = new StringBuilder();
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (NAMELESS.symptom().matcher(String.valueOf(cause.getMessage())).find()) {
+                return NAMELESS.text();
+            }
             if (cause instanceof CertificateException || cause instanceof TlsException) {
                 return cause.getMessage();
             }

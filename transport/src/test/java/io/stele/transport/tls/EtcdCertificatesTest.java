@@ -42,6 +42,7 @@ class EtcdCertificatesTest {
 
     @BeforeAll
     static void generate() throws Exception {
+        NamelessCertificates.install();
         StringBuilder bundle = new StringBuilder();
         for (String row : Files.readAllLines(Path.of("src/test/resources/certificates.txt"))) {
             if (!row.isBlank() && !row.startsWith("#")) {

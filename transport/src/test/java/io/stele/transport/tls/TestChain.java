@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.DERBitString;
 import org.bouncycastle.asn1.DERNull;
 import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.misc.MiscObjectIdentifiers;
@@ -128,12 +130,25 @@ record TestChain(String trustedPem, CertificateFiles files) {
                             .build(signer)
                             .getEncoded());
         }
-        X509v3CertificateBuilder builder =
-                new JcaX509v3CertificateBuilder(issuer, serial, from, to, subject, keys.getPublic());
+        boolean hasIssuer = issuer.getRDNs().length > 0;
+        X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
+                hasIssuer ? issuer : new X500Name("O=none"), serial, from, to, subject, keys.getPublic());
         for (Map.Entry<String, String> option : options.entrySet()) {
             extend(builder, option.getKey().replace("!", ""), option.getKey().endsWith("!"), option.getValue());
         }
-        return pem("CERTIFICATE", builder.build(signer).getEncoded());
+        byte[] encoded = builder.build(signer).getEncoded();
+        return pem("CERTIFICATE", hasIssuer ? encoded : withoutIssuer(encoded, signer));
+    }
+
+    /** The library refuses to build such a certificate. */
+    private static byte[] withoutIssuer(byte[] encoded, ContentSigner signer) throws IOException {
+        ASN1Encodable[] parts = ASN1Sequence.getInstance(encoded).toArray();
+        ASN1Encodable[] fields = ASN1Sequence.getInstance(parts[0]).toArray();
+        fields[3] = new DERSequence();
+        parts[0] = new DERSequence(fields);
+        signer.getOutputStream().write(parts[0].toASN1Primitive().getEncoded());
+        parts[2] = new DERBitString(signer.getSignature());
+        return new DERSequence(parts).getEncoded();
     }
 
     private static void extend(X509v3CertificateBuilder to, String name, boolean isCritical, String value)
