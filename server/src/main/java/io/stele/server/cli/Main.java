@@ -19,6 +19,7 @@ import io.stele.storage.file.StorageException;
 import io.stele.storage.file.UnsupportedVersionException;
 import io.stele.transport.client.DirectMemory;
 import io.stele.transport.snapshot.SnapshotException;
+import io.stele.transport.tls.NamelessCertificates;
 import io.stele.transport.tls.TlsException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -339,6 +340,7 @@ public final class Main implements Callable<Integer> {
 
     /** An error would leave the threads that did start running, and so the process alive without serving. */
     private static Server launch(ServerConfig config, long warmUpTimeoutNs) {
+        NamelessCertificates.install();
         try {
             return Server.launch(config, Main::halt, warmUpTimeoutNs);
         } catch (Error e) {

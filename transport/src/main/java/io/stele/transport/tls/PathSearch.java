@@ -7,7 +7,8 @@ import java.util.List;
 
 /**
  * One search for a valid path from a presented leaf to a trusted CA, by the rules of Go's {@code crypto/x509}. The
- * other presented certificates are candidates in any order, and one valid path is enough. A path must also pass {@link JdkValidation}.
+ * other presented certificates are candidates in any order, and one valid path is enough.
+ * A path must also pass {@link JdkValidation}.
  */
 final class PathSearch {
     /** Go's bound on the work that one handshake can cause. */

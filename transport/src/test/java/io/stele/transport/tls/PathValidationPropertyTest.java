@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Over generated chains, Stele accepts no client that the JDK's trust manager refuses, but for the listed cases. */
 class PathValidationPropertyTest {
-    /** What the JDK refuses and etcd accepts, in the notation of {@code certificates.txt}, which has etcd's verdicts. */
+    /** What the JDK refuses and etcd accepts, as in {@code certificates.txt}, which has etcd's verdicts. */
     private static final List<String> ONLY_ETCD_ACCEPTS = List.of(
             "usage=encipher", // a leaf's key usage
             "usage=agree",
