@@ -1,5 +1,9 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.AuthClient;
+
 /** The commands auth enable, disable and status. */
 final class AuthCommands {
     private static final String NO_ROOT_ROLE = "etcdserver: root user does not have root role";
@@ -11,34 +15,34 @@ final class AuthCommands {
     /** Like etcdctl, creates and grants the role root if only that is missing. */
     static int enable(Invocation invocation) {
         noArguments(invocation, "enable");
-        Users users = invocation.store().users();
+        AuthClient auth = invocation.client().auth();
         try {
-            users.enable();
+            await(auth.enable());
         } catch (CliException e) {
             if (!e.getMessage().equals(NO_ROOT_ROLE)) {
                 throw e;
             }
-            makeRoot(users);
-            users.enable();
+            makeRoot(auth);
+            await(auth.enable());
         }
         invocation.console().println("Authentication Enabled");
         return 0;
     }
 
-    private static void makeRoot(Users users) {
+    private static void makeRoot(AuthClient auth) {
         try {
-            users.roleAdd(ROOT);
+            await(auth.addRole(ROOT));
         } catch (CliException e) {
             if (!e.getMessage().equals(ROLE_EXISTS)) {
                 throw e;
             }
         }
-        users.userGrant(ROOT, ROOT);
+        await(auth.grantRole(ROOT, ROOT));
     }
 
     static int disable(Invocation invocation) {
         noArguments(invocation, "disable");
-        invocation.store().users().disable();
+        await(invocation.client().auth().disable());
         invocation.console().println("Authentication Disabled");
         return 0;
     }
@@ -46,7 +50,7 @@ final class AuthCommands {
     static int status(Invocation invocation) {
         noArguments(invocation, "status");
         OutputFormat format = invocation.format();
-        format.authStatus(invocation.store().users().status());
+        format.authStatus(await(invocation.client().auth().status()));
         return 0;
     }
 

@@ -20,8 +20,7 @@ public final class Cli {
             return;
         }
         Console console = Console.standard();
-        CliContext context =
-                new CliContext(System.getenv(), console, ClientStore::new, ns -> LockSupport.parkNanos(ns));
+        CliContext context = new CliContext(System.getenv(), console, Connection::new, ns -> LockSupport.parkNanos(ns));
         int exitCode = run(List.of(Octets.arguments(arguments, Path.of("/proc/self/cmdline"))), context);
         Runtime.getRuntime().halt(exitCode);
     }

@@ -128,4 +128,8 @@ final class Command {
         }
         return null;
     }
+
+    Command root() {
+        return parent == null ? this : parent.root();
+    }
 }

@@ -2,11 +2,6 @@ package io.stele.client.cli;
 
 /** All commands and flags, with their help texts. */
 final class CommandTable {
-    static final String ENDPOINTS = "endpoints";
-    static final String WRITE_OUT = "write-out";
-    static final String HEX = "hex";
-    static final String DIAL_TIMEOUT = "dial-timeout";
-    static final String COMMAND_TIMEOUT = "command-timeout";
     static final String VERSION = "0.4.0";
     static final int API_VERSION = 1;
 
@@ -20,17 +15,23 @@ final class CommandTable {
         return new Command("stelectl", "A simple command line client for Stele.")
                 .flags(
                         new Flag(
-                                ENDPOINTS,
+                                Invocation.ENDPOINTS,
                                 Flag.NO_SHORTHAND,
                                 Flag.Kind.STRINGS,
                                 "127.0.0.1:2379",
                                 "server addresses: host:port or URLs"),
-                        Flag.string(WRITE_OUT, "simple", "set the output format (fields, json, simple, table)")
+                        Flag.string(
+                                        Invocation.WRITE_OUT,
+                                        "simple",
+                                        "set the output format (fields, json, simple, table)")
                                 .withShorthand('w'),
-                        Flag.bool(HEX, "print byte strings as hex encoded strings"),
-                        Flag.duration(DIAL_TIMEOUT, "2s", "dial timeout for client connections, plus 5s with TLS"),
+                        Flag.bool(Invocation.HEX, "print byte strings as hex encoded strings"),
                         Flag.duration(
-                                COMMAND_TIMEOUT, "5s", "timeout for short running command (excluding dial timeout)"),
+                                Invocation.DIAL_TIMEOUT, "2s", "dial timeout for client connections, plus 5s with TLS"),
+                        Flag.duration(
+                                Invocation.COMMAND_TIMEOUT,
+                                "5s",
+                                "timeout for short running command (excluding dial timeout)"),
                         Flag.bool(CommandLine.HELP, "help for the command").withShorthand('h'))
                 .flags(Security.flags(""))
                 .flags(

@@ -1,5 +1,9 @@
 package io.stele.client.cli;
 
+import io.stele.client.Bytes;
+import io.stele.client.Compare;
+import io.stele.transport.codec.CompareResult;
+
 /*
  * One condition of a transaction, as etcdctl writes them:
  *
@@ -8,39 +12,10 @@ package io.stele.client.cli;
  * target: ver, version, c, create, m, mod, val, value, lease. Relation: = != < >, between spaces. Both quoted parts
  * take Go's escapes, or are in back quotes. A lease is given in hexadecimal, other numbers in decimal.
  */
-record Comparison(Target target, String key, Relation relation, String operand, long number) {
-    /** Field compared. */
-    enum Target {
-        VERSION("ver", "version"),
-        CREATE("c", "create"),
-        MODIFY("m", "mod"),
-        VALUE("val", "value"),
-        LEASE("lease", "lease");
+final class Comparison {
+    private Comparison() {}
 
-        private final String alias;
-        private final String name;
-
-        Target(String alias, String name) {
-            this.alias = alias;
-            this.name = name;
-        }
-    }
-
-    /** Relation that must hold between what is stored and the operand. */
-    enum Relation {
-        EQUAL("="),
-        NOT_EQUAL("!="),
-        GREATER(">"),
-        LESS("<");
-
-        private final String sign;
-
-        Relation(String sign) {
-            this.sign = sign;
-        }
-    }
-
-    static Comparison parse(String line) {
+    static Compare parse(String line) {
         int open = line.indexOf('(');
         if (open < 0) {
             throw malformed(line, "");
@@ -55,35 +30,33 @@ record Comparison(Target target, String key, Relation relation, String operand, 
             throw malformed(
                     line, "; got " + targetName + "(" + GoQuote.quote(key == null ? "" : key) + ") " + sign + " \"\"");
         }
-        Target target = target(line, targetName);
-        return new Comparison(target, key, relation(line, sign), operand, number(line, target, operand));
+        return compare(line, targetName, Octets.toBytes(key), sign, operand);
     }
 
-    private static Target target(String line, String name) {
-        for (Target target : Target.values()) {
-            if (target.name.equals(name) || target.alias.equals(name)) {
-                return target;
-            }
-        }
-        throw malformed(line, " (unknown target " + name + ")");
+    private static Compare compare(String line, String target, Bytes key, String sign, String operand) {
+        return switch (target) {
+            case "ver", "version" -> Compare.version(key, relation(line, sign), number(line, operand, 10));
+            case "c", "create" -> Compare.createRevision(key, relation(line, sign), number(line, operand, 10));
+            case "m", "mod" -> Compare.modRevision(key, relation(line, sign), number(line, operand, 10));
+            case "val", "value" -> Compare.value(key, relation(line, sign), Octets.toBytes(operand));
+            case "lease" -> Compare.lease(key, relation(line, sign), number(line, operand, 16));
+            default -> throw malformed(line, " (unknown target " + target + ")");
+        };
     }
 
-    private static Relation relation(String line, String sign) {
-        for (Relation relation : Relation.values()) {
-            if (relation.sign.equals(sign)) {
-                return relation;
-            }
-        }
-        throw malformed(line, " (unknown relation " + sign + ": use =, !=, < or >)");
+    private static CompareResult relation(String line, String sign) {
+        return switch (sign) {
+            case "=" -> CompareResult.EQUAL;
+            case "!=" -> CompareResult.NOT_EQUAL;
+            case ">" -> CompareResult.GREATER;
+            case "<" -> CompareResult.LESS;
+            default -> throw malformed(line, " (unknown relation " + sign + ": use =, !=, < or >)");
+        };
     }
 
-    private static long number(String line, Target target, String operand) {
+    private static long number(String line, String operand, int radix) {
         try {
-            return switch (target) {
-                case VALUE -> 0;
-                case LEASE -> GoNumber.parseLong(operand, 16);
-                case VERSION, CREATE, MODIFY -> GoNumber.parseLong(operand, 10);
-            };
+            return GoNumber.parseLong(operand, radix);
         } catch (IllegalArgumentException e) {
             throw new CliException(CliException.INVALID_INPUT, "invalid txn compare request: " + line);
         }

@@ -1,5 +1,10 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.MaintenanceClient;
+import io.stele.client.StatusResult;
+import io.stele.client.VersionResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -10,31 +15,21 @@ import java.util.function.Function;
  * The commands endpoint health, status and hashkv. They query all endpoints concurrently, each on its own connection.
  */
 final class EndpointCommands {
-    private static final Operation.Range ANY_KEY = new Operation.Range(
-            "health",
-            "",
-            0,
-            0,
-            Operation.Order.NONE,
-            Operation.Target.KEY,
-            new Operation.Bounds(0, 0, 0, 0),
-            new Operation.Form(false, false, false));
-
     private EndpointCommands() {}
 
     private record Answer<T>(T value, String error) {}
 
     static int health(Invocation invocation) {
-        OutputFormat format = invocation.anyFormat(false);
-        List<CompletableFuture<OutputFormat.Health>> queries = new ArrayList<>();
+        ListFormat format = invocation.anyFormat();
+        List<CompletableFuture<ListFormat.Health>> queries = new ArrayList<>();
         for (String endpoint : endpoints(invocation)) {
-            Store store = invocation.store(List.of(endpoint));
-            queries.add(CompletableFuture.supplyAsync(() -> health(store, endpoint), EndpointCommands::onThread));
+            Connection connection = invocation.connection(List.of(endpoint));
+            queries.add(CompletableFuture.supplyAsync(() -> health(connection, endpoint), EndpointCommands::onThread));
         }
-        List<OutputFormat.Health> list = new ArrayList<>();
+        List<ListFormat.Health> list = new ArrayList<>();
         boolean healthy = true;
-        for (CompletableFuture<OutputFormat.Health> result : queries) {
-            OutputFormat.Health health = result.join();
+        for (CompletableFuture<ListFormat.Health> result : queries) {
+            ListFormat.Health health = result.join();
             healthy &= health.healthy();
             list.add(health);
         }
@@ -50,26 +45,28 @@ final class EndpointCommands {
     }
 
     /** A linearizable read shows that the member and a quorum work. */
-    private static OutputFormat.Health health(Store store, String endpoint) {
+    private static ListFormat.Health health(Connection connection, String endpoint) {
         long startNs = System.nanoTime();
         String error = "";
         try {
-            store.range(ANY_KEY);
+            await(connection.client().kv().get("health"));
         } catch (CliException e) {
             error = e.getMessage();
         }
         String took = GoNumber.formatDuration(System.nanoTime() - startNs);
         if (error.isEmpty() || error.endsWith("permission denied")) {
-            error = alarms(store);
+            error = alarms(connection);
         }
-        return new OutputFormat.Health(endpoint, error.isEmpty(), took, error);
+        return new ListFormat.Health(endpoint, error.isEmpty(), took, error);
     }
 
     /** A responsive member may still refuse all writes. Returns the error for its alarms, or an empty text. */
-    private static String alarms(Store store) {
+    private static String alarms(Connection connection) {
         try {
             StringBuilder active = new StringBuilder();
-            store.alarms().alarms().forEach(alarm -> active.append(alarm.kind()).append(' '));
+            await(connection.client().maintenance().alarms())
+                    .alarms()
+                    .forEach(alarm -> active.append(alarm.kind()).append(' '));
             return active.length() == 0 ? "" : "Active Alarm(s): " + active;
         } catch (CliException e) {
             return "Unable to fetch the alarm list";
@@ -77,41 +74,44 @@ final class EndpointCommands {
     }
 
     static int status(Invocation invocation) {
-        OutputFormat format = invocation.anyFormat(false);
-        List<OutputFormat.EndpointStatus> list = new ArrayList<>();
+        ListFormat format = invocation.anyFormat();
+        List<ListFormat.EndpointStatus> list = new ArrayList<>();
         boolean withLevels = invocation.flag("feature-level");
-        record Report(Reply.Status status, Reply.FeatureLevels levels) {}
+        record Report(StatusResult status, VersionResult levels) {}
         int exitCode = queryAll(
                 invocation,
-                store -> new Report(store.status(), withLevels ? store.featureLevels() : null),
+                member -> new Report(await(member.status()), withLevels ? await(member.version()) : null),
                 "Failed to get the status of endpoint ",
                 (endpoint, report) ->
-                        list.add(new OutputFormat.EndpointStatus(endpoint, report.status(), report.levels())));
+                        list.add(new ListFormat.EndpointStatus(endpoint, report.status(), report.levels())));
         format.status(list);
         return exitCode;
     }
 
     static int hashKv(Invocation invocation) {
-        OutputFormat format = invocation.anyFormat(false);
+        ListFormat format = invocation.anyFormat();
         long revision = invocation.number("rev");
-        List<OutputFormat.EndpointHash> list = new ArrayList<>();
+        List<ListFormat.EndpointHash> list = new ArrayList<>();
         int exitCode = queryAll(
                 invocation,
-                store -> store.hashKv(revision),
+                member -> await(member.hashKv(revision)),
                 "Failed to get the hash of endpoint ",
-                (endpoint, hash) -> list.add(new OutputFormat.EndpointHash(endpoint, hash)));
+                (endpoint, hash) -> list.add(new ListFormat.EndpointHash(endpoint, hash)));
         format.hashes(list);
         return exitCode;
     }
 
     /** Runs one query on all endpoints. Failures are printed, and determine the exit code. */
     private static <T> int queryAll(
-            Invocation invocation, Function<Store, T> question, String complaint, BiConsumer<String, T> printer) {
+            Invocation invocation,
+            Function<MaintenanceClient, T> question,
+            String complaint,
+            BiConsumer<String, T> printer) {
         List<String> endpoints = endpoints(invocation);
         List<CompletableFuture<Answer<T>>> queries = new ArrayList<>();
         for (String endpoint : endpoints) {
-            Store store = invocation.store(List.of(endpoint));
-            queries.add(CompletableFuture.supplyAsync(() -> result(store, question), EndpointCommands::onThread));
+            Connection connection = invocation.connection(List.of(endpoint));
+            queries.add(CompletableFuture.supplyAsync(() -> result(connection, question), EndpointCommands::onThread));
         }
         int exitCode = 0;
         for (int i = 0; i < queries.size(); i++) {
@@ -126,9 +126,9 @@ final class EndpointCommands {
         return exitCode;
     }
 
-    private static <T> Answer<T> result(Store store, Function<Store, T> question) {
+    private static <T> Answer<T> result(Connection connection, Function<MaintenanceClient, T> question) {
         try {
-            return new Answer<>(question.apply(store), "");
+            return new Answer<>(question.apply(connection.client().maintenance()), "");
         } catch (CliException e) {
             return new Answer<>(null, e.getMessage());
         }

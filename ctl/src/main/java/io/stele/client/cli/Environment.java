@@ -15,8 +15,7 @@ final class Environment {
     private static final String PREFIX = "STELECTL_";
 
     private static final String ETCDCTL_PREFIX = "ETCDCTL_";
-    private static final List<String> OUTPUT_FLAGS =
-            List.of(CommandTable.WRITE_OUT, CommandTable.HEX, CommandLine.HELP);
+    private static final List<String> OUTPUT_FLAGS = List.of(Invocation.WRITE_OUT, Invocation.HEX, CommandLine.HELP);
     private static final List<String> LOGIN_FLAGS = List.of("user", "password", "auth-jwt-token");
 
     private Environment() {}
@@ -63,7 +62,7 @@ final class Environment {
     private static void addEtcdctlValues(Map<String, String> environment, Map<String, String> values) {
         String theirs = environment.getOrDefault(ETCDCTL_PREFIX + "ENDPOINTS", "");
         if (!theirs.isEmpty()
-                && !values.getOrDefault(CommandTable.ENDPOINTS, theirs).equals(theirs)) {
+                && !values.getOrDefault(Invocation.ENDPOINTS, theirs).equals(theirs)) {
             return;
         }
         boolean isOtherUser = values.containsKey("auth-jwt-token")

@@ -1,5 +1,30 @@
 package io.stele.client.cli;
 
+import io.stele.client.Alarm;
+import io.stele.client.AlarmResult;
+import io.stele.client.AuthResult;
+import io.stele.client.Bytes;
+import io.stele.client.DeleteResult;
+import io.stele.client.DowngradeResult;
+import io.stele.client.GetResult;
+import io.stele.client.Header;
+import io.stele.client.IndexResult;
+import io.stele.client.IndexStatus;
+import io.stele.client.KeyValue;
+import io.stele.client.LeaseGrantResult;
+import io.stele.client.LeaseKeepAliveResult;
+import io.stele.client.LeaseListResult;
+import io.stele.client.LeaseRevokeResult;
+import io.stele.client.LeaseTimeToLiveResult;
+import io.stele.client.Member;
+import io.stele.client.MemberListResult;
+import io.stele.client.MoveLeaderResult;
+import io.stele.client.OpResult;
+import io.stele.client.Permission;
+import io.stele.client.PutResult;
+import io.stele.client.StatusResult;
+import io.stele.client.TxnResult;
+import io.stele.client.WatchEnd;
 import java.util.List;
 
 /** One field on each line: "Name" : value. */
@@ -20,7 +45,7 @@ final class FieldsFormat implements OutputFormat {
         field(name, GoQuote.quote(octets));
     }
 
-    private void header(Reply.Header header) {
+    private void header(Header header) {
         field("ClusterID", memberOrCluster(header.clusterId()));
         field("MemberID", memberOrCluster(header.memberId()));
         if (header.revision() > 0) {
@@ -37,17 +62,17 @@ final class FieldsFormat implements OutputFormat {
         return hex ? GoNumber.hex16(id) : id;
     }
 
-    private void pair(String prefix, Reply.Pair pair) {
-        quoted(prefix + "Key", pair.key());
+    private void pair(String prefix, KeyValue pair) {
+        quoted(prefix + "Key", Octets.of(pair.key()));
         field(prefix + "CreateRevision", pair.createRevision());
         field(prefix + "ModRevision", pair.modRevision());
         field(prefix + "Version", pair.version());
-        quoted(prefix + "Value", pair.value());
+        quoted(prefix + "Value", Octets.of(pair.value()));
         field(prefix + "Lease", lease(pair.lease()));
     }
 
     @Override
-    public void put(Reply.Put reply) {
+    public void put(PutResult reply) {
         header(reply.header());
         if (reply.previous() != null) {
             pair("Prev", reply.previous());
@@ -55,9 +80,9 @@ final class FieldsFormat implements OutputFormat {
     }
 
     @Override
-    public void range(Reply.Range reply) {
+    public void range(GetResult reply) {
         header(reply.header());
-        for (Reply.Pair pair : reply.pairs()) {
+        for (KeyValue pair : reply.pairs()) {
             pair("", pair);
         }
         field("More", reply.more());
@@ -65,18 +90,18 @@ final class FieldsFormat implements OutputFormat {
     }
 
     @Override
-    public void delete(Reply.Delete reply) {
+    public void delete(DeleteResult reply) {
         header(reply.header());
         field("Deleted", reply.deleted());
-        for (Reply.Pair pair : reply.previous()) {
+        for (KeyValue pair : reply.previous()) {
             pair("Prev", pair);
         }
     }
 
     @Override
-    public void watched(Reply.Watched reply) {
-        header(reply.header());
-        for (Reply.Event event : reply.events()) {
+    public void watched(Header header, List<Event> events, WatchEnd end) {
+        header(header);
+        for (Event event : events) {
             field("Type", event.type());
             if (event.previous() != null) {
                 pair("Prev", event.previous());
@@ -86,105 +111,107 @@ final class FieldsFormat implements OutputFormat {
     }
 
     @Override
-    public void txn(Reply.Txn reply) {
+    public void txn(TxnResult reply) {
         header(reply.header());
         field("Succeeded", reply.succeeded());
-        for (Reply part : reply.replies()) {
-            if (part instanceof Reply.Put put) {
+        for (OpResult part : reply.results()) {
+            if (part instanceof PutResult put) {
                 put(put);
-            } else if (part instanceof Reply.Range range) {
+            } else if (part instanceof GetResult range) {
                 range(range);
-            } else if (part instanceof Reply.Delete delete) {
+            } else if (part instanceof DeleteResult delete) {
                 delete(delete);
             }
         }
     }
 
     @Override
-    public void leaseGranted(Reply.Lease reply) {
+    public void leaseGranted(LeaseGrantResult reply) {
         header(reply.header());
-        field("ID", lease(reply.id()));
+        field("ID", lease(reply.leaseId()));
         field("TTL", reply.ttl());
     }
 
     @Override
-    public void leaseRevoked(long id, Reply.Done reply) {
+    public void leaseRevoked(long id, LeaseRevokeResult reply) {
         header(reply.header());
     }
 
     @Override
-    public void leaseRenewed(Reply.Lease reply) {
-        leaseGranted(reply);
+    public void leaseRenewed(LeaseKeepAliveResult reply) {
+        header(reply.header());
+        field("ID", lease(reply.leaseId()));
+        field("TTL", reply.ttl());
     }
 
     @Override
-    public void leaseTime(Reply.LeaseTime reply, boolean keys) {
+    public void leaseTime(LeaseTimeToLiveResult reply, boolean keys) {
         header(reply.header());
-        field("ID", lease(reply.id()));
+        field("ID", lease(reply.leaseId()));
         field("TTL", reply.ttl());
         field("GrantedTTL", reply.grantedTtl());
-        for (String key : reply.keys()) {
-            quoted("Key", key);
+        for (Bytes key : reply.keys()) {
+            quoted("Key", Octets.of(key));
         }
     }
 
     @Override
-    public void leases(Reply.Leases reply) {
+    public void leases(LeaseListResult reply) {
         header(reply.header());
-        for (long id : reply.ids()) {
+        for (long id : reply.leaseIds()) {
             field("ID", lease(id));
         }
     }
 
     @Override
-    public void indexes(Reply.Indexes reply) {
+    public void indexes(IndexResult reply) {
         header(reply.header());
-        for (Reply.Index index : reply.indexes()) {
-            quoted("Name", index.name());
-            quoted("Prefix", index.prefix());
-            quoted("Format", index.format());
-            quoted("Labels", index.labels());
-            quoted("State", index.state());
-            field("KeyCount", index.progress().keys());
-            field("IndexedCount", index.progress().indexed());
-            field("UnparsableCount", index.progress().unparsable());
-            field("ReadyRevision", index.progress().readyRevision());
+        for (IndexStatus index : reply.indexes()) {
+            quoted("Name", index.definition().name());
+            quoted("Prefix", Octets.of(index.definition().prefix()));
+            quoted("Format", TableFormat.formatName(index));
+            quoted("Labels", Octets.utf8(index.definition().labelsPointer()));
+            quoted("State", TableFormat.state(index));
+            field("KeyCount", index.keyCount());
+            field("IndexedCount", index.indexedCount());
+            field("UnparsableCount", index.unparsableCount());
+            field("ReadyRevision", index.readyRevision());
             console.println("");
         }
     }
 
     @Override
-    public void members(Reply.Members reply) {
+    public void members(MemberListResult reply) {
         header(reply.header());
-        for (Reply.Member member : reply.members()) {
+        for (Member member : reply.members()) {
             field("ID", memberOrCluster(member.id()));
-            quoted("Name", member.name());
+            quoted("Name", Octets.utf8(member.name()));
             member.peerUrls().forEach(url -> quoted("PeerURL", url));
             member.clientUrls().forEach(url -> quoted("ClientURL", url));
-            field("IsLearner", member.learner());
+            field("IsLearner", member.isLearner());
             console.println("");
         }
     }
 
     @Override
-    public void memberAdded(Reply.Members reply) {
+    public void memberAdded(MemberListResult reply) {
         members(reply);
     }
 
     @Override
-    public void memberChanged(Reply.Members reply, String done) {
+    public void memberChanged(MemberListResult reply, String done) {
         members(reply);
     }
 
     @Override
-    public void leaderMoved(Reply.Done reply, long from, long to) {
+    public void leaderMoved(MoveLeaderResult reply, long from, long to) {
         header(reply.header());
     }
 
     @Override
-    public void alarms(Reply.Alarms reply) {
+    public void alarms(AlarmResult reply) {
         header(reply.header());
-        for (Reply.Alarm alarm : reply.alarms()) {
+        for (Alarm alarm : reply.alarms()) {
             field("MemberID", Long.toUnsignedString(alarm.memberId()));
             field("AlarmType", alarm.kind());
             console.println("");
@@ -192,9 +219,9 @@ final class FieldsFormat implements OutputFormat {
     }
 
     @Override
-    public void downgraded(Reply.Downgrade reply, String text) {
+    public void downgraded(DowngradeResult reply, String text) {
         header(reply.header());
-        quoted("Version", reply.version());
+        quoted("Version", Octets.utf8(reply.clusterVersion()));
     }
 
     static CliException unsupported() {
@@ -202,42 +229,42 @@ final class FieldsFormat implements OutputFormat {
     }
 
     @Override
-    public void authChanged(Reply.Auth reply, String text) {
+    public void authChanged(AuthResult reply, String text) {
         header(reply.header());
     }
 
     @Override
-    public void authStatus(Reply.Auth reply) {
+    public void authStatus(AuthResult reply) {
         header(reply.header());
-        field("Enabled", reply.enabled());
+        field("Enabled", reply.isEnabled());
         field("AuthRevision", reply.authRevision());
     }
 
     @Override
-    public void user(String name, Reply.Auth reply) {
+    public void user(String name, AuthResult reply) {
         throw unsupported();
     }
 
     @Override
-    public void users(Reply.Auth reply) {
+    public void users(AuthResult reply) {
         throw unsupported();
     }
 
     @Override
-    public void roles(Reply.Auth reply) {
+    public void roles(AuthResult reply) {
         header(reply.header());
         StringBuilder roles = new StringBuilder("\"Roles\" :");
-        reply.names().forEach(role -> roles.append(' ').append(GoQuote.quote(role)));
+        Octets.utf8(reply.names()).forEach(role -> roles.append(' ').append(GoQuote.quote(role)));
         console.println(roles.toString());
     }
 
     @Override
-    public void role(String name, Reply.Auth reply) {
+    public void role(String name, AuthResult reply) {
         header(reply.header());
-        for (Reply.Permission permission : reply.permissions()) {
+        for (Permission permission : reply.permissions()) {
             field("PermType", " " + permission.type());
-            quoted("Key", permission.key());
-            quoted("RangeEnd", permission.end());
+            quoted("Key", Octets.of(permission.key()));
+            quoted("RangeEnd", Octets.of(permission.rangeEnd()));
         }
     }
 
@@ -266,25 +293,25 @@ final class FieldsFormat implements OutputFormat {
     @Override
     public void status(List<EndpointStatus> list) {
         for (EndpointStatus endpoint : list) {
-            Reply.Status status = endpoint.status();
+            StatusResult status = endpoint.status();
             header(status.header());
-            quoted("Version", status.version());
-            quoted("StorageVersion", status.storageVersion());
-            field("DBSize", status.space().length());
-            field("DBSizeInUse", status.space().lengthInUse());
-            field("DBSizeQuota", status.space().quota());
-            field("Leader", Long.toUnsignedString(status.leader()));
-            field("IsLearner", status.learner());
-            field("RaftIndex", status.progress().index());
+            quoted("Version", Octets.utf8(status.version()));
+            quoted("StorageVersion", Octets.utf8(status.storageVersion()));
+            field("DBSize", status.dbLength());
+            field("DBSizeInUse", status.dbLengthInUse());
+            field("DBSizeQuota", status.dbQuota());
+            field("Leader", Long.toUnsignedString(status.leaderId()));
+            field("IsLearner", status.isLearner());
+            field("RaftIndex", status.raftIndex());
             field("RaftTerm", Long.toUnsignedString(status.header().raftTerm()));
-            field("RaftAppliedIndex", status.progress().appliedIndex());
-            field("Errors", "[" + String.join(" ", status.errors()) + "]");
+            field("RaftAppliedIndex", status.raftAppliedIndex());
+            field("Errors", "[" + String.join(" ", Octets.utf8(status.errors())) + "]");
             quoted("Endpoint", endpoint.endpoint());
             quoted("DowngradeTargetVersion", "");
             field("DowngradeEnabled", false);
             if (endpoint.levels() != null) {
-                field("MemberFeatureLevel", endpoint.levels().member());
-                field("ClusterFeatureLevel", endpoint.levels().cluster());
+                field("MemberFeatureLevel", endpoint.levels().memberFeatureLevel());
+                field("ClusterFeatureLevel", endpoint.levels().clusterFeatureLevel());
             }
             console.println("");
         }

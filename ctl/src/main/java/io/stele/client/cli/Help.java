@@ -9,14 +9,14 @@ final class Help {
     private Help() {}
 
     static int command(Invocation invocation) {
-        Command command = CommandTable.ROOT;
+        Command command = invocation.root();
         for (String word : invocation.arguments()) {
             Command child = command.child(word);
             if (child == null) {
                 throw new CliException(
                         CliException.ERROR,
                         "unknown help topic " + GoQuote.quote(String.join(" ", invocation.arguments()))
-                                + CommandLine.hint(CommandTable.ROOT));
+                                + CommandLine.hint(invocation.root()));
             }
             command = child;
         }
@@ -26,7 +26,7 @@ final class Help {
 
     static int options(Invocation invocation) {
         invocation.console().println("The following options can be passed to any command:\n");
-        flags(invocation.console(), CommandTable.ROOT.flags());
+        flags(invocation.console(), invocation.root().flags());
         invocation.console().println("\nEach option has an environment variable, such as STELECTL_DIAL_TIMEOUT.");
         invocation.console().println("Connection options also fall back to etcdctl's, such as ETCDCTL_CACERT.");
         return 0;

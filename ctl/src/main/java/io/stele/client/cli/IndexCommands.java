@@ -1,5 +1,10 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.IndexClient;
+import io.stele.client.IndexDefinition;
+import io.stele.client.IndexResult;
 import io.stele.transport.codec.LabelFormat;
 
 /** The commands index create, list and drop. */
@@ -13,17 +18,17 @@ final class IndexCommands {
             throw Invocation.badArguments("index create needs --prefix; use --prefix '' for all keys");
         }
         LabelFormat labelFormat = labelFormat(invocation);
-        OutputFormat format = invocation.anyFormat(false);
-        Indexes indexes = invocation.store().indexes();
-        Reply.Indexes created = indexes.create(name, prefix, labelFormat, invocation.text("labels"));
+        ListFormat format = invocation.anyFormat();
+        IndexClient indexes = invocation.client().index();
+        IndexResult created = await(indexes.create(new IndexDefinition(
+                Octets.text(name), Octets.toBytes(prefix), labelFormat, Octets.text(invocation.text("labels")))));
         if (invocation.flag("wait")) {
-            created = indexes.awaitReady(name);
+            created = await(indexes.awaitReady(Octets.text(name)));
         }
-        Reply.IndexProgress progress = created.indexes().get(0).progress();
+        boolean isReady = created.indexes().get(0).isReady();
         format.indexChanged(
                 created,
-                "Index " + name + " created"
-                        + (progress.ready() ? "" : "; \"stelectl index list\" shows its progress"));
+                "Index " + name + " created" + (isReady ? "" : "; \"stelectl index list\" shows its progress"));
         return 0;
     }
 
@@ -49,15 +54,15 @@ final class IndexCommands {
         if (!invocation.arguments().isEmpty()) {
             throw Invocation.badArguments("index list takes no arguments");
         }
-        OutputFormat format = invocation.anyFormat(false);
-        format.indexes(invocation.store().indexes().list());
+        ListFormat format = invocation.anyFormat();
+        format.indexes(await(invocation.client().index().list()));
         return 0;
     }
 
     static int drop(Invocation invocation) {
         String name = name(invocation);
-        OutputFormat format = invocation.anyFormat(false);
-        format.indexChanged(invocation.store().indexes().drop(name), "Index " + name + " dropped");
+        ListFormat format = invocation.anyFormat();
+        format.indexChanged(await(invocation.client().index().drop(Octets.text(name))), "Index " + name + " dropped");
         return 0;
     }
 

@@ -1,10 +1,17 @@
 package io.stele.client.cli;
 
+import io.stele.client.SteleClient;
 import java.util.ArrayList;
 import java.util.List;
 
 /** One running command: its arguments, its flag values and its session. */
 final class Invocation {
+    static final String ENDPOINTS = "endpoints";
+    static final String WRITE_OUT = "write-out";
+    static final String HEX = "hex";
+    static final String DIAL_TIMEOUT = "dial-timeout";
+    static final String COMMAND_TIMEOUT = "command-timeout";
+
     private final Session session;
     private final CommandLine line;
 
@@ -23,6 +30,10 @@ final class Invocation {
 
     List<String> arguments() {
         return line.arguments();
+    }
+
+    Command root() {
+        return line.command().root();
     }
 
     CommandLine line() {
@@ -54,20 +65,23 @@ final class Invocation {
 
     /** The format for key and lease replies. A table cannot show those, and is refused before anything is sent. */
     OutputFormat format() {
-        OutputFormat format = anyFormat(false);
-        if (format instanceof TableFormat) {
-            throw TableFormat.unsupported();
-        }
-        return format;
+        return format(false);
     }
 
-    OutputFormat anyFormat(boolean valuesOnly) {
-        return OutputFormat.of(text(CommandTable.WRITE_OUT), console(), flag(CommandTable.HEX), valuesOnly);
+    OutputFormat format(boolean valuesOnly) {
+        if (ListFormat.of(text(WRITE_OUT), console(), flag(HEX), valuesOnly) instanceof OutputFormat format) {
+            return format;
+        }
+        throw new CliException(CliException.BAD_FEATURE, "table not supported as output format");
+    }
+
+    ListFormat anyFormat() {
+        return ListFormat.of(text(WRITE_OUT), console(), flag(HEX), false);
     }
 
     List<String> endpoints() {
         List<String> endpoints = new ArrayList<>();
-        for (String endpoint : text(CommandTable.ENDPOINTS).split(",", -1)) {
+        for (String endpoint : text(ENDPOINTS).split(",", -1)) {
             if (!endpoint.isBlank()) {
                 endpoints.add(endpoint.trim());
             }
@@ -78,26 +92,26 @@ final class Invocation {
         return endpoints;
     }
 
-    Store store() {
-        return store(endpoints());
+    SteleClient client() {
+        return connection().client();
     }
 
-    Store store(List<String> endpoints) {
-        return store(endpoints, Security.of(this, ""), false);
+    Connection connection() {
+        return connection(endpoints());
+    }
+
+    Connection connection(List<String> endpoints) {
+        return connection(endpoints, Security.of(this, ""), false);
     }
 
     /** The destination of make-mirror, with exactly-once writes. */
-    Store destinationStore(List<String> endpoints) {
-        return store(endpoints, Security.of(this, Security.DESTINATION), true);
+    Connection destination(List<String> endpoints) {
+        return connection(endpoints, Security.of(this, Security.DESTINATION), true);
     }
 
-    private Store store(List<String> endpoints, Security security, boolean isNumbered) {
-        return session.store(
-                endpoints,
-                security,
-                durationNs(CommandTable.DIAL_TIMEOUT),
-                durationNs(CommandTable.COMMAND_TIMEOUT),
-                isNumbered);
+    private Connection connection(List<String> endpoints, Security security, boolean isNumbered) {
+        return session.connection(
+                endpoints, security, durationNs(DIAL_TIMEOUT), durationNs(COMMAND_TIMEOUT), isNumbered);
     }
 
     static CliException badArguments(String text) {

@@ -1,5 +1,29 @@
 package io.stele.client.cli;
 
+import io.stele.client.Alarm;
+import io.stele.client.AlarmResult;
+import io.stele.client.AuthResult;
+import io.stele.client.DeleteResult;
+import io.stele.client.DowngradeResult;
+import io.stele.client.GetResult;
+import io.stele.client.Header;
+import io.stele.client.IndexResult;
+import io.stele.client.IndexStatus;
+import io.stele.client.KeyValue;
+import io.stele.client.LeaseGrantResult;
+import io.stele.client.LeaseKeepAliveResult;
+import io.stele.client.LeaseListResult;
+import io.stele.client.LeaseRevokeResult;
+import io.stele.client.LeaseTimeToLiveResult;
+import io.stele.client.Member;
+import io.stele.client.MemberListResult;
+import io.stele.client.MoveLeaderResult;
+import io.stele.client.OpResult;
+import io.stele.client.Permission;
+import io.stele.client.PutResult;
+import io.stele.client.StatusResult;
+import io.stele.client.TxnResult;
+import io.stele.client.WatchEnd;
 import java.util.List;
 
 /** One JSON object on one line, with etcd's names: bytes in base64, fields that are zero left out. */
@@ -18,34 +42,34 @@ final class JsonFormat implements OutputFormat {
         console.println(json.toString());
     }
 
-    private static JsonText header(JsonText json, Reply.Header header) {
+    private static JsonText header(JsonText json, Header header) {
         json.begin("header");
         headerFields(json, header);
         return json.end();
     }
 
-    private static void headerFields(JsonText json, Reply.Header header) {
+    private static void headerFields(JsonText json, Header header) {
         json.unsignedIfSet("cluster_id", header.clusterId())
                 .unsignedIfSet("member_id", header.memberId())
                 .numberIfSet("revision", header.revision())
                 .unsignedIfSet("raft_term", header.raftTerm());
     }
 
-    private static void pairFields(JsonText json, Reply.Pair pair) {
-        json.bytesIfSet("key", pair.key())
+    private static void pairFields(JsonText json, KeyValue pair) {
+        json.bytesIfSet("key", Octets.of(pair.key()))
                 .numberIfSet("create_revision", pair.createRevision())
                 .numberIfSet("mod_revision", pair.modRevision())
                 .numberIfSet("version", pair.version())
-                .bytesIfSet("value", pair.value())
+                .bytesIfSet("value", Octets.of(pair.value()))
                 .numberIfSet("lease", pair.lease());
     }
 
-    private static void pairs(JsonText json, String name, List<Reply.Pair> pairs) {
+    private static void pairs(JsonText json, String name, List<KeyValue> pairs) {
         if (pairs.isEmpty()) {
             return;
         }
         json.beginList(name);
-        for (Reply.Pair pair : pairs) {
+        for (KeyValue pair : pairs) {
             json.begin();
             pairFields(json, pair);
             json.end();
@@ -53,7 +77,7 @@ final class JsonFormat implements OutputFormat {
         json.endList();
     }
 
-    private static void putFields(JsonText json, Reply.Put reply) {
+    private static void putFields(JsonText json, PutResult reply) {
         header(json, reply.header());
         if (reply.previous() != null) {
             json.begin("prev_kv");
@@ -62,26 +86,26 @@ final class JsonFormat implements OutputFormat {
         }
     }
 
-    private static void rangeFields(JsonText json, Reply.Range reply) {
+    private static void rangeFields(JsonText json, GetResult reply) {
         header(json, reply.header());
         pairs(json, "kvs", reply.pairs());
         json.flagIfSet("more", reply.more()).numberIfSet("count", reply.count());
     }
 
-    private static void deleteFields(JsonText json, Reply.Delete reply) {
+    private static void deleteFields(JsonText json, DeleteResult reply) {
         header(json, reply.header());
         json.numberIfSet("deleted", reply.deleted());
         pairs(json, "prev_kvs", reply.previous());
     }
 
-    private static void txnFields(JsonText json, Reply.Txn reply) {
+    private static void txnFields(JsonText json, TxnResult reply) {
         header(json, reply.header());
         json.flagIfSet("succeeded", reply.succeeded());
-        if (reply.replies().isEmpty()) {
+        if (reply.results().isEmpty()) {
             return;
         }
         json.beginList("responses");
-        for (Reply part : reply.replies()) {
+        for (OpResult part : reply.results()) {
             json.begin().begin("Response");
             part(json, part);
             json.end().end();
@@ -89,26 +113,26 @@ final class JsonFormat implements OutputFormat {
         json.endList();
     }
 
-    private static void part(JsonText json, Reply part) {
-        if (part instanceof Reply.Put put) {
+    private static void part(JsonText json, OpResult part) {
+        if (part instanceof PutResult put) {
             putFields(json.begin("response_put"), put);
-        } else if (part instanceof Reply.Range range) {
+        } else if (part instanceof GetResult range) {
             rangeFields(json.begin("response_range"), range);
-        } else if (part instanceof Reply.Delete delete) {
+        } else if (part instanceof DeleteResult delete) {
             deleteFields(json.begin("response_delete_range"), delete);
-        } else if (part instanceof Reply.Txn txn) {
+        } else if (part instanceof TxnResult txn) {
             txnFields(json.begin("response_txn"), txn);
         }
         json.end();
     }
 
     @Override
-    public void watched(Reply.Watched reply) {
+    public void watched(Header header, List<Event> events, WatchEnd end) {
         JsonText json = new JsonText().begin();
-        headerFields(json.begin("Header"), reply.header());
+        headerFields(json.begin("Header"), header);
         json.end();
         json.beginList("Events");
-        for (Reply.Event event : reply.events()) {
+        for (Event event : events) {
             json.begin().numberIfSet("type", event.deletion() ? 1 : 0);
             json.flagIfSet("entered", event.entered()).flagIfSet("left", event.left());
             pairFields(json.begin("kv"), event.pair());
@@ -120,111 +144,111 @@ final class JsonFormat implements OutputFormat {
             json.end();
         }
         json.endList();
-        json.number("CompactRevision", reply.compactRevision())
-                .flag("Canceled", reply.canceled())
+        json.number("CompactRevision", end == null ? 0 : end.compactRevision())
+                .flag("Canceled", end != null)
                 .flag("Created", false);
         println(json.end());
     }
 
     @Override
-    public void put(Reply.Put reply) {
+    public void put(PutResult reply) {
         JsonText json = new JsonText().begin();
         putFields(json, reply);
         println(json.end());
     }
 
     @Override
-    public void range(Reply.Range reply) {
+    public void range(GetResult reply) {
         JsonText json = new JsonText().begin();
         rangeFields(json, reply);
         println(json.end());
     }
 
     @Override
-    public void delete(Reply.Delete reply) {
+    public void delete(DeleteResult reply) {
         JsonText json = new JsonText().begin();
         deleteFields(json, reply);
         println(json.end());
     }
 
     @Override
-    public void txn(Reply.Txn reply) {
+    public void txn(TxnResult reply) {
         JsonText json = new JsonText().begin();
         txnFields(json, reply);
         println(json.end());
     }
 
     @Override
-    public void leaseGranted(Reply.Lease reply) {
+    public void leaseGranted(LeaseGrantResult reply) {
         JsonText json = new JsonText().begin();
         headerFields(json, reply.header());
-        println(json.number("ID", reply.id())
+        println(json.number("ID", reply.leaseId())
                 .number("TTL", reply.ttl())
                 .text("Error", "")
                 .end());
     }
 
     @Override
-    public void leaseRevoked(long id, Reply.Done reply) {
+    public void leaseRevoked(long id, LeaseRevokeResult reply) {
         println(header(new JsonText().begin(), reply.header()).end());
     }
 
     @Override
-    public void leaseRenewed(Reply.Lease reply) {
+    public void leaseRenewed(LeaseKeepAliveResult reply) {
         JsonText json = new JsonText().begin();
         headerFields(json, reply.header());
-        println(json.number("ID", reply.id()).number("TTL", reply.ttl()).end());
+        println(json.number("ID", reply.leaseId()).number("TTL", reply.ttl()).end());
     }
 
     @Override
-    public void leaseTime(Reply.LeaseTime reply, boolean keys) {
+    public void leaseTime(LeaseTimeToLiveResult reply, boolean keys) {
         JsonText json = new JsonText().begin();
         headerFields(json, reply.header());
-        json.number("id", reply.id()).number("ttl", reply.ttl()).number("granted-ttl", reply.grantedTtl());
+        json.number("id", reply.leaseId()).number("ttl", reply.ttl()).number("granted-ttl", reply.grantedTtl());
         if (reply.keys().isEmpty()) {
             json.nothing("keys");
         } else {
             json.beginList("keys");
-            reply.keys().forEach(json::bytes);
+            reply.keys().forEach(key -> json.bytes(Octets.of(key)));
             json.endList();
         }
         println(json.end());
     }
 
     @Override
-    public void leases(Reply.Leases reply) {
+    public void leases(LeaseListResult reply) {
         JsonText json = new JsonText().begin();
         headerFields(json, reply.header());
         json.beginList("leases");
-        for (long id : reply.ids()) {
+        for (long id : reply.leaseIds()) {
             json.begin().number("id", id).end();
         }
         println(json.endList().end());
     }
 
     @Override
-    public void indexes(Reply.Indexes reply) {
+    public void indexes(IndexResult reply) {
         JsonText json = header(new JsonText().begin(), reply.header()).beginList("indexes");
-        for (Reply.Index index : reply.indexes()) {
+        for (IndexStatus index : reply.indexes()) {
             json.begin()
-                    .text("name", index.name())
-                    .bytesIfSet("prefix", index.prefix())
-                    .text("format", index.format())
-                    .textIfSet("labels", index.labels())
-                    .text("state", index.state())
-                    .number("key_count", index.progress().keys())
-                    .number("indexed_count", index.progress().indexed())
-                    .number("unparsable_count", index.progress().unparsable())
-                    .numberIfSet("ready_revision", index.progress().readyRevision())
+                    .text("name", index.definition().name())
+                    .bytesIfSet("prefix", Octets.of(index.definition().prefix()))
+                    .text("format", TableFormat.formatName(index))
+                    .textIfSet("labels", Octets.utf8(index.definition().labelsPointer()))
+                    .text("state", TableFormat.state(index))
+                    .number("key_count", index.keyCount())
+                    .number("indexed_count", index.indexedCount())
+                    .number("unparsable_count", index.unparsableCount())
+                    .numberIfSet("ready_revision", index.readyRevision())
                     .end();
         }
         println(json.endList().end());
     }
 
     @Override
-    public void members(Reply.Members reply) {
+    public void members(MemberListResult reply) {
         JsonText json = memberHeader(reply.header()).beginList("members");
-        for (Reply.Member member : reply.members()) {
+        for (Member member : reply.members()) {
             memberFields(json.begin(), member);
             json.end();
         }
@@ -232,16 +256,16 @@ final class JsonFormat implements OutputFormat {
     }
 
     @Override
-    public void memberAdded(Reply.Members reply) {
+    public void memberAdded(MemberListResult reply) {
         JsonText json = memberHeader(reply.header());
-        for (Reply.Member member : reply.members()) {
-            if (member.id() == reply.changed()) {
+        for (Member member : reply.members()) {
+            if (member.id() == reply.changedId()) {
                 memberFields(json.begin("member"), member);
                 json.end();
             }
         }
         json.beginList("members");
-        for (Reply.Member member : reply.members()) {
+        for (Member member : reply.members()) {
             memberFields(json.begin(), member);
             json.end();
         }
@@ -249,16 +273,16 @@ final class JsonFormat implements OutputFormat {
     }
 
     @Override
-    public void memberChanged(Reply.Members reply, String done) {
+    public void memberChanged(MemberListResult reply, String done) {
         members(reply);
     }
 
     @Override
-    public void leaderMoved(Reply.Done reply, long from, long to) {
+    public void leaderMoved(MoveLeaderResult reply, long from, long to) {
         println(header(new JsonText().begin(), reply.header()).end());
     }
 
-    private JsonText memberHeader(Reply.Header header) {
+    private JsonText memberHeader(Header header) {
         JsonText json = new JsonText().begin();
         if (!hex) {
             return header(json, header);
@@ -271,16 +295,16 @@ final class JsonFormat implements OutputFormat {
                 .end();
     }
 
-    private void memberFields(JsonText json, Reply.Member member) {
+    private void memberFields(JsonText json, Member member) {
         if (hex) {
             json.text("ID", Long.toHexString(member.id()));
         } else {
             json.unsignedIfSet("ID", member.id());
         }
-        json.textIfSet("name", member.name());
+        json.textIfSet("name", Octets.utf8(member.name()));
         texts(json, "peerURLs", member.peerUrls());
         texts(json, "clientURLs", member.clientUrls());
-        json.flagIfSet("isLearner", member.learner());
+        json.flagIfSet("isLearner", member.isLearner());
     }
 
     private static void texts(JsonText json, String name, List<String> texts) {
@@ -292,13 +316,13 @@ final class JsonFormat implements OutputFormat {
     }
 
     @Override
-    public void alarms(Reply.Alarms reply) {
+    public void alarms(AlarmResult reply) {
         JsonText json = header(new JsonText().begin(), reply.header());
         if (!reply.alarms().isEmpty()) {
             json.beginList("alarms");
-            for (Reply.Alarm alarm : reply.alarms()) {
+            for (Alarm alarm : reply.alarms()) {
                 json.begin().unsignedIfSet("memberID", alarm.memberId());
-                json.numberIfSet("alarm", alarm.kind().equals("NOSPACE") ? 1 : 2)
+                json.numberIfSet("alarm", alarm.kind() == Alarm.Kind.NOSPACE ? 1 : 2)
                         .end();
             }
             json.endList();
@@ -307,47 +331,47 @@ final class JsonFormat implements OutputFormat {
     }
 
     @Override
-    public void downgraded(Reply.Downgrade reply, String text) {
+    public void downgraded(DowngradeResult reply, String text) {
         println(header(new JsonText().begin(), reply.header())
-                .textIfSet("version", reply.version())
+                .textIfSet("version", Octets.utf8(reply.clusterVersion()))
                 .end());
     }
 
     @Override
-    public void authChanged(Reply.Auth reply, String text) {
+    public void authChanged(AuthResult reply, String text) {
         println(header(new JsonText().begin(), reply.header()).end());
     }
 
     @Override
-    public void authStatus(Reply.Auth reply) {
+    public void authStatus(AuthResult reply) {
         println(header(new JsonText().begin(), reply.header())
-                .flagIfSet("enabled", reply.enabled())
+                .flagIfSet("enabled", reply.isEnabled())
                 .numberIfSet("authRevision", reply.authRevision())
                 .end());
     }
 
     @Override
-    public void user(String name, Reply.Auth reply) {
+    public void user(String name, AuthResult reply) {
         names("roles", reply);
     }
 
     @Override
-    public void users(Reply.Auth reply) {
+    public void users(AuthResult reply) {
         names("users", reply);
     }
 
     @Override
-    public void roles(Reply.Auth reply) {
+    public void roles(AuthResult reply) {
         names("roles", reply);
     }
 
-    private void names(String field, Reply.Auth reply) {
+    private void names(String field, AuthResult reply) {
         JsonText json = header(new JsonText().begin(), reply.header());
-        texts(json, field, reply.names());
+        texts(json, field, Octets.utf8(reply.names()));
         println(json.end());
     }
 
-    private static int typeNumber(Reply.PermissionType type) {
+    private static int typeNumber(Permission.Type type) {
         return switch (type) {
             case READ -> 0;
             case WRITE -> 1;
@@ -356,15 +380,15 @@ final class JsonFormat implements OutputFormat {
     }
 
     @Override
-    public void role(String name, Reply.Auth reply) {
+    public void role(String name, AuthResult reply) {
         JsonText json = header(new JsonText().begin(), reply.header());
         if (!reply.permissions().isEmpty()) {
             json.beginList("perm");
-            for (Reply.Permission permission : reply.permissions()) {
+            for (Permission permission : reply.permissions()) {
                 json.begin()
                         .numberIfSet("permType", typeNumber(permission.type()))
-                        .bytesIfSet("key", permission.key())
-                        .bytesIfSet("range_end", permission.end())
+                        .bytesIfSet("key", Octets.of(permission.key()))
+                        .bytesIfSet("range_end", Octets.of(permission.rangeEnd()))
                         .end();
             }
             json.endList();
@@ -413,27 +437,27 @@ final class JsonFormat implements OutputFormat {
         }
         JsonText json = new JsonText().beginList();
         for (EndpointStatus endpoint : list) {
-            Reply.Status status = endpoint.status();
+            StatusResult status = endpoint.status();
             json.begin().text("Endpoint", endpoint.endpoint()).begin("Status");
             header(json, status.header())
-                    .textIfSet("version", status.version())
-                    .numberIfSet("dbSize", status.space().length())
-                    .unsignedIfSet("leader", status.leader())
-                    .numberIfSet("raftIndex", status.progress().index())
+                    .textIfSet("version", Octets.utf8(status.version()))
+                    .numberIfSet("dbSize", status.dbLength())
+                    .unsignedIfSet("leader", status.leaderId())
+                    .numberIfSet("raftIndex", status.raftIndex())
                     .unsignedIfSet("raftTerm", status.header().raftTerm())
-                    .numberIfSet("raftAppliedIndex", status.progress().appliedIndex());
-            if (!status.errors().isEmpty()) {
+                    .numberIfSet("raftAppliedIndex", status.raftAppliedIndex());
+            if (!Octets.utf8(status.errors()).isEmpty()) {
                 json.beginList("errors");
-                status.errors().forEach(json::text);
+                Octets.utf8(status.errors()).forEach(json::text);
                 json.endList();
             }
-            json.numberIfSet("dbSizeInUse", status.space().lengthInUse())
-                    .flagIfSet("isLearner", status.learner())
-                    .textIfSet("storageVersion", status.storageVersion())
-                    .numberIfSet("dbSizeQuota", status.space().quota());
+            json.numberIfSet("dbSizeInUse", status.dbLengthInUse())
+                    .flagIfSet("isLearner", status.isLearner())
+                    .textIfSet("storageVersion", Octets.utf8(status.storageVersion()))
+                    .numberIfSet("dbSizeQuota", status.dbQuota());
             if (endpoint.levels() != null) {
-                json.number("memberFeatureLevel", endpoint.levels().member())
-                        .number("clusterFeatureLevel", endpoint.levels().cluster());
+                json.number("memberFeatureLevel", endpoint.levels().memberFeatureLevel())
+                        .number("clusterFeatureLevel", endpoint.levels().clusterFeatureLevel());
             }
             json.end().end();
         }

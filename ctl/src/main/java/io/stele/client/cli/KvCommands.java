@@ -1,5 +1,14 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.DeleteOptions;
+import io.stele.client.GetOptions;
+import io.stele.client.GetResult;
+import io.stele.client.Op;
+import io.stele.client.PutOptions;
+import io.stele.transport.codec.SortOrder;
+import io.stele.transport.codec.SortTarget;
 import java.util.List;
 import java.util.Locale;
 
@@ -13,13 +22,13 @@ final class KvCommands {
     private KvCommands() {}
 
     static int put(Invocation invocation) {
-        Operation.Put operation = putOperation(invocation, !invocation.session().inShell());
+        Op.Put operation = putOperation(invocation, !invocation.session().inShell());
         OutputFormat format = invocation.format();
-        format.put(invocation.store().put(operation));
+        format.put(await(invocation.client().kv().put(operation.key(), operation.value(), operation.options())));
         return 0;
     }
 
-    static Operation.Put putOperation(Invocation invocation, boolean valueFromInput) {
+    static Op.Put putOperation(Invocation invocation, boolean valueFromInput) {
         List<String> arguments = invocation.arguments();
         boolean ignoreValue = invocation.flag("ignore-value");
         if (arguments.isEmpty()) {
@@ -44,40 +53,37 @@ final class KvCommands {
         } catch (IllegalArgumentException e) {
             throw Invocation.badArguments("bad lease ID (" + e.getMessage() + "), expecting ID in Hex");
         }
-        return new Operation.Put(
-                arguments.get(0),
-                value,
-                lease,
-                invocation.flag("prev-kv"),
-                ignoreValue,
-                invocation.flag("ignore-lease"));
+        return new Op.Put(
+                Octets.toBytes(arguments.get(0)),
+                Octets.toBytes(value),
+                new PutOptions(lease, invocation.flag("prev-kv"), ignoreValue, invocation.flag("ignore-lease")));
     }
 
     static int get(Invocation invocation) {
-        Operation.Range operation = rangeOperation(invocation);
+        Op.Get operation = rangeOperation(invocation);
         boolean valuesOnly = invocation.flag("print-value-only");
-        invocation.format();
-        OutputFormat format = invocation.anyFormat(valuesOnly);
-        boolean countOnly = operation.form().countOnly();
-        if (countOnly && operation.selector() == null && !(format instanceof FieldsFormat)) {
+        OutputFormat format = invocation.format(valuesOnly);
+        boolean countOnly = invocation.flag("count-only");
+        if (countOnly && invocation.line().given("selector") == null && !(format instanceof FieldsFormat)) {
             throw Invocation.badArguments("--count-only is only for `--write-out=fields`");
         }
         if (valuesOnly && !(format instanceof SimpleFormat)) {
             throw Invocation.badArguments("print-value-only is only for `--write-out=simple`");
         }
-        if (format instanceof SimpleFormat && countOnly) {
-            invocation
-                    .console()
-                    .println(String.valueOf(invocation.store().range(operation).count()));
-        } else if (format instanceof SimpleFormat simple) {
-            invocation.store().stream(operation, simple::pair);
+        if (format instanceof SimpleFormat simple && !countOnly) {
+            invocation.connection().stream(operation.key(), operation.options(), simple::pair);
+            return 0;
+        }
+        GetResult result = await(invocation.client().kv().get(operation.key(), operation.options()));
+        if (format instanceof SimpleFormat) {
+            invocation.console().println(String.valueOf(result.count()));
         } else {
-            format.range(invocation.store().range(operation));
+            format.range(result);
         }
         return 0;
     }
 
-    static Operation.Range rangeOperation(Invocation invocation) {
+    static Op.Get rangeOperation(Invocation invocation) {
         if (invocation.arguments().isEmpty()) {
             throw Invocation.badArguments(
                     "get command needs one argument as key and an optional argument as range_end");
@@ -100,61 +106,64 @@ final class KvCommands {
                         "unknown consistency flag " + GoQuote.quote(invocation.text("consistency")));
         };
         String[] span = span(invocation);
-        Operation.Range range = new Operation.Range(
-                span[0],
-                span[1],
-                Math.max(0, invocation.number("rev")),
-                invocation.number("limit"),
-                order(invocation.text("order")),
-                target(invocation.text("sort-by")),
-                bounds(invocation),
-                new Operation.Form(keysOnly, countOnly, serializable),
-                invocation.line().given("selector"));
-        if (range.selector() != null) {
-            checkSelectable(range);
+        SortOrder order = order(invocation.text("order"));
+        SortTarget target = target(invocation.text("sort-by"));
+        long minCreate = revision(invocation, "min-create-rev");
+        long maxCreate = revision(invocation, "max-create-rev");
+        long minMod = revision(invocation, "min-mod-rev");
+        long maxMod = revision(invocation, "max-mod-rev");
+        checkBounds("Create", minCreate, maxCreate);
+        checkBounds("Mod", minMod, maxMod);
+        GetOptions options = GetOptions.DEFAULT
+                .withRange(Octets.toBytes(span[1]))
+                .withRevision(revision(invocation, "rev"))
+                .withLimit(invocation.number("limit"))
+                .withSort(target, order)
+                .withCreateRevisions(minCreate, maxCreate)
+                .withModRevisions(minMod, maxMod);
+        options = keysOnly ? options.withKeysOnly() : options;
+        options = countOnly ? options.withCountOnly() : options;
+        options = serializable ? options.withSerializable() : options;
+        String selector = invocation.line().given("selector");
+        if (selector != null) {
+            checkSelectable(target, order, (minCreate | maxCreate | minMod | maxMod) != 0);
+            options = options.withSelector(Octets.text(selector));
         }
-        return range;
+        return new Op.Get(Octets.toBytes(span[0]), options);
     }
 
-    private static void checkSelectable(Operation.Range range) {
-        if (range.target() != Operation.Target.KEY || range.order() == Operation.Order.DESCEND) {
+    private static long revision(Invocation invocation, String flag) {
+        return Math.max(0, invocation.number(flag));
+    }
+
+    private static void checkSelectable(SortTarget target, SortOrder order, boolean hasBounds) {
+        if (target != SortTarget.KEY || order == SortOrder.DESCEND) {
             throw Invocation.badArguments(
                     "`--selector` returns keys in ascending order; drop `--sort-by` and `--order`");
         }
-        if (!range.bounds().equals(new Operation.Bounds(0, 0, 0, 0))) {
+        if (hasBounds) {
             throw Invocation.badArguments("`--selector` cannot be combined with minimum or maximum revisions");
         }
     }
 
-    private static Operation.Order order(String name) {
+    private static SortOrder order(String name) {
         return switch (name.toUpperCase(Locale.ROOT)) {
-            case "" -> Operation.Order.NONE;
-            case "ASCEND" -> Operation.Order.ASCEND;
-            case "DESCEND" -> Operation.Order.DESCEND;
+            case "" -> SortOrder.NONE;
+            case "ASCEND" -> SortOrder.ASCEND;
+            case "DESCEND" -> SortOrder.DESCEND;
             default -> throw new CliException(CliException.BAD_FEATURE, "bad sort order " + name);
         };
     }
 
-    private static Operation.Target target(String name) {
+    private static SortTarget target(String name) {
         return switch (name.toUpperCase(Locale.ROOT)) {
-            case "", "KEY" -> Operation.Target.KEY;
-            case "CREATE" -> Operation.Target.CREATE;
-            case "MODIFY" -> Operation.Target.MODIFY;
-            case "VALUE" -> Operation.Target.VALUE;
-            case "VERSION" -> Operation.Target.VERSION;
+            case "", "KEY" -> SortTarget.KEY;
+            case "CREATE" -> SortTarget.CREATE;
+            case "MODIFY" -> SortTarget.MOD;
+            case "VALUE" -> SortTarget.VALUE;
+            case "VERSION" -> SortTarget.VERSION;
             default -> throw new CliException(CliException.BAD_FEATURE, "bad sort target " + name);
         };
-    }
-
-    private static Operation.Bounds bounds(Invocation invocation) {
-        Operation.Bounds bounds = new Operation.Bounds(
-                Math.max(0, invocation.number("min-create-rev")),
-                Math.max(0, invocation.number("max-create-rev")),
-                Math.max(0, invocation.number("min-mod-rev")),
-                Math.max(0, invocation.number("max-mod-rev")));
-        checkBounds("Create", bounds.minCreate(), bounds.maxCreate());
-        checkBounds("Mod", bounds.minModify(), bounds.maxModify());
-        return bounds;
     }
 
     private static void checkBounds(String kind, long min, long max) {
@@ -182,28 +191,29 @@ final class KvCommands {
             return new String[] {key, ""};
         }
         if (key.isEmpty()) {
-            return new String[] {Operation.NO_END, Operation.NO_END};
+            return new String[] {Octets.NO_END, Octets.NO_END};
         }
-        return new String[] {key, prefix ? Operation.prefixEnd(key) : Operation.NO_END};
+        return new String[] {key, prefix ? Octets.prefixEnd(key) : Octets.NO_END};
     }
 
     static int del(Invocation invocation) {
-        Operation.Delete operation = deleteOperation(invocation);
+        Op.Delete operation = deleteOperation(invocation);
         OutputFormat format = invocation.format();
         if (invocation.arguments().size() > 1 && !invocation.flag("range")) {
             invocation
                     .console()
-                    .complain("Warning: Keys between " + GoQuote.quote(operation.key()) + " and "
-                            + GoQuote.quote(operation.end())
+                    .complain("Warning: Keys between "
+                            + GoQuote.quote(invocation.arguments().get(0)) + " and "
+                            + GoQuote.quote(invocation.arguments().get(1))
                             + " will be deleted. Please interrupt the command within next 2 seconds to cancel."
                             + " You can provide `--range` flag to avoid the delay.");
             invocation.session().context().pause().forNs(DELETE_WARNING_NS);
         }
-        format.delete(invocation.store().delete(operation));
+        format.delete(await(invocation.client().kv().delete(operation.key(), operation.options())));
         return 0;
     }
 
-    static Operation.Delete deleteOperation(Invocation invocation) {
+    static Op.Delete deleteOperation(Invocation invocation) {
         if (invocation.arguments().isEmpty() || invocation.arguments().size() > 2) {
             throw Invocation.badArguments(
                     "del command needs one argument as key and an optional argument as range_end");
@@ -212,7 +222,8 @@ final class KvCommands {
             throw Invocation.badArguments(BOTH_PREFIX_AND_FROM_KEY);
         }
         String[] span = span(invocation);
-        return new Operation.Delete(span[0], span[1], invocation.flag("prev-kv"));
+        DeleteOptions options = DeleteOptions.DEFAULT.withRange(Octets.toBytes(span[1]));
+        return new Op.Delete(Octets.toBytes(span[0]), invocation.flag("prev-kv") ? options.withPrevious() : options);
     }
 
     static int compaction(Invocation invocation) {
@@ -225,7 +236,7 @@ final class KvCommands {
         } catch (IllegalArgumentException e) {
             throw new CliException(CliException.ERROR, e.getMessage());
         }
-        invocation.store().compact(revision, invocation.flag("physical"));
+        await(invocation.client().kv().compact(revision, invocation.flag("physical")));
         invocation.console().println("compacted revision " + revision);
         return 0;
     }

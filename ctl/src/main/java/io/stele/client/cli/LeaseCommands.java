@@ -1,6 +1,11 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.LeaseKeepAliveResult;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The commands lease grant, revoke, timetolive, list and keep-alive. */
 final class LeaseCommands {
@@ -21,7 +26,7 @@ final class LeaseCommands {
         }
         OutputFormat format = invocation.format();
         try {
-            format.leaseGranted(invocation.store().leaseGrant(ttl));
+            format.leaseGranted(await(invocation.client().lease().grant(ttl)));
         } catch (CliException e) {
             throw new CliException(e.exitCode(), "failed to grant lease (" + e.getMessage() + ")");
         }
@@ -32,7 +37,7 @@ final class LeaseCommands {
         long id = lease(invocation, "lease revoke command needs 1 argument");
         OutputFormat format = invocation.format();
         try {
-            format.leaseRevoked(id, invocation.store().leaseRevoke(id));
+            format.leaseRevoked(id, await(invocation.client().lease().revoke(id)));
         } catch (CliException e) {
             throw new CliException(e.exitCode(), "failed to revoke lease (" + e.getMessage() + ")");
         }
@@ -43,15 +48,15 @@ final class LeaseCommands {
         long id = lease(invocation, "lease timetolive command needs lease ID as argument");
         boolean keys = invocation.flag("keys");
         OutputFormat format = invocation.format();
-        Store store = invocation.store();
-        format.leaseTime(asConnection(() -> store.leaseTimeToLive(id, keys)), keys);
+        Connection connection = invocation.connection();
+        format.leaseTime(asConnection(() -> connection.client().lease().timeToLive(id, keys)), keys);
         return 0;
     }
 
     static int list(Invocation invocation) {
         OutputFormat format = invocation.format();
-        Store store = invocation.store();
-        format.leases(asConnection(store::leases));
+        Connection connection = invocation.connection();
+        format.leases(asConnection(() -> connection.client().lease().list()));
         return 0;
     }
 
@@ -60,14 +65,14 @@ final class LeaseCommands {
         long id = lease(invocation, "lease keep-alive command needs lease ID as argument");
         boolean once = invocation.flag("once");
         OutputFormat format = invocation.format();
-        Store store = invocation.store();
+        Connection connection = invocation.connection();
         CliContext.Pause pause = invocation.session().context().pause();
         long endNs = System.nanoTime(); // the lease's expiry, as far as it is known here
         while (true) {
             long sentNs = System.nanoTime();
-            Reply.Lease reply;
+            LeaseKeepAliveResult reply;
             try {
-                reply = store.leaseKeepAlive(id);
+                reply = await(connection.client().lease().keepAliveOnce(id));
             } catch (CliException e) {
                 if (e.isTransient() && sentNs - endNs < 0) {
                     pause.forNs(SECOND_NS / 2);
@@ -106,16 +111,10 @@ final class LeaseCommands {
         }
     }
 
-    /** One call to the server. */
-    @FunctionalInterface
-    private interface Call<T> {
-        T make();
-    }
-
     /** Failures of these commands have an exit code of their own, as in etcdctl. */
-    private static <T> T asConnection(Call<T> call) {
+    private static <T> T asConnection(Supplier<CompletableFuture<T>> call) {
         try {
-            return call.make();
+            return await(call.get());
         } catch (CliException e) {
             throw new CliException(CliException.BAD_CONNECTION, e.getMessage());
         }

@@ -1,8 +1,18 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.Bytes;
+import io.stele.client.GetResult;
+import io.stele.client.Header;
+import io.stele.client.SteleClient;
+import io.stele.client.recipes.Election;
+import io.stele.client.recipes.LeaseSession;
+import io.stele.client.recipes.Mutex;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.IntSupplier;
 
 /*
@@ -14,18 +24,18 @@ final class LockCommands {
 
     /** A shutdown hook that releases the claim, as etcdctl does. It waits for a program that runs under the lock. */
     private static final class Release extends Thread {
-        private final Claim claim;
+        private final LeaseSession session;
         /** An error until the claim is held. */
         private int exitCode = CliException.ERROR;
 
-        Release(Claim claim) {
+        Release(LeaseSession session) {
             super("release");
-            this.claim = claim;
+            this.session = session;
         }
 
         @Override
         public synchronized void run() {
-            claim.release();
+            release(session);
             Runtime.getRuntime().halt(exitCode);
         }
 
@@ -57,13 +67,16 @@ final class LockCommands {
             throw Invocation.badArguments("lock takes a lock name argument and an optional command to execute");
         }
         OutputFormat format = invocation.format();
-        Claim claim = invocation.store().lock(arguments.get(0), invocation.number("ttl"));
-        Release release = releaseOnSignal(claim);
+        SteleClient client = invocation.client();
+        LeaseSession session = await(LeaseSession.open(client, invocation.number("ttl")));
+        Release release = releaseOnSignal(session);
         try {
-            Reply.Range key = claim.await();
+            GetResult key = acquire(
+                    client,
+                    new Mutex(session, Octets.toBytes(arguments.get(0))).lock().thenApply(Mutex.Held::key));
             return arguments.size() > 1
-                    ? runWhileHeld(claim, release, key, arguments.subList(1, arguments.size()), invocation.console())
-                    : hold(invocation, format, claim, release, key, "session expired");
+                    ? runWhileHeld(session, release, key, arguments.subList(1, arguments.size()), invocation.console())
+                    : hold(invocation, format, session, release, key, "session expired");
         } finally {
             release.cancel();
         }
@@ -82,26 +95,55 @@ final class LockCommands {
             throw Invocation.badArguments("proposal given but -l is set");
         }
         OutputFormat format = invocation.format();
-        Store store = invocation.store();
+        SteleClient client = invocation.client();
+        Election election = new Election(client, Octets.toBytes(arguments.get(0)));
         if (listen) {
-            return observe(invocation, format, store);
+            return observe(invocation, format, election);
         }
-        Claim claim = store.campaign(arguments.get(0), arguments.get(1), TTL_OF_ELECTION);
-        Release release = releaseOnSignal(claim);
+        LeaseSession session = await(LeaseSession.open(client, TTL_OF_ELECTION));
+        Release release = releaseOnSignal(session);
         try {
-            return hold(invocation, format, claim, release, claim.await(), "elect: session expired");
+            GetResult key = acquire(
+                    client,
+                    election.campaign(session, Octets.toBytes(arguments.get(1))).thenApply(Election.Leadership::key));
+            return hold(invocation, format, session, release, key, "elect: session expired");
         } finally {
             release.cancel();
         }
     }
 
-    private static int observe(Invocation invocation, OutputFormat format, Store store) {
+    /** Waits until the lock or the leadership is held, and reads its key. */
+    private static GetResult acquire(SteleClient client, CompletableFuture<Bytes> held) {
+        Bytes key;
+        try {
+            key = held.join();
+        } catch (CompletionException e) {
+            throw new CliException(
+                    CliException.ERROR, Octets.utf8(String.valueOf(e.getCause().getMessage())));
+        }
+        GetResult found = await(client.kv().get(key));
+        if (found.pairs().isEmpty()) {
+            throw new CliException(CliException.ERROR, "lock lost on init");
+        }
+        return found;
+    }
+
+    /** Ends the session, so that no key stays behind. */
+    private static void release(LeaseSession session) {
+        try {
+            session.revoke().join();
+        } catch (CompletionException e) {
+            // The lease expires by itself.
+        }
+    }
+
+    private static int observe(Invocation invocation, OutputFormat format, Election election) {
         Console console = invocation.console();
         CompletableFuture<CliException> ended = new CompletableFuture<>();
-        store.observe(invocation.arguments().get(0), leader -> {
+        election.observe(leader -> {
             try {
                 synchronized (console) {
-                    format.range(leader);
+                    format.range(new GetResult(new Header(0, 0, leader.modRevision(), 0), List.of(leader), 1, false));
                     console.flush();
                 }
             } catch (CliException e) {
@@ -114,25 +156,25 @@ final class LockCommands {
     private static int hold(
             Invocation invocation,
             OutputFormat format,
-            Claim claim,
+            LeaseSession session,
             Release release,
-            Reply.Range key,
+            GetResult key,
             String whenLost) {
         release.hold();
         format.range(key);
         invocation.console().flush();
-        claim.lost().join();
+        session.lost().join();
         throw new CliException(CliException.ERROR, whenLost);
     }
 
-    private static Release releaseOnSignal(Claim claim) {
-        Release release = new Release(claim);
+    private static Release releaseOnSignal(LeaseSession session) {
+        Release release = new Release(session);
         Runtime.getRuntime().addShutdownHook(release);
         return release;
     }
 
     private static int runWhileHeld(
-            Claim claim, Release release, Reply.Range key, List<String> program, Console console) {
+            LeaseSession session, Release release, GetResult key, List<String> program, Console console) {
         try {
             int exitCode = release.after(() -> run(key, program, console));
             if (exitCode != 0) {
@@ -140,13 +182,13 @@ final class LockCommands {
             }
             return 0;
         } finally {
-            claim.release();
+            release(session);
         }
     }
 
-    private static int run(Reply.Range key, List<String> program, Console console) {
+    private static int run(GetResult key, List<String> program, Console console) {
         Map<String, String> variables = Map.of(
-                "ETCD_LOCK_KEY", key.pairs().get(0).key(),
+                "ETCD_LOCK_KEY", Octets.of(key.first().key()),
                 "ETCD_LOCK_REV", String.valueOf(key.header().revision()));
         return ChildProgram.run(program, variables, console);
     }

@@ -1,5 +1,13 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.Alarm;
+import io.stele.client.AlarmResult;
+import io.stele.client.DowngradeResult;
+import io.stele.client.MaintenanceClient;
+import io.stele.client.SnapshotResult;
+import io.stele.transport.ApiError;
 import io.stele.transport.snapshot.SnapshotException;
 import io.stele.transport.snapshot.SnapshotReader;
 import io.stele.transport.snapshot.SnapshotSummary;
@@ -18,6 +26,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** The commands alarm list and disarm, snapshot save and status, defrag and downgrade. */
 final class MaintenanceCommands {
@@ -29,14 +40,14 @@ final class MaintenanceCommands {
 
     private static final int OPERATION_VALIDATE = 0;
     private static final int OPERATION_ENABLE = 1;
-    static final int OPERATION_CANCEL = 2;
+    private static final int OPERATION_CANCEL = 2;
     private static final long PROGRESS_BYTES = 64L * 1024 * 1024;
 
     private MaintenanceCommands() {}
 
     static int alarmList(Invocation invocation) {
         noArguments(invocation, "alarm list");
-        invocation.format().alarms(invocation.store().alarms());
+        invocation.format().alarms(await(invocation.client().maintenance().alarms()));
         return 0;
     }
 
@@ -44,14 +55,14 @@ final class MaintenanceCommands {
     static int alarmDisarm(Invocation invocation) {
         noArguments(invocation, "alarm disarm");
         OutputFormat format = invocation.format();
-        Store store = invocation.store();
-        Reply.Alarms last = store.alarms();
-        List<Reply.Alarm> lifted = new ArrayList<>();
-        for (Reply.Alarm alarm : last.alarms()) {
-            last = store.disarm(alarm);
+        MaintenanceClient member = invocation.client().maintenance();
+        AlarmResult last = await(member.alarms());
+        List<Alarm> lifted = new ArrayList<>();
+        for (Alarm alarm : last.alarms()) {
+            last = await(member.disarm(alarm));
             lifted.addAll(last.alarms());
         }
-        format.alarms(new Reply.Alarms(last.header(), lifted));
+        format.alarms(new AlarmResult(last.header(), lifted));
         return 0;
     }
 
@@ -61,16 +72,28 @@ final class MaintenanceCommands {
         }
     }
 
-    /** The file gets its name only when it is complete, verified and synced. */
+    /** Writes a snapshot into a file, and syncs it. */
+    @FunctionalInterface
+    interface Download {
+        void into(Path file) throws IOException;
+    }
+
     static int snapshotSave(Invocation invocation) {
         Path file = file(invocation, "snapshot save");
         if (invocation.endpoints().size() != 1) {
             throw Invocation.badArguments("snapshot must be requested to one selected node, not multiple "
                     + String.join(" ", invocation.endpoints()));
         }
+        publish(file, unfinished -> save(invocation, unfinished));
+        invocation.console().println("Snapshot saved at " + Octets.utf8(file.toString()));
+        return 0;
+    }
+
+    /** The file gets its name only when it is complete, verified and synced. */
+    static void publish(Path file, Download download) {
         Path unfinished = file.resolveSibling(file.getFileName() + UNFINISHED);
         try {
-            save(invocation, unfinished);
+            download.into(unfinished);
             SnapshotReader.open(unfinished, true).close();
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException | UncheckedIOException e) {
@@ -80,8 +103,6 @@ final class MaintenanceCommands {
         } finally {
             unfinished.toFile().delete(); // already renamed, or incomplete
         }
-        invocation.console().println("Snapshot saved at " + Octets.utf8(file.toString()));
-        return 0;
     }
 
     /** For the two most common failures, Java's message is only the file's name. */
@@ -101,28 +122,44 @@ final class MaintenanceCommands {
         Files.deleteIfExists(unfinished); // a leftover file may have wider permissions
         Files.createFile(unfinished, OWNER_ONLY);
         try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
-            long[] shown = new long[1];
-            invocation.store().snapshot((bytes, written, remaining) -> {
-                try {
-                    out.write(bytes);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
+            AtomicLong written = new AtomicLong();
+            AtomicReference<IOException> unwritable = new AtomicReference<>();
+            CompletableFuture<SnapshotResult> all = invocation
+                    .client()
+                    .maintenance()
+                    .snapshot((buffer, offset, length, remaining) -> {
+                        byte[] bytes = new byte[length];
+                        buffer.getBytes(offset, bytes);
+                        try {
+                            out.write(bytes);
+                        } catch (IOException e) {
+                            unwritable.set(e);
+                            throw new UncheckedIOException(e);
+                        }
+                        long total = written.addAndGet(length);
+                        if (total % PROGRESS_BYTES < length && remaining > 0) {
+                            invocation
+                                    .console()
+                                    .complain(total / 1_000_000 + " MB, about " + remaining / 1_000_000
+                                            + " MB remaining");
+                        }
+                    });
+            try {
+                await(all);
+            } catch (CliException e) {
+                if (unwritable.get() != null) {
+                    throw unwritable.get();
                 }
-                if (written - shown[0] >= PROGRESS_BYTES && remaining > 0) {
-                    shown[0] = written;
-                    invocation
-                            .console()
-                            .complain(written / 1_000_000 + " MB, about " + remaining / 1_000_000 + " MB remaining");
-                }
-            });
+                throw e;
+            }
             out.getFD().sync();
         }
     }
 
     static int snapshotStatus(Invocation invocation) {
-        String format = invocation.text(CommandTable.WRITE_OUT);
+        String format = invocation.text(Invocation.WRITE_OUT);
         if (!SnapshotSummary.FORMATS.contains(format)) {
-            invocation.anyFormat(false); // throws an error that lists the valid formats
+            invocation.anyFormat(); // throws an error that lists the valid formats
         }
         try {
             for (String line :
@@ -149,7 +186,11 @@ final class MaintenanceCommands {
         for (String endpoint : endpoints) {
             long beginNs = System.nanoTime();
             try {
-                invocation.store(List.of(endpoint)).defragment();
+                await(invocation
+                        .connection(List.of(endpoint))
+                        .client()
+                        .maintenance()
+                        .defragment());
                 invocation.console().println("Finished defragmenting etcd member[" + endpoint + "]. " + took(beginNs));
             } catch (CliException e) {
                 exitCode = CliException.ERROR;
@@ -167,20 +208,27 @@ final class MaintenanceCommands {
     }
 
     static int downgradeValidate(Invocation invocation) {
-        Reply.Downgrade reply = invocation.store().downgrade(OPERATION_VALIDATE, target(invocation));
-        invocation.format().downgraded(reply, "Downgrade validate success, cluster version " + reply.version());
-        return 0;
+        return downgrade(invocation, OPERATION_VALIDATE, "validate", target(invocation));
     }
 
     static int downgradeEnable(Invocation invocation) {
-        Reply.Downgrade reply = invocation.store().downgrade(OPERATION_ENABLE, target(invocation));
-        invocation.format().downgraded(reply, "Downgrade enable success, cluster version " + reply.version());
-        return 0;
+        return downgrade(invocation, OPERATION_ENABLE, "enable", target(invocation));
     }
 
     static int downgradeCancel(Invocation invocation) {
-        Reply.Downgrade reply = invocation.store().downgrade(OPERATION_CANCEL, "");
-        invocation.format().downgraded(reply, "Downgrade cancel success, cluster version " + reply.version());
+        return downgrade(invocation, OPERATION_CANCEL, "cancel", "");
+    }
+
+    private static int downgrade(Invocation invocation, int action, String verb, String target) {
+        OutputFormat format = invocation.format();
+        MaintenanceClient member = invocation.client().maintenance();
+        if (action != OPERATION_CANCEL && await(member.version()).memberFeatureLevel() == 1) {
+            // Release 0.1.0 would report success without being able to downgrade.
+            throw new CliException(CliException.ERROR, ApiError.DOWNGRADE_UNSUPPORTED.text());
+        }
+        DowngradeResult reply = await(member.downgrade(action, target));
+        format.downgraded(
+                reply, "Downgrade " + verb + " success, cluster version " + Octets.utf8(reply.clusterVersion()));
         return 0;
     }
 

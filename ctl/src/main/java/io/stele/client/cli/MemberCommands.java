@@ -1,5 +1,12 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.ClusterClient;
+import io.stele.client.MaintenanceClient;
+import io.stele.client.Member;
+import io.stele.client.MemberListResult;
+import io.stele.client.StatusResult;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,8 +19,9 @@ final class MemberCommands {
         if (!consistency.equals("l") && !consistency.equals("s")) {
             throw Invocation.badArguments("unknown consistency flag \"" + consistency + "\"");
         }
-        OutputFormat format = invocation.anyFormat(false);
-        format.members(invocation.store().members(consistency.equals("l")));
+        ListFormat format = invocation.anyFormat();
+        ClusterClient cluster = invocation.client().cluster();
+        format.members(await(consistency.equals("l") ? cluster.members() : cluster.membersAsKnown()));
         return 0;
     }
 
@@ -31,30 +39,34 @@ final class MemberCommands {
             throw Invocation.badArguments("--auto-promote needs --learner");
         }
         OutputFormat format = invocation.format();
-        Store store = invocation.store();
-        Reply.Members added =
-                autoPromotes ? store.memberAddAutoPromoted(urls) : store.memberAdd(urls, invocation.flag("learner"));
+        ClusterClient cluster = invocation.client().cluster();
+        MemberListResult added =
+                await(autoPromotes ? cluster.addAutoPromoted(urls) : cluster.add(urls, invocation.flag("learner")));
         format.memberAdded(withName(added, arguments.get(0)));
         return 0;
     }
 
     /** The name is only for the output: a member publishes its own when it starts. */
-    static Reply.Members withName(Reply.Members added, String name) {
-        List<Reply.Member> members = new ArrayList<>();
-        for (Reply.Member member : added.members()) {
+    static MemberListResult withName(MemberListResult added, String name) {
+        List<Member> members = new ArrayList<>();
+        for (Member member : added.members()) {
             members.add(
-                    member.id() != added.changed()
+                    member.id() != added.changedId()
                             ? member
-                            : new Reply.Member(
-                                    member.id(), name, member.peerUrls(), member.clientUrls(), member.learner()));
+                            : new Member(
+                                    member.id(),
+                                    Octets.text(name),
+                                    member.peerUrls(),
+                                    member.clientUrls(),
+                                    member.isLearner()));
         }
-        return new Reply.Members(added.header(), members, added.changed());
+        return new MemberListResult(added.header(), members, added.changedId());
     }
 
     static int remove(Invocation invocation) {
         long id = id(invocation);
         OutputFormat format = invocation.format();
-        format.memberChanged(invocation.store().memberRemove(id), "removed from");
+        format.memberChanged(await(invocation.client().cluster().remove(id)), "removed from");
         return 0;
     }
 
@@ -62,14 +74,14 @@ final class MemberCommands {
         long id = id(invocation);
         List<String> urls = urls(invocation);
         OutputFormat format = invocation.format();
-        format.memberChanged(invocation.store().memberUpdate(id, urls), "updated in");
+        format.memberChanged(await(invocation.client().cluster().update(id, urls)), "updated in");
         return 0;
     }
 
     static int promote(Invocation invocation) {
         long id = id(invocation);
         OutputFormat format = invocation.format();
-        format.memberChanged(invocation.store().memberPromote(id), "promoted in");
+        format.memberChanged(await(invocation.client().cluster().promote(id)), "promoted in");
         return 0;
     }
 
@@ -81,10 +93,11 @@ final class MemberCommands {
         long target = id(invocation);
         OutputFormat format = invocation.format();
         for (String endpoint : invocation.endpoints()) {
-            Store store = invocation.store(List.of(endpoint));
-            Reply.Status status = store.status();
-            if (status.leader() == status.header().memberId()) {
-                format.leaderMoved(store.moveLeader(target), status.leader(), target);
+            MaintenanceClient member =
+                    invocation.connection(List.of(endpoint)).client().maintenance();
+            StatusResult status = await(member.status());
+            if (status.leaderId() == status.header().memberId()) {
+                format.leaderMoved(await(member.moveLeader(target)), status.leaderId(), target);
                 return 0;
             }
         }
@@ -96,15 +109,16 @@ final class MemberCommands {
         List<String> endpoints = new ArrayList<>();
         Security security = Security.of(invocation, "");
         boolean needsTls = security.isAnyTls(invocation.endpoints());
-        for (Reply.Member member : invocation.store().members(false).members()) {
+        for (Member member :
+                await(invocation.client().cluster().membersAsKnown()).members()) {
             List<String> usable = member.clientUrls().stream()
                     .filter(url -> !needsTls || security.isTls(url))
                     .toList();
             if (usable.isEmpty() && !member.clientUrls().isEmpty()) {
                 throw new CliException(
                         CliException.ERROR,
-                        "member " + member.name() + " advertises only plaintext URLs " + member.clientUrls()
-                                + "; list the endpoints with --endpoints instead of --cluster");
+                        "member " + Octets.utf8(member.name()) + " advertises only plaintext URLs "
+                                + member.clientUrls() + "; list the endpoints with --endpoints instead of --cluster");
             }
             endpoints.addAll(usable);
         }

@@ -1,7 +1,13 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.ClusterClient;
+import io.stele.client.Member;
+import io.stele.client.MemberListResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,26 +20,36 @@ final class MemberReplaceCommand {
     private static final Pattern SHELL_WORD = Pattern.compile("[A-Za-z0-9_@%+=:,./-]+");
     private static final String CLIENT_PORT = ":2379";
 
+    /** The request that swaps the member. */
+    @FunctionalInterface
+    interface Swap {
+        CompletableFuture<MemberListResult> replace(long id, List<String> peerUrls, List<String> clientUrls);
+    }
+
     private MemberReplaceCommand() {}
 
     static int run(Invocation invocation) {
         if (invocation.arguments().size() != 1 || invocation.arguments().get(0).isEmpty()) {
             throw Invocation.badArguments("member replace needs one argument: the member's name");
         }
-        String name = invocation.arguments().get(0);
         OutputFormat format = invocation.format();
-        Reply.Members before = invocation.store().members(true);
-        List<Reply.Member> named = before.members().stream()
-                .filter(each -> each.name().equals(name))
+        ClusterClient cluster = invocation.client().cluster();
+        return run(invocation, format, await(cluster.members()), cluster::replace);
+    }
+
+    static int run(Invocation invocation, OutputFormat format, MemberListResult before, Swap swap) {
+        String name = invocation.arguments().get(0);
+        List<Member> named = before.members().stream()
+                .filter(each -> Octets.utf8(each.name()).equals(name))
                 .toList();
         if (named.size() > 1) {
             throw new CliException(
                     CliException.ERROR,
                     named.size() + " members are named " + GoQuote.quote(name) + "; use member remove and member add");
         }
-        Reply.Members after = named.isEmpty()
+        MemberListResult after = named.isEmpty()
                 ? earlierReplacement(invocation, before, name)
-                : replace(invocation, before, named.get(0));
+                : replace(invocation, before, named.get(0), swap);
         if (format instanceof SimpleFormat) {
             printStart(invocation.console(), after, name, named.isEmpty() ? null : named.get(0));
         } else {
@@ -42,21 +58,21 @@ final class MemberReplaceCommand {
         return 0;
     }
 
-    private static Reply.Members replace(Invocation invocation, Reply.Members before, Reply.Member old) {
-        if (before.members().stream().noneMatch(each -> each.id() != old.id() && !each.learner())) {
+    private static MemberListResult replace(Invocation invocation, MemberListResult before, Member old, Swap swap) {
+        if (before.members().stream().noneMatch(each -> each.id() != old.id() && !each.isLearner())) {
             throw new CliException(
                     CliException.ERROR,
                     "cannot replace the only voter; add another with member add --learner --auto-promote first");
         }
         List<String> peerUrls = urls(invocation, "peer-urls", old.peerUrls());
         List<String> clientUrls = urls(invocation, "client-urls", clientUrls(old, peerUrls));
-        return invocation.store().memberReplace(old.id(), peerUrls, clientUrls);
+        return await(swap.replace(old.id(), peerUrls, clientUrls));
     }
 
     /** Of the learners that have not started, only a replacement has client URLs. */
-    private static Reply.Members earlierReplacement(Invocation invocation, Reply.Members members, String name) {
-        List<Reply.Member> waiting = members.members().stream()
-                .filter(each -> each.learner()
+    private static MemberListResult earlierReplacement(Invocation invocation, MemberListResult members, String name) {
+        List<Member> waiting = members.members().stream()
+                .filter(each -> each.isLearner()
                         && each.name().isEmpty()
                         && !each.clientUrls().isEmpty())
                 .filter(each -> each.peerUrls().equals(urls(invocation, "peer-urls", each.peerUrls())))
@@ -69,7 +85,7 @@ final class MemberReplaceCommand {
                                     ? "; see member list"
                                     : ", and several replacements have not started; choose one with --peer-urls"));
         }
-        return new Reply.Members(
+        return new MemberListResult(
                 members.header(), members.members(), waiting.get(0).id());
     }
 
@@ -79,7 +95,7 @@ final class MemberReplaceCommand {
     }
 
     /** The old member's, on the new host if it has moved. One that never started gets the default port. */
-    private static List<String> clientUrls(Reply.Member old, List<String> peerUrls) {
+    private static List<String> clientUrls(Member old, List<String> peerUrls) {
         Matcher peer = TCP_URL.matcher(peerUrls.get(0));
         if (!peer.matches()) {
             return old.clientUrls();
@@ -98,30 +114,30 @@ final class MemberReplaceCommand {
     }
 
     /** {@code old}: null if an earlier run has replaced it. */
-    private static void printStart(Console console, Reply.Members after, String name, Reply.Member old) {
-        String id = Long.toHexString(after.changed());
+    private static void printStart(Console console, MemberListResult after, String name, Member old) {
+        String id = Long.toHexString(after.changedId());
         if (old == null) {
             console.println("No member is named " + GoQuote.quote(name) + ". Learner " + id
                     + " has replaced a member and not started yet; nothing was changed.");
         } else {
             console.println("Member " + Long.toHexString(old.id()) + " replaced by learner " + id + " in cluster "
                     + Long.toHexString(after.header().clusterId()) + "."
-                    + (old.learner() ? "" : " The leader promotes it once it has caught up."));
+                    + (old.isLearner() ? "" : " The leader promotes it once it has caught up."));
         }
         console.println("Start it with an empty data directory, and add the old member's TLS and other flags:");
         console.println("");
         console.println(startCommand(after, name, name + "-" + id + ".data"));
     }
 
-    private static String startCommand(Reply.Members after, String name, String dataDirectory) {
+    private static String startCommand(MemberListResult after, String name, String dataDirectory) {
         List<String> cluster = new ArrayList<>();
         String peerUrls = "";
         String clientUrls = "";
-        for (Reply.Member member : MemberCommands.withName(after, name).members()) {
+        for (Member member : MemberCommands.withName(after, name).members()) {
             if (!member.name().isEmpty()) {
-                member.peerUrls().forEach(url -> cluster.add(member.name() + "=" + url));
+                member.peerUrls().forEach(url -> cluster.add(Octets.utf8(member.name()) + "=" + url));
             }
-            if (member.id() == after.changed()) {
+            if (member.id() == after.changedId()) {
                 peerUrls = String.join(",", member.peerUrls());
                 clientUrls = String.join(",", member.clientUrls());
             }

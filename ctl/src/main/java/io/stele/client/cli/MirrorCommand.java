@@ -1,5 +1,17 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.Bytes;
+import io.stele.client.GetOptions;
+import io.stele.client.KeyValue;
+import io.stele.client.Op;
+import io.stele.client.Page;
+import io.stele.client.WatchEnd;
+import io.stele.client.WatchEvent;
+import io.stele.client.WatchEvents;
+import io.stele.client.WatchListener;
+import io.stele.client.WatchOptions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,7 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * source revision becomes one transaction at the destination, unless it exceeds --max-txn-ops. Both connections are
  * reopened when lost, without missing a change; copying a change twice has the same result.
  */
-final class MirrorCommand {
+final class MirrorCommand implements WatchListener {
     private static final long PROGRESS_NS = 30_000_000_000L;
 
     /** How often a change is sent to an unreachable destination, and the pause between attempts. */
@@ -27,23 +39,24 @@ final class MirrorCommand {
     /** The bytes of keys and values in one transaction of the initial copy. */
     private static final int BATCH_BYTES_MAX = 512 * 1024;
 
-    private final Store source;
-    private final Store destination;
+    private final Connection source;
+    private final Connection destination;
     private final CliContext.Pause pause;
-    private final String prefix;
-    private final String newPrefix;
+    private final Bytes prefix;
+    private final Bytes newPrefix;
     private final int operationsMax;
     private final AtomicLong copied = new AtomicLong();
-    private final List<Operation> batch = new ArrayList<>();
-    private final Set<String> batchKeys = new HashSet<>();
+    private final List<Op> batch = new ArrayList<>();
+    private final Set<Bytes> batchKeys = new HashSet<>();
+    private final CompletableFuture<CliException> ended = new CompletableFuture<>();
     private int batchBytes;
 
     private MirrorCommand(
-            Store source,
-            Store destination,
+            Connection source,
+            Connection destination,
             CliContext.Pause pause,
-            String prefix,
-            String newPrefix,
+            Bytes prefix,
+            Bytes newPrefix,
             int operationsMax) {
         this.source = source;
         this.destination = destination;
@@ -70,11 +83,11 @@ final class MirrorCommand {
             throw Invocation.badArguments("--max-txn-ops must be at least 1");
         }
         MirrorCommand mirror = new MirrorCommand(
-                invocation.store(),
-                invocation.destinationStore(List.of(arguments.get(0).split(","))),
+                invocation.connection(),
+                invocation.destination(List.of(arguments.get(0).split(","))),
                 invocation.session().context().pause(),
-                prefix,
-                newPrefix.isEmpty() && !withoutPrefix ? prefix : newPrefix,
+                Octets.toBytes(prefix),
+                Octets.toBytes(newPrefix.isEmpty() && !withoutPrefix ? prefix : newPrefix),
                 (int) operationsMax);
         mirror.printProgress(invocation.console());
         throw mirror.copy(invocation.number("rev"));
@@ -97,84 +110,68 @@ final class MirrorCommand {
     /** Mirrors until an error occurs, and returns that. */
     private CliException copy(long revision) {
         long next = revision > 1 ? revision : copyAll() + 1;
-        CompletableFuture<CliException> ended = new CompletableFuture<>();
-        String end = prefix.isEmpty() ? Operation.NO_END : Operation.prefixEnd(prefix);
-        source.watch(new Operation.Watch(first(), end, next, false, false), reply -> {
-            try {
-                onChanges(reply);
-            } catch (CliException e) {
-                ended.complete(e);
-            }
-        });
+        source.client().watch().watch(prefix, WatchOptions.DEFAULT.withPrefix().withStartRevision(next), this);
         return ended.join();
-    }
-
-    private String first() {
-        return prefix.isEmpty() ? Operation.NO_END : prefix;
     }
 
     /** Copies all pairs at one revision, and returns that revision. */
     private long copyAll() {
-        String end = prefix.isEmpty() ? Operation.NO_END : Operation.prefixEnd(prefix);
-        String from = first();
-        long revision = 0;
-        boolean more = true;
-        while (more) {
-            Reply.Range page = source.range(new Operation.Range(
-                    from,
-                    end,
-                    revision,
-                    PAGE,
-                    Operation.Order.NONE,
-                    Operation.Target.KEY,
-                    new Operation.Bounds(0, 0, 0, 0),
-                    new Operation.Form(false, false, false)));
-            revision = revision == 0 ? page.header().revision() : revision;
-            for (Reply.Pair pair : page.pairs()) {
+        Page page = await(source.client()
+                .kv()
+                .page(prefix, GetOptions.DEFAULT.withPrefix().withLimit(PAGE)));
+        while (true) {
+            for (KeyValue pair : page.pairs()) {
                 if (batchBytes + pair.key().length() + pair.value().length() > BATCH_BYTES_MAX) {
                     commit();
                 }
                 put(pair);
-                from = pair.key() + '\0';
             }
-            more = page.more();
+            if (!page.hasNext()) {
+                commit();
+                return page.revision();
+            }
+            page = await(page.next());
         }
-        commit();
-        return revision;
     }
 
     /** Receives complete revisions, in order. */
-    private void onChanges(Reply.Watched reply) {
-        long revision = 0;
-        for (Reply.Event event : reply.events()) {
-            if (event.pair().modRevision() != revision) {
-                commit();
-                revision = event.pair().modRevision();
+    @Override
+    public void onEvents(WatchEvents events) {
+        try {
+            long revision = 0;
+            for (WatchEvent event : events.events()) {
+                if (event.pair().modRevision() != revision) {
+                    commit();
+                    revision = event.pair().modRevision();
+                }
+                if (event.isDelete()) {
+                    Bytes key = renamed(event.pair().key());
+                    add(key, Op.delete(key), 0);
+                } else {
+                    put(event.pair());
+                }
             }
-            if (event.deletion()) {
-                String key = renamed(event.pair().key());
-                add(key, new Operation.Delete(key, "", false), 0);
-            } else {
-                put(event.pair());
-            }
-        }
-        commit();
-        if (reply.canceled()) {
-            throw new CliException(
-                    CliException.ERROR,
-                    reply.compactRevision() > 0
-                            ? "etcdserver: mvcc: required revision has been compacted"
-                            : reply.reason());
+            commit();
+        } catch (CliException e) {
+            ended.complete(e);
         }
     }
 
-    private void put(Reply.Pair pair) {
-        String key = renamed(pair.key());
-        Operation put = new Operation.Put(key, pair.value(), 0, false, false, false);
-        add(key, put, key.length() + pair.value().length());
+    @Override
+    public void onEnd(WatchEnd end) {
+        ended.complete(new CliException(
+                CliException.ERROR,
+                end.compactRevision() > 0
+                        ? "etcdserver: mvcc: required revision has been compacted"
+                        : Octets.utf8(end.text())));
     }
 
-    private void add(String key, Operation operation, int bytes) {
+    private void put(KeyValue pair) {
+        Bytes key = renamed(pair.key());
+        add(key, Op.put(key, pair.value()), key.length() + pair.value().length());
+    }
+
+    private void add(Bytes key, Op operation, int bytes) {
         if (batch.size() == operationsMax || !batchKeys.add(key)) { // nested transactions may change a key twice
             commit();
             batchKeys.add(key);
@@ -201,7 +198,7 @@ final class MirrorCommand {
     private void send() {
         for (int attempt = 1; true; attempt++) {
             try {
-                destination.txn(List.of(), batch, List.of());
+                await(destination.client().kv().commit(new Op.Txn(List.of(), List.copyOf(batch), List.of())));
                 return;
             } catch (CliException e) {
                 if (!e.isTransient() || attempt == ATTEMPTS_MAX) {
@@ -212,7 +209,7 @@ final class MirrorCommand {
         }
     }
 
-    private String renamed(String key) {
-        return newPrefix + key.substring(prefix.length());
+    private Bytes renamed(Bytes key) {
+        return newPrefix.plus(key.from(prefix.length()));
     }
 }

@@ -3,9 +3,11 @@ package io.stele.client.cli;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.stele.client.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /*
  * Octet strings: Strings in which each char is one byte, 0 to 255. Keys and values are bytes, whatever the terminal's
@@ -14,7 +16,23 @@ import java.nio.file.Path;
  * name, is converted with utf8().
  */
 final class Octets {
+    /** The range end that means no end: all keys from the first on. */
+    static final String NO_END = "\0";
+
     private Octets() {}
+
+    static String of(Bytes bytes) {
+        return of(bytes.toArray());
+    }
+
+    static Bytes toBytes(String octets) {
+        return Bytes.of(bytes(octets));
+    }
+
+    /** The range end for all keys with this prefix. */
+    static String prefixEnd(String prefix) {
+        return of(toBytes(prefix).prefixEnd());
+    }
 
     static String of(byte[] bytes) {
         return new String(bytes, ISO_8859_1);
@@ -26,6 +44,10 @@ final class Octets {
 
     static String utf8(String text) {
         return isAscii(text) ? text : of(text.getBytes(UTF_8));
+    }
+
+    static List<String> utf8(List<String> texts) {
+        return texts.stream().map(Octets::utf8).toList();
     }
 
     static String text(String octets) {

@@ -1,92 +1,95 @@
 package io.stele.client.cli;
 
+import io.stele.client.AlarmResult;
+import io.stele.client.AuthResult;
+import io.stele.client.DeleteResult;
+import io.stele.client.DowngradeResult;
+import io.stele.client.GetResult;
+import io.stele.client.Header;
+import io.stele.client.KeyValue;
+import io.stele.client.LeaseGrantResult;
+import io.stele.client.LeaseKeepAliveResult;
+import io.stele.client.LeaseListResult;
+import io.stele.client.LeaseRevokeResult;
+import io.stele.client.LeaseTimeToLiveResult;
+import io.stele.client.MemberListResult;
+import io.stele.client.MoveLeaderResult;
+import io.stele.client.PutResult;
+import io.stele.client.SelectorChange;
+import io.stele.client.TxnResult;
+import io.stele.client.WatchEnd;
+import io.stele.client.WatchEvent;
 import java.util.List;
 
 /*
  * Prints replies, with one implementation for each value of --write-out. A format that cannot show a reply is refused
  * before the request is sent, whereas etcdctl sends it first.
  */
-interface OutputFormat {
-    /** One endpoint's health. {@code took} is null if no request was timed; {@code error} is empty if it is healthy. */
-    record Health(String endpoint, boolean healthy, String took, String error) {}
+interface OutputFormat extends ListFormat {
+    /** One watch event. {@code previous} is null unless it was requested. */
+    record Event(boolean deletion, KeyValue pair, KeyValue previous, boolean entered, boolean left) {
+        public static Event of(WatchEvent event, boolean isSelection, boolean showsPrevious) {
+            SelectorChange change = event.selectorChange();
+            return new Event(
+                    isSelection ? change == SelectorChange.DELETED : event.isDelete(),
+                    event.pair(),
+                    showsPrevious ? event.previous() : null,
+                    isSelection && change == SelectorChange.ENTERED,
+                    isSelection && event.isDelete());
+        }
 
-    /** An endpoint and its status; {@code levels} is null without --feature-level. */
-    record EndpointStatus(String endpoint, Reply.Status status, Reply.FeatureLevels levels) {}
-
-    /** One endpoint and the checksum of its history. */
-    record EndpointHash(String endpoint, Reply.HashKv hash) {}
-
-    void put(Reply.Put reply);
-
-    void range(Reply.Range reply);
-
-    void delete(Reply.Delete reply);
-
-    void txn(Reply.Txn reply);
-
-    void watched(Reply.Watched reply);
-
-    void leaseGranted(Reply.Lease reply);
-
-    void leaseRevoked(long id, Reply.Done reply);
-
-    void leaseRenewed(Reply.Lease reply);
-
-    void leaseTime(Reply.LeaseTime reply, boolean keys);
-
-    void leases(Reply.Leases reply);
-
-    void indexes(Reply.Indexes reply);
-
-    /** The simple format prints the text, and the others the index. */
-    default void indexChanged(Reply.Indexes reply, String text) {
-        indexes(reply);
+        /** ENTER and LEAVE are puts that make a key match a selector, or stop matching it. */
+        public String type() {
+            if (deletion) {
+                return "DELETE";
+            }
+            return entered ? "ENTER" : left ? "LEAVE" : "PUT";
+        }
     }
 
-    void members(Reply.Members reply);
+    void put(PutResult reply);
 
-    void memberAdded(Reply.Members reply);
+    void range(GetResult reply);
+
+    void delete(DeleteResult reply);
+
+    void txn(TxnResult reply);
+
+    /** One watch response; {@code end} is null unless it is a cancellation. */
+    void watched(Header header, List<Event> events, WatchEnd end);
+
+    void leaseGranted(LeaseGrantResult reply);
+
+    void leaseRevoked(long id, LeaseRevokeResult reply);
+
+    void leaseRenewed(LeaseKeepAliveResult reply);
+
+    void leaseTime(LeaseTimeToLiveResult reply, boolean keys);
+
+    void leases(LeaseListResult reply);
+
+    void memberAdded(MemberListResult reply);
 
     /** {@code done} describes the change, as in "removed from". */
-    void memberChanged(Reply.Members reply, String done);
+    void memberChanged(MemberListResult reply, String done);
 
-    void leaderMoved(Reply.Done reply, long from, long to);
+    void leaderMoved(MoveLeaderResult reply, long from, long to);
 
-    void alarms(Reply.Alarms reply);
-
-    /** {@code text} is what the simple format prints. */
-    void downgraded(Reply.Downgrade reply, String text);
+    void alarms(AlarmResult reply);
 
     /** {@code text} is what the simple format prints. */
-    void authChanged(Reply.Auth reply, String text);
+    void downgraded(DowngradeResult reply, String text);
 
-    void authStatus(Reply.Auth reply);
+    /** {@code text} is what the simple format prints. */
+    void authChanged(AuthResult reply, String text);
 
-    void user(String name, Reply.Auth reply);
+    void authStatus(AuthResult reply);
 
-    void users(Reply.Auth reply);
+    void user(String name, AuthResult reply);
 
-    void role(String name, Reply.Auth reply);
+    void users(AuthResult reply);
 
-    void roles(Reply.Auth reply);
+    void role(String name, AuthResult reply);
 
-    void hashes(List<EndpointHash> list);
-
-    void health(List<Health> list);
-
-    void status(List<EndpointStatus> list);
-
-    static OutputFormat of(String name, Console console, boolean hex, boolean valuesOnly) {
-        return switch (name) {
-            case "simple" -> new SimpleFormat(console, hex, valuesOnly);
-            case "json" -> new JsonFormat(console, hex);
-            case "fields" -> new FieldsFormat(console, hex);
-            case "table" -> new TableFormat(console);
-            default ->
-                throw new CliException(
-                        CliException.BAD_FEATURE,
-                        "unsupported output format" + (name.isEmpty() ? "" : " " + name)
-                                + "; use simple, json, fields or table");
-        };
-    }
+    void roles(AuthResult reply);
 }

@@ -1,32 +1,36 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.AuthResult;
+import io.stele.client.Permission;
 import java.util.List;
 import java.util.Locale;
 
 /** The commands role add, delete, get, list, grant-permission and revoke-permission. */
 final class RoleCommands {
-    private static final String OPEN_ENDED = ", <open ended>";
 
     private RoleCommands() {}
 
     static int add(Invocation invocation) {
         String name = name(invocation, "add");
         OutputFormat format = invocation.format();
-        format.authChanged(invocation.store().users().roleAdd(name), "Role " + name + " created");
+        format.authChanged(await(invocation.client().auth().addRole(Octets.text(name))), "Role " + name + " created");
         return 0;
     }
 
     static int delete(Invocation invocation) {
         String name = name(invocation, "delete");
         OutputFormat format = invocation.format();
-        format.authChanged(invocation.store().users().roleDelete(name), "Role " + name + " deleted");
+        format.authChanged(
+                await(invocation.client().auth().deleteRole(Octets.text(name))), "Role " + name + " deleted");
         return 0;
     }
 
     static int get(Invocation invocation) {
         String name = name(invocation, "get");
         OutputFormat format = invocation.format();
-        format.role(name, invocation.store().users().role(name));
+        format.role(name, await(invocation.client().auth().role(Octets.text(name))));
         return 0;
     }
 
@@ -35,7 +39,7 @@ final class RoleCommands {
             throw Invocation.badArguments("role list command requires no arguments");
         }
         OutputFormat format = invocation.format();
-        format.roles(invocation.store().users().roles());
+        format.roles(await(invocation.client().auth().roles()));
         return 0;
     }
 
@@ -45,12 +49,15 @@ final class RoleCommands {
             throw Invocation.badArguments(
                     "role grant command requires role name, permission type, and key [endkey] as its argument");
         }
-        Reply.PermissionType type = type(arguments.get(1));
+        Permission.Type type = type(arguments.get(1));
         String key = key(arguments.get(2));
         String end = end(invocation, arguments.subList(2, arguments.size()));
         OutputFormat format = invocation.format();
         String role = arguments.get(0);
-        Reply.Auth granted = invocation.store().users().roleGrant(role, new Reply.Permission(type, key, end));
+        AuthResult granted = await(invocation
+                .client()
+                .auth()
+                .grantPermission(Octets.text(role), new Permission(type, Octets.bytes(key), Octets.bytes(end))));
         format.authChanged(granted, "Role " + role + " updated");
         return 0;
     }
@@ -65,20 +72,16 @@ final class RoleCommands {
         String end = end(invocation, arguments.subList(1, arguments.size()));
         OutputFormat format = invocation.format();
         String role = arguments.get(0);
-        Reply.Auth revoked = invocation.store().users().roleRevoke(role, key, end);
-        String what = end.isEmpty() ? "key " + key : "range " + range(key, end);
+        AuthResult revoked = await(
+                invocation.client().auth().revokePermission(Octets.text(role), Octets.bytes(key), Octets.bytes(end)));
+        String what = end.isEmpty() ? "key " + key : "range " + SimpleFormat.interval(key, end);
         format.authChanged(revoked, "Permission of " + what + " is revoked from role " + role);
         return 0;
     }
 
-    /** A range as etcdctl prints it: an open end has no bracket. */
-    static String range(String key, String end) {
-        return "[" + key + (end.equals(Operation.NO_END) ? OPEN_ENDED : ", " + end + ")");
-    }
-
-    private static Reply.PermissionType type(String word) {
+    private static Permission.Type type(String word) {
         try {
-            return Reply.PermissionType.valueOf(word.toUpperCase(Locale.ROOT));
+            return Permission.Type.valueOf(word.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
             throw Invocation.badArguments("invalid permission type: " + word);
         }
@@ -103,9 +106,9 @@ final class RoleCommands {
             throw Invocation.badArguments("--from-key and --prefix flags are mutually exclusive");
         }
         if (fromKey || (prefix && range.get(0).isEmpty())) {
-            return Operation.NO_END;
+            return Octets.NO_END;
         }
-        return prefix ? Operation.prefixEnd(range.get(0)) : "";
+        return prefix ? Octets.prefixEnd(range.get(0)) : "";
     }
 
     private static String name(Invocation invocation, String command) {

@@ -12,7 +12,7 @@ import java.util.Map;
 final class Session implements AutoCloseable {
     private final CliContext context;
     private final Map<String, String> globals;
-    private final Map<List<Object>, Store> stores = new HashMap<>();
+    private final Map<List<Object>, Connection> connections = new HashMap<>();
     private final Map<String, String> passwords = new HashMap<>();
     private LineSource lines;
     private boolean shell;
@@ -89,20 +89,20 @@ final class Session implements AutoCloseable {
         return password;
     }
 
-    Store store(
+    Connection connection(
             List<String> endpoints, Security security, long dialTimeoutNs, long commandTimeoutNs, boolean isNumbered) {
         List<Object> name = List.of(endpoints, security.asKey(), dialTimeoutNs, commandTimeoutNs, isNumbered);
-        Store store = stores.get(name);
-        if (store == null) {
-            store = context.connector().connect(endpoints, security, dialTimeoutNs, commandTimeoutNs, isNumbered);
-            stores.put(name, store);
+        Connection connection = connections.get(name);
+        if (connection == null) {
+            connection = context.connector().connect(endpoints, security, dialTimeoutNs, commandTimeoutNs, isNumbered);
+            connections.put(name, connection);
         }
-        return store;
+        return connection;
     }
 
     @Override
     public void close() {
-        new ArrayList<>(stores.values()).forEach(Store::close);
-        stores.clear();
+        new ArrayList<>(connections.values()).forEach(Connection::close);
+        connections.clear();
     }
 }

@@ -1,5 +1,28 @@
 package io.stele.client.cli;
 
+import io.stele.client.Alarm;
+import io.stele.client.AlarmResult;
+import io.stele.client.AuthResult;
+import io.stele.client.DeleteResult;
+import io.stele.client.DowngradeResult;
+import io.stele.client.GetResult;
+import io.stele.client.Header;
+import io.stele.client.IndexResult;
+import io.stele.client.IndexStatus;
+import io.stele.client.KeyValue;
+import io.stele.client.LeaseGrantResult;
+import io.stele.client.LeaseKeepAliveResult;
+import io.stele.client.LeaseListResult;
+import io.stele.client.LeaseRevokeResult;
+import io.stele.client.LeaseTimeToLiveResult;
+import io.stele.client.Member;
+import io.stele.client.MemberListResult;
+import io.stele.client.MoveLeaderResult;
+import io.stele.client.OpResult;
+import io.stele.client.Permission;
+import io.stele.client.PutResult;
+import io.stele.client.TxnResult;
+import io.stele.client.WatchEnd;
 import java.util.List;
 
 /** The default format: plain lines, with keys and values byte for byte. */
@@ -15,7 +38,7 @@ final class SimpleFormat implements OutputFormat {
     }
 
     @Override
-    public void put(Reply.Put reply) {
+    public void put(PutResult reply) {
         console.println("OK");
         if (reply.previous() != null) {
             pair(reply.previous());
@@ -23,41 +46,41 @@ final class SimpleFormat implements OutputFormat {
     }
 
     @Override
-    public void range(Reply.Range reply) {
+    public void range(GetResult reply) {
         reply.pairs().forEach(this::pair);
     }
 
     @Override
-    public void delete(Reply.Delete reply) {
+    public void delete(DeleteResult reply) {
         console.println(String.valueOf(reply.deleted()));
         reply.previous().forEach(this::pair);
     }
 
     @Override
-    public void txn(Reply.Txn reply) {
+    public void txn(TxnResult reply) {
         console.println(reply.succeeded() ? "SUCCESS" : "FAILURE");
-        for (Reply part : reply.replies()) {
+        for (OpResult part : reply.results()) {
             console.println("");
-            if (part instanceof Reply.Put put) {
+            if (part instanceof PutResult put) {
                 put(put);
-            } else if (part instanceof Reply.Range range) {
+            } else if (part instanceof GetResult range) {
                 range(range);
-            } else if (part instanceof Reply.Delete delete) {
+            } else if (part instanceof DeleteResult delete) {
                 delete(delete);
             }
         }
     }
 
-    void pair(Reply.Pair pair) {
+    void pair(KeyValue pair) {
         if (!valuesOnly) {
-            console.println(hex ? hex(pair.key()) : pair.key());
+            console.println(hex ? hex(Octets.of(pair.key())) : Octets.of(pair.key()));
         }
-        console.println(hex ? hex(pair.value()) : pair.value());
+        console.println(hex ? hex(Octets.of(pair.value())) : Octets.of(pair.value()));
     }
 
     @Override
-    public void watched(Reply.Watched reply) {
-        for (Reply.Event event : reply.events()) {
+    public void watched(Header header, List<Event> events, WatchEnd end) {
+        for (Event event : events) {
             console.println(event.type());
             if (event.previous() != null) {
                 pair(event.previous());
@@ -76,75 +99,77 @@ final class SimpleFormat implements OutputFormat {
     }
 
     @Override
-    public void leaseGranted(Reply.Lease reply) {
-        console.println("lease " + GoNumber.hex16(reply.id()) + " granted with TTL(" + reply.ttl() + "s)");
+    public void leaseGranted(LeaseGrantResult reply) {
+        console.println("lease " + GoNumber.hex16(reply.leaseId()) + " granted with TTL(" + reply.ttl() + "s)");
     }
 
     @Override
-    public void leaseRevoked(long id, Reply.Done reply) {
+    public void leaseRevoked(long id, LeaseRevokeResult reply) {
         console.println("lease " + GoNumber.hex16(id) + " revoked");
     }
 
     @Override
-    public void leaseRenewed(Reply.Lease reply) {
-        console.println("lease " + GoNumber.hex16(reply.id()) + " keepalived with TTL(" + reply.ttl() + ")");
+    public void leaseRenewed(LeaseKeepAliveResult reply) {
+        console.println("lease " + GoNumber.hex16(reply.leaseId()) + " keepalived with TTL(" + reply.ttl() + ")");
     }
 
     @Override
-    public void leaseTime(Reply.LeaseTime reply, boolean keys) {
-        String lease = "lease " + GoNumber.hex16(reply.id());
+    public void leaseTime(LeaseTimeToLiveResult reply, boolean keys) {
+        String lease = "lease " + GoNumber.hex16(reply.leaseId());
         if (reply.grantedTtl() == 0 && reply.ttl() == -1) {
             console.println(lease + " already expired");
             return;
         }
-        String attached = keys ? ", attached keys([" + String.join(" ", reply.keys()) + "])" : "";
+        List<String> names = reply.keys().stream().map(Octets::of).toList();
+        String attached = keys ? ", attached keys([" + String.join(" ", names) + "])" : "";
         console.println(
                 lease + " granted with TTL(" + reply.grantedTtl() + "s), remaining(" + reply.ttl() + "s)" + attached);
     }
 
     @Override
-    public void leases(Reply.Leases reply) {
-        console.println("found " + reply.ids().size() + " leases");
-        for (long id : reply.ids()) {
+    public void leases(LeaseListResult reply) {
+        console.println("found " + reply.leaseIds().size() + " leases");
+        for (long id : reply.leaseIds()) {
             console.println(GoNumber.hex16(id));
         }
     }
 
     @Override
-    public void indexes(Reply.Indexes reply) {
-        for (Reply.Index index : reply.indexes()) {
+    public void indexes(IndexResult reply) {
+        for (IndexStatus index : reply.indexes()) {
             console.println(String.join(", ", TableFormat.indexRow(index)));
         }
     }
 
     @Override
-    public void indexChanged(Reply.Indexes reply, String text) {
+    public void indexChanged(IndexResult reply, String text) {
         console.println(text);
     }
 
     @Override
-    public void members(Reply.Members reply) {
-        for (Reply.Member member : reply.members()) {
+    public void members(MemberListResult reply) {
+        for (Member member : reply.members()) {
             console.println(String.join(", ", TableFormat.memberRow(member)));
         }
     }
 
     @Override
-    public void memberAdded(Reply.Members reply) {
-        boolean isLearner = reply.members().stream().anyMatch(each -> each.id() == reply.changed() && each.learner());
+    public void memberAdded(MemberListResult reply) {
+        boolean isLearner =
+                reply.members().stream().anyMatch(each -> each.id() == reply.changedId() && each.isLearner());
         memberChanged(reply, isLearner ? "added as learner to" : "added to");
         StringBuilder cluster = new StringBuilder();
         String name = "";
         String urls = "";
-        for (Reply.Member member : reply.members()) {
+        for (Member member : reply.members()) {
             for (String url : member.peerUrls()) {
                 cluster.append(cluster.length() == 0 ? "" : ",")
-                        .append(member.name())
+                        .append(Octets.utf8(member.name()))
                         .append('=')
                         .append(url);
             }
-            if (member.id() == reply.changed()) {
-                name = member.name();
+            if (member.id() == reply.changedId()) {
+                name = Octets.utf8(member.name());
                 urls = String.join(",", member.peerUrls());
             }
         }
@@ -156,8 +181,8 @@ final class SimpleFormat implements OutputFormat {
     }
 
     @Override
-    public void memberChanged(Reply.Members reply, String done) {
-        console.println("Member " + hex(reply.changed()) + " " + done + " cluster "
+    public void memberChanged(MemberListResult reply, String done) {
+        console.println("Member " + hex(reply.changedId()) + " " + done + " cluster "
                 + hex(reply.header().clusterId()));
     }
 
@@ -168,74 +193,79 @@ final class SimpleFormat implements OutputFormat {
     }
 
     @Override
-    public void leaderMoved(Reply.Done reply, long from, long to) {
+    public void leaderMoved(MoveLeaderResult reply, long from, long to) {
         console.println("Leadership transferred from " + Long.toHexString(from) + " to " + Long.toHexString(to));
     }
 
     @Override
-    public void alarms(Reply.Alarms reply) {
-        for (Reply.Alarm alarm : reply.alarms()) {
+    public void alarms(AlarmResult reply) {
+        for (Alarm alarm : reply.alarms()) {
             console.println("memberID:" + Long.toUnsignedString(alarm.memberId()) + " alarm:" + alarm.kind() + " ");
         }
     }
 
     @Override
-    public void downgraded(Reply.Downgrade reply, String text) {
+    public void downgraded(DowngradeResult reply, String text) {
         console.println(text);
     }
 
     @Override
-    public void authChanged(Reply.Auth reply, String text) {
+    public void authChanged(AuthResult reply, String text) {
         console.println(text);
     }
 
     @Override
-    public void authStatus(Reply.Auth reply) {
-        console.println("Authentication Status: " + reply.enabled());
+    public void authStatus(AuthResult reply) {
+        console.println("Authentication Status: " + reply.isEnabled());
         console.println("AuthRevision: " + reply.authRevision());
     }
 
     @Override
-    public void user(String name, Reply.Auth reply) {
+    public void user(String name, AuthResult reply) {
         StringBuilder roles = new StringBuilder("Roles:");
-        reply.names().forEach(role -> roles.append(' ').append(role));
+        Octets.utf8(reply.names()).forEach(role -> roles.append(' ').append(role));
         console.println("User: " + name);
         console.println(roles.toString());
     }
 
     @Override
-    public void users(Reply.Auth reply) {
-        reply.names().forEach(console::println);
+    public void users(AuthResult reply) {
+        Octets.utf8(reply.names()).forEach(console::println);
     }
 
     @Override
-    public void roles(Reply.Auth reply) {
-        reply.names().forEach(console::println);
+    public void roles(AuthResult reply) {
+        Octets.utf8(reply.names()).forEach(console::println);
     }
 
     @Override
-    public void role(String name, Reply.Auth reply) {
+    public void role(String name, AuthResult reply) {
         console.println("Role " + name);
         console.println("KV Read:");
-        permissions(reply, Reply.PermissionType.WRITE);
+        permissions(reply, Permission.Type.WRITE);
         console.println("KV Write:");
-        permissions(reply, Reply.PermissionType.READ);
+        permissions(reply, Permission.Type.READ);
     }
 
-    private void permissions(Reply.Auth reply, Reply.PermissionType leftOut) {
-        for (Reply.Permission permission : reply.permissions()) {
+    private void permissions(AuthResult reply, Permission.Type leftOut) {
+        for (Permission permission : reply.permissions()) {
             if (permission.type() != leftOut) {
-                console.println("\t" + range(permission.key(), permission.end()));
+                console.println("\t" + range(Octets.of(permission.key()), Octets.of(permission.rangeEnd())));
             }
         }
+    }
+
+    /** A range as etcdctl prints it: an open end has no bracket. */
+    static String interval(String key, String end) {
+        return "[" + key + (end.equals(Octets.NO_END) ? ", <open ended>" : ", " + end + ")");
     }
 
     private static String range(String key, String end) {
         if (end.isEmpty()) {
             return key;
         }
-        boolean isPrefix = !key.isEmpty() && end.equals(Operation.prefixEnd(key));
-        return RoleCommands.range(key, end) + (isPrefix ? " (prefix " + key + ")" : "");
+        boolean isPrefix = !key.isEmpty() && end.equals(Octets.prefixEnd(key));
+        return interval(key, end) + (isPrefix ? " (prefix " + key + ")" : "");
     }
 
     @Override

@@ -1,10 +1,17 @@
 package io.stele.client.cli;
 
+import io.stele.client.Header;
+import io.stele.client.IndexResult;
+import io.stele.client.IndexStatus;
+import io.stele.client.Member;
+import io.stele.client.MemberListResult;
+import io.stele.client.StatusResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** A table for members, indexes and endpoints. Key and lease replies have no table form. */
-final class TableFormat implements OutputFormat {
+final class TableFormat implements ListFormat {
     private static final List<String> STATUS_TITLES = List.of(
             "ENDPOINT",
             "ID",
@@ -35,100 +42,6 @@ final class TableFormat implements OutputFormat {
 
     TableFormat(Console console) {
         this.console = console;
-    }
-
-    static CliException unsupported() {
-        return new CliException(CliException.BAD_FEATURE, "table not supported as output format");
-    }
-
-    @Override
-    public void put(Reply.Put reply) {
-        throw unsupported();
-    }
-
-    @Override
-    public void range(Reply.Range reply) {
-        throw unsupported();
-    }
-
-    @Override
-    public void delete(Reply.Delete reply) {
-        throw unsupported();
-    }
-
-    @Override
-    public void txn(Reply.Txn reply) {
-        throw unsupported();
-    }
-
-    @Override
-    public void watched(Reply.Watched reply) {
-        throw unsupported();
-    }
-
-    @Override
-    public void leaseGranted(Reply.Lease reply) {
-        throw unsupported();
-    }
-
-    @Override
-    public void leaseRevoked(long id, Reply.Done reply) {
-        throw unsupported();
-    }
-
-    @Override
-    public void leaseRenewed(Reply.Lease reply) {
-        throw unsupported();
-    }
-
-    @Override
-    public void leaseTime(Reply.LeaseTime reply, boolean keys) {
-        throw unsupported();
-    }
-
-    @Override
-    public void leases(Reply.Leases reply) {
-        throw unsupported();
-    }
-
-    @Override
-    public void alarms(Reply.Alarms reply) {
-        throw unsupported();
-    }
-
-    @Override
-    public void downgraded(Reply.Downgrade reply, String text) {
-        throw unsupported();
-    }
-
-    @Override
-    public void authChanged(Reply.Auth reply, String text) {
-        throw unsupported();
-    }
-
-    @Override
-    public void authStatus(Reply.Auth reply) {
-        throw unsupported();
-    }
-
-    @Override
-    public void user(String name, Reply.Auth reply) {
-        throw unsupported();
-    }
-
-    @Override
-    public void users(Reply.Auth reply) {
-        throw unsupported();
-    }
-
-    @Override
-    public void role(String name, Reply.Auth reply) {
-        throw unsupported();
-    }
-
-    @Override
-    public void roles(Reply.Auth reply) {
-        throw unsupported();
     }
 
     @Override
@@ -171,84 +84,77 @@ final class TableFormat implements OutputFormat {
     }
 
     @Override
-    public void indexes(Reply.Indexes reply) {
+    public void indexes(IndexResult reply) {
         draw(INDEX_TITLES, reply.indexes().stream().map(TableFormat::indexRow).toList());
     }
 
+    static String formatName(IndexStatus index) {
+        return index.definition().format().name().toLowerCase(Locale.ROOT);
+    }
+
+    static String state(IndexStatus index) {
+        return index.isReady() ? "ready" : "building";
+    }
+
     /** Prefix and pointer are quoted, because they may be empty or contain any byte. */
-    static List<String> indexRow(Reply.Index index) {
+    static List<String> indexRow(IndexStatus index) {
         return List.of(
-                index.name(),
-                GoQuote.quote(index.prefix()),
-                index.format(),
-                GoQuote.quote(index.labels()),
-                index.state(),
-                String.valueOf(index.progress().keys()),
-                String.valueOf(index.progress().indexed()),
-                String.valueOf(index.progress().unparsable()));
+                index.definition().name(),
+                GoQuote.quote(Octets.of(index.definition().prefix())),
+                formatName(index),
+                GoQuote.quote(Octets.utf8(index.definition().labelsPointer())),
+                state(index),
+                String.valueOf(index.keyCount()),
+                String.valueOf(index.indexedCount()),
+                String.valueOf(index.unparsableCount()));
     }
 
     @Override
-    public void members(Reply.Members reply) {
+    public void members(MemberListResult reply) {
         List<List<String>> rows = new ArrayList<>();
-        for (Reply.Member member : reply.members()) {
+        for (Member member : reply.members()) {
             rows.add(memberRow(member));
         }
         draw(MEMBER_TITLES, rows);
     }
 
-    @Override
-    public void memberAdded(Reply.Members reply) {
-        throw unsupported();
-    }
-
-    @Override
-    public void memberChanged(Reply.Members reply, String done) {
-        throw unsupported();
-    }
-
-    @Override
-    public void leaderMoved(Reply.Done reply, long from, long to) {
-        throw unsupported();
-    }
-
     /** A member's cells, which the simple format also prints, separated by commas. */
-    static List<String> memberRow(Reply.Member member) {
+    static List<String> memberRow(Member member) {
         return List.of(
                 Long.toHexString(member.id()),
                 member.name().isEmpty() ? "unstarted" : "started",
-                member.name(),
+                Octets.utf8(member.name()),
                 String.join(",", member.peerUrls()),
                 String.join(",", member.clientUrls()),
-                String.valueOf(member.learner()));
+                String.valueOf(member.isLearner()));
     }
 
     /** An endpoint's cells, which the simple format also prints, separated by commas. */
     static List<String> statusRow(EndpointStatus endpoint) {
-        Reply.Status status = endpoint.status();
-        Reply.Header header = status.header();
-        Reply.Space space = status.space();
-        long unusedPercent = space.length() == 0 ? 0 : 100 - space.lengthInUse() * 100 / space.length();
+        StatusResult status = endpoint.status();
+        Header header = status.header();
+
+        long unusedPercent = status.dbLength() == 0 ? 0 : 100 - status.dbLengthInUse() * 100 / status.dbLength();
         List<String> row = new ArrayList<>(List.of(
                 endpoint.endpoint(),
                 Long.toHexString(header.memberId()),
-                status.version(),
-                status.storageVersion(),
-                GoNumber.formatBytes(space.length()),
-                GoNumber.formatBytes(space.lengthInUse()),
+                Octets.utf8(status.version()),
+                Octets.utf8(status.storageVersion()),
+                GoNumber.formatBytes(status.dbLength()),
+                GoNumber.formatBytes(status.dbLengthInUse()),
                 unusedPercent + "%",
-                GoNumber.formatBytes(space.quota()),
-                String.valueOf(status.leader() == header.memberId()),
-                String.valueOf(status.learner()),
+                GoNumber.formatBytes(status.dbQuota()),
+                String.valueOf(status.leaderId() == header.memberId()),
+                String.valueOf(status.isLearner()),
                 Long.toUnsignedString(header.raftTerm()),
-                String.valueOf(status.progress().index()),
-                String.valueOf(status.progress().appliedIndex()),
-                String.join(", ", status.errors()),
+                String.valueOf(status.raftIndex()),
+                String.valueOf(status.raftAppliedIndex()),
+                String.join(", ", Octets.utf8(status.errors())),
                 "",
                 "false"));
         if (endpoint.levels() != null) {
-            row.add(String.valueOf(endpoint.levels().member()));
-            row.add(String.valueOf(endpoint.levels().cluster()));
+            row.add(String.valueOf(endpoint.levels().memberFeatureLevel()));
+            row.add(String.valueOf(endpoint.levels().clusterFeatureLevel()));
         }
         return row;
     }

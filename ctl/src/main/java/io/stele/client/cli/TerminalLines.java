@@ -1,5 +1,9 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.GetOptions;
+import io.stele.client.GetResult;
 import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -115,21 +119,18 @@ final class TerminalLines implements LineSource, AutoCloseable {
     }
 
     private void keys(String prefix, List<Candidate> candidates) {
-        String first = prefix.isEmpty() ? Operation.NO_END : prefix;
-        String end = prefix.isEmpty() ? Operation.NO_END : Operation.prefixEnd(prefix);
         try {
-            Reply.Range reply = invocation
-                    .store()
-                    .range(new Operation.Range(
-                            first,
-                            end,
-                            0,
-                            KEYS_MAX,
-                            Operation.Order.NONE,
-                            Operation.Target.KEY,
-                            new Operation.Bounds(0, 0, 0, 0),
-                            new Operation.Form(true, false, true)));
-            reply.pairs().forEach(pair -> candidates.add(new Candidate(Octets.text(pair.key()))));
+            GetResult reply = await(invocation
+                    .client()
+                    .kv()
+                    .get(
+                            Octets.toBytes(prefix),
+                            GetOptions.DEFAULT
+                                    .withPrefix()
+                                    .withLimit(KEYS_MAX)
+                                    .withKeysOnly()
+                                    .withSerializable()));
+            reply.pairs().forEach(pair -> candidates.add(new Candidate(Octets.text(Octets.of(pair.key())))));
         } catch (CliException e) {
             // No completions without a server. The next command reports the failure.
         }

@@ -1,8 +1,11 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.stele.client.DiagnosticsClient;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 
 /** {@code stelectl top}: each endpoint's heaviest clients and key prefixes of the last 10 to 20 seconds. */
 final class TopCommand {
@@ -26,6 +30,15 @@ final class TopCommand {
     private TopCommand() {}
 
     static int run(Invocation invocation) {
+        return run(
+                invocation,
+                endpoint -> await(new DiagnosticsClient(
+                                invocation.connection(List.of(endpoint)).client())
+                        .json()));
+    }
+
+    /** {@code diagnostics} returns an endpoint's status page data. */
+    static int run(Invocation invocation, UnaryOperator<String> diagnostics) {
         if (!invocation.arguments().isEmpty()) {
             throw Invocation.badArguments("top takes no arguments");
         }
@@ -38,7 +51,7 @@ final class TopCommand {
         boolean isJson = UsageCommand.isJson(invocation);
         JsonText json = new JsonText().beginList();
         for (String endpoint : invocation.endpoints()) {
-            TopCommand top = parse(invocation.store(List.of(endpoint)).diagnostics(), endpoint);
+            TopCommand top = parse(diagnostics.apply(endpoint), endpoint);
             top.rows.replaceAll(
                     (kind, all) -> all.stream().sorted(order).limit(limit).toList());
             if (isJson) {

@@ -59,7 +59,7 @@ final class Training {
                         new ByteArrayInputStream(new byte[0]),
                         OutputStream.nullOutputStream(),
                         OutputStream.nullOutputStream());
-                CliContext context = new CliContext(Map.of(), console, ClientStore::new, ns -> {});
+                CliContext context = new CliContext(Map.of(), console, Connection::new, ns -> {});
                 List<String> words = new ArrayList<>(command);
                 words.add(0, endpoint);
                 int exitCode = Cli.run(words, context);

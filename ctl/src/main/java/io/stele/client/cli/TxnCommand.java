@@ -1,5 +1,15 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.Compare;
+import io.stele.client.DeleteResult;
+import io.stele.client.GetResult;
+import io.stele.client.Header;
+import io.stele.client.Op;
+import io.stele.client.OpResult;
+import io.stele.client.PutResult;
+import io.stele.client.TxnResult;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,13 +35,29 @@ final class TxnCommand {
         List<String> success = section(invocation, "success requests (get, put, del):");
         List<String> failure = section(invocation, "failure requests (get, put, del):");
         OutputFormat format = check(invocation);
-        List<Comparison> comparisons = new ArrayList<>();
+        List<Compare> comparisons = new ArrayList<>();
         for (String line : compares) {
             comparisons.add(Comparison.parse(line));
         }
-        format.txn(
-                invocation.store().txn(comparisons, operations(invocation, success), operations(invocation, failure)));
+        Op.Txn txn = new Op.Txn(comparisons, operations(invocation, success), operations(invocation, failure));
+        format.txn(withInnerHeaders(await(invocation.client().kv().commit(txn))));
         return 0;
+    }
+
+    /** As in etcd, the headers of a transaction's parts carry only its revision. */
+    private static TxnResult withInnerHeaders(TxnResult result) {
+        Header inner = new Header(0, 0, result.header().revision(), 0);
+        List<OpResult> parts = new ArrayList<>();
+        for (OpResult part : result.results()) {
+            if (part instanceof PutResult put) {
+                parts.add(new PutResult(inner, put.previous()));
+            } else if (part instanceof GetResult range) {
+                parts.add(new GetResult(inner, range.pairs(), range.count(), range.more()));
+            } else if (part instanceof DeleteResult delete) {
+                parts.add(new DeleteResult(inner, delete.deleted(), delete.previous()));
+            }
+        }
+        return new TxnResult(result.header(), result.succeeded(), parts);
     }
 
     private static OutputFormat check(Invocation invocation) {
@@ -41,8 +67,8 @@ final class TxnCommand {
         return invocation.format();
     }
 
-    private static List<Operation> operations(Invocation invocation, List<String> lines) {
-        List<Operation> operations = new ArrayList<>();
+    private static List<Op> operations(Invocation invocation, List<String> lines) {
+        List<Op> operations = new ArrayList<>();
         for (String line : lines) {
             operations.add(operation(invocation, line));
         }
@@ -70,14 +96,14 @@ final class TxnCommand {
         }
     }
 
-    private static Operation operation(Invocation invocation, String line) {
+    private static Op operation(Invocation invocation, String line) {
         List<String> words = Words.split(line);
         if (words.size() < 2) {
             throw new CliException(CliException.INVALID_INPUT, "invalid txn request: " + line);
         }
         Invocation part;
         try {
-            part = new Invocation(invocation.session(), CommandLine.parse(CommandTable.ROOT, words));
+            part = new Invocation(invocation.session(), CommandLine.parse(invocation.root(), words));
         } catch (CliException e) {
             throw new CliException(CliException.INVALID_INPUT, "invalid txn request: " + line + "; " + reason(e));
         }

@@ -1,5 +1,16 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.Compare;
+import io.stele.client.GetOptions;
+import io.stele.client.GetResult;
+import io.stele.client.KeyValue;
+import io.stele.client.Op;
+import io.stele.client.Page;
+import io.stele.client.PutOptions;
+import io.stele.client.TxnResult;
+import io.stele.transport.codec.CompareResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,19 +32,19 @@ final class UndeleteCommand {
     private static final int KNOWN_LEASES_MAX = 65_536;
     private static final long KEYS_PER_REPORT = 10_000;
 
-    private final Store source;
-    private final Store destination;
+    private final Connection source;
+    private final Connection destination;
     private final Console console;
     private final boolean isDryRun;
     private final Map<Long, Boolean> isLeaseAlive = new HashMap<>();
-    private final List<Reply.Pair> batch = new ArrayList<>();
+    private final List<KeyValue> batch = new ArrayList<>();
     private int batchBytes;
     private long seenCount;
     private long restoredCount;
     private long existingCount;
     private long expiredCount;
 
-    private UndeleteCommand(Store source, Store destination, Console console, boolean isDryRun) {
+    private UndeleteCommand(Connection source, Connection destination, Console console, boolean isDryRun) {
         this.source = source;
         this.destination = destination;
         this.console = console;
@@ -58,35 +69,36 @@ final class UndeleteCommand {
         if (revision < 0 || (revision == 0 && arguments.size() == 1)) {
             throw Invocation.badArguments("undelete needs --rev, the last revision before the deletion");
         }
-        Store source = invocation.store();
-        Store destination = arguments.size() == 1
+        Connection source = invocation.connection();
+        Connection destination = arguments.size() == 1
                 ? source
-                : invocation.destinationStore(List.of(arguments.get(1).split(",")));
+                : invocation.destination(List.of(arguments.get(1).split(",")));
         new UndeleteCommand(source, destination, invocation.console(), invocation.flag("dry-run"))
                 .copy(arguments.get(0), revision);
         return 0;
     }
 
     private void copy(String prefix, long wantedRevision) {
-        String end = prefix.isEmpty() ? Operation.NO_END : Operation.prefixEnd(prefix);
-        String from = prefix.isEmpty() ? Operation.NO_END : prefix;
-        long revision = wantedRevision;
-        boolean hasMore = true;
-        while (hasMore) {
-            Reply.Range page = source.range(range(from, end, revision, false));
-            revision = revision == 0 ? page.header().revision() : revision;
-            for (Reply.Pair pair : page.pairs()) {
-                add(pair);
-                from = pair.key() + '\0';
-            }
-            hasMore = page.more();
+        Page page = await(source.client()
+                .kv()
+                .page(
+                        Octets.toBytes(prefix),
+                        GetOptions.DEFAULT
+                                .withPrefix()
+                                .withRevision(wantedRevision)
+                                .withLimit(PAGE)));
+        long revision = page.revision();
+        page.pairs().forEach(this::add);
+        while (page.hasNext()) {
+            page = await(page.next());
+            page.pairs().forEach(this::add);
         }
         flush();
         console.println((isDryRun ? "would put back " : "put back ") + restoredCount + " keys from revision " + revision
                 + "; left " + existingCount + " that exist; skipped " + expiredCount + " whose lease has ended");
     }
 
-    private void add(Reply.Pair pair) {
+    private void add(KeyValue pair) {
         if (++seenCount % KEYS_PER_REPORT == 0) {
             console.complain(seenCount + " keys read");
         }
@@ -103,7 +115,7 @@ final class UndeleteCommand {
     }
 
     private void flush() {
-        List<Reply.Pair> pending = List.copyOf(batch);
+        List<KeyValue> pending = List.copyOf(batch);
         batch.clear();
         batchBytes = 0;
         while (!pending.isEmpty()) {
@@ -112,16 +124,16 @@ final class UndeleteCommand {
     }
 
     /** Returns the keys that are left to write. */
-    private List<Reply.Pair> write(List<Reply.Pair> pairs) {
-        List<Comparison> allAbsent = pairs.stream()
-                .map(pair -> new Comparison(Comparison.Target.CREATE, pair.key(), Comparison.Relation.EQUAL, "0", 0))
+    private List<KeyValue> write(List<KeyValue> pairs) {
+        List<Compare> allAbsent = pairs.stream()
+                .map(pair -> Compare.createRevision(pair.key(), CompareResult.EQUAL, 0))
                 .toList();
-        List<Operation> puts = pairs.stream()
-                .<Operation>map(pair -> new Operation.Put(pair.key(), pair.value(), pair.lease(), false, false, false))
+        List<Op> puts = pairs.stream()
+                .map(pair -> Op.put(pair.key(), pair.value(), PutOptions.DEFAULT.withLease(pair.lease())))
                 .toList();
-        Reply.Txn reply;
+        TxnResult reply;
         try {
-            reply = destination.txn(allAbsent, puts, counts(pairs));
+            reply = txn(allAbsent, puts, counts(pairs));
         } catch (CliException e) {
             return withoutEndedLeases(pairs, e);
         }
@@ -133,9 +145,9 @@ final class UndeleteCommand {
     }
 
     /** A lease may end after it was looked up. Any other failure ends the command. */
-    private List<Reply.Pair> withoutEndedLeases(List<Reply.Pair> pairs, CliException failure) {
+    private List<KeyValue> withoutEndedLeases(List<KeyValue> pairs, CliException failure) {
         isLeaseAlive.clear();
-        List<Reply.Pair> alive = failure.isTransient()
+        List<KeyValue> alive = failure.isTransient()
                 ? pairs
                 : pairs.stream()
                         .filter(pair -> pair.lease() == 0 || isAlive(pair.lease()))
@@ -147,18 +159,18 @@ final class UndeleteCommand {
         return alive;
     }
 
-    private List<Reply.Pair> printMissing(List<Reply.Pair> pairs) {
-        for (Reply.Pair pair : missing(pairs, destination.txn(List.of(), counts(pairs), List.of()))) {
-            console.println(pair.key());
+    private List<KeyValue> printMissing(List<KeyValue> pairs) {
+        for (KeyValue pair : missing(pairs, txn(List.of(), counts(pairs), List.of()))) {
+            console.println(Octets.of(pair.key()));
             restoredCount++;
         }
         return List.of();
     }
 
-    private List<Reply.Pair> missing(List<Reply.Pair> pairs, Reply.Txn counts) {
-        List<Reply.Pair> missing = new ArrayList<>();
+    private List<KeyValue> missing(List<KeyValue> pairs, TxnResult counts) {
+        List<KeyValue> missing = new ArrayList<>();
         for (int i = 0; i < pairs.size(); i++) {
-            if (((Reply.Range) counts.replies().get(i)).count() == 0) {
+            if (((GetResult) counts.results().get(i)).count() == 0) {
                 missing.add(pairs.get(i));
             }
         }
@@ -171,24 +183,17 @@ final class UndeleteCommand {
             isLeaseAlive.clear();
         }
         return isLeaseAlive.computeIfAbsent(
-                lease, id -> destination.leaseTimeToLive(id, false).ttl() >= 0);
+                lease,
+                id -> await(destination.client().lease().timeToLive(id, false)).ttl() >= 0);
     }
 
-    private static List<Operation> counts(List<Reply.Pair> pairs) {
+    private static List<Op> counts(List<KeyValue> pairs) {
         return pairs.stream()
-                .<Operation>map(pair -> range(pair.key(), "", 0, true))
+                .map(pair -> Op.get(pair.key(), GetOptions.DEFAULT.withCountOnly()))
                 .toList();
     }
 
-    private static Operation.Range range(String key, String end, long revision, boolean countOnly) {
-        return new Operation.Range(
-                key,
-                end,
-                revision,
-                PAGE,
-                Operation.Order.NONE,
-                Operation.Target.KEY,
-                new Operation.Bounds(0, 0, 0, 0),
-                new Operation.Form(false, countOnly, false));
+    private TxnResult txn(List<Compare> compares, List<Op> success, List<Op> failure) {
+        return await(destination.client().kv().commit(new Op.Txn(compares, success, failure)));
     }
 }

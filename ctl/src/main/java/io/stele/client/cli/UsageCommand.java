@@ -1,5 +1,10 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.DiagnosticsClient;
+import io.stele.client.GetOptions;
+import io.stele.client.KeyValue;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -22,7 +27,7 @@ final class UsageCommand {
             this.name = name;
         }
 
-        void add(Reply.Pair pair) {
+        void add(KeyValue pair) {
             keys++;
             bytes += pair.key().length() + pair.value().length();
         }
@@ -55,19 +60,9 @@ final class UsageCommand {
     static int run(Invocation invocation) {
         UsageCommand usage = new UsageCommand(invocation);
         boolean isJson = isJson(invocation);
-        Store store = invocation.store();
-        var unused = store.diagnostics(); // refused without root
-        store.stream(
-                new Operation.Range(
-                        usage.prefix.isEmpty() ? "\0" : usage.prefix,
-                        Operation.prefixEnd(usage.prefix),
-                        0,
-                        0,
-                        Operation.Order.NONE,
-                        Operation.Target.KEY,
-                        new Operation.Bounds(0, 0, 0, 0),
-                        new Operation.Form(false, false, false)),
-                usage::add);
+        Connection connection = invocation.connection();
+        await(new DiagnosticsClient(connection.client()).json()); // refused without root
+        connection.stream(Octets.toBytes(usage.prefix), GetOptions.DEFAULT.withPrefix(), usage::add);
         usage.endGroup();
         List<Group> groups =
                 usage.largest.stream().sorted(SMALLEST_FIRST.reversed()).toList();
@@ -81,15 +76,15 @@ final class UsageCommand {
 
     /** Whether the output is JSON rather than a table. */
     static boolean isJson(Invocation invocation) {
-        OutputFormat format = invocation.anyFormat(false);
+        ListFormat format = invocation.anyFormat();
         if (format instanceof FieldsFormat) {
             throw new CliException(CliException.BAD_FEATURE, "this command has no fields format; use table or json");
         }
         return format instanceof JsonFormat;
     }
 
-    private void add(Reply.Pair pair) {
-        String name = groupOf(pair.key());
+    private void add(KeyValue pair) {
+        String name = groupOf(Octets.of(pair.key()));
         if (current == null || !current.name.equals(name)) {
             endGroup();
             current = new Group(name);

@@ -1,5 +1,9 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.AuthClient;
+import io.stele.client.AuthResult;
 import java.util.List;
 
 /** The commands user add, delete, get, list, passwd, grant-role and revoke-role. */
@@ -26,14 +30,20 @@ final class UserCommands {
                 password = password(invocation, name);
             }
         }
-        format.authChanged(invocation.store().users().userAdd(name, password), "User " + name + " created");
+        AuthClient auth = invocation.client().auth();
+        AuthResult added = await(
+                password == null
+                        ? auth.addUserWithoutPassword(Octets.text(name))
+                        : auth.addUser(Octets.text(name), Octets.text(password)));
+        format.authChanged(added, "User " + name + " created");
         return 0;
     }
 
     static int delete(Invocation invocation) {
         String name = name(invocation, "user delete command requires user name as its argument");
         OutputFormat format = invocation.format();
-        format.authChanged(invocation.store().users().userDelete(name), "User " + name + " deleted");
+        format.authChanged(
+                await(invocation.client().auth().deleteUser(Octets.text(name))), "User " + name + " deleted");
         return 0;
     }
 
@@ -44,8 +54,8 @@ final class UserCommands {
         if (!detail && format instanceof FieldsFormat) {
             throw FieldsFormat.unsupported();
         }
-        Users users = invocation.store().users();
-        Reply.Auth user = users.user(name);
+        AuthClient auth = invocation.client().auth();
+        AuthResult user = await(auth.user(Octets.text(name)));
         if (!detail) {
             format.user(name, user);
             return 0;
@@ -53,7 +63,7 @@ final class UserCommands {
         invocation.console().println("User: " + name);
         for (String role : user.names()) {
             invocation.console().println("");
-            format.role(role, users.role(role));
+            format.role(Octets.utf8(role), await(auth.role(role)));
         }
         return 0;
     }
@@ -66,7 +76,7 @@ final class UserCommands {
         if (format instanceof FieldsFormat) {
             throw FieldsFormat.unsupported();
         }
-        format.users(invocation.store().users().users());
+        format.users(await(invocation.client().auth().users()));
         return 0;
     }
 
@@ -74,14 +84,17 @@ final class UserCommands {
         String name = name(invocation, "user passwd command requires user name as its argument");
         OutputFormat format = invocation.format();
         String password = password(invocation, name);
-        format.authChanged(invocation.store().users().userPassword(name, password), "Password updated");
+        format.authChanged(
+                await(invocation.client().auth().changePassword(Octets.text(name), Octets.text(password))),
+                "Password updated");
         return 0;
     }
 
     static int grantRole(Invocation invocation) {
         List<String> names = names(invocation, "user grant command requires user name and role name as its argument");
         OutputFormat format = invocation.format();
-        Reply.Auth granted = invocation.store().users().userGrant(names.get(0), names.get(1));
+        AuthResult granted =
+                await(invocation.client().auth().grantRole(Octets.text(names.get(0)), Octets.text(names.get(1))));
         format.authChanged(granted, "Role " + names.get(1) + " is granted to user " + names.get(0));
         return 0;
     }
@@ -89,7 +102,8 @@ final class UserCommands {
     static int revokeRole(Invocation invocation) {
         List<String> names = names(invocation, "user revoke-role requires user name and role name as its argument");
         OutputFormat format = invocation.format();
-        Reply.Auth revoked = invocation.store().users().userRevoke(names.get(0), names.get(1));
+        AuthResult revoked =
+                await(invocation.client().auth().revokeRole(Octets.text(names.get(0)), Octets.text(names.get(1))));
         format.authChanged(revoked, "Role " + names.get(1) + " is revoked from user " + names.get(0));
         return 0;
     }

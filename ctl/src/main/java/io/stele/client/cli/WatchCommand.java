@@ -1,5 +1,14 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
+
+import io.stele.client.Header;
+import io.stele.client.StatusResult;
+import io.stele.client.SteleClient;
+import io.stele.client.WatchEnd;
+import io.stele.client.WatchEvents;
+import io.stele.client.WatchListener;
+import io.stele.client.WatchOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +91,7 @@ final class WatchCommand {
                         startLine(line, words, format);
                     }
                 }
-                case "progress" -> invocation.store().requestProgress();
+                case "progress" -> await(invocation.client().watch().requestProgress());
                 default -> complain("Invalid command " + line + " (only support watch)");
             }
         }
@@ -127,56 +136,98 @@ final class WatchCommand {
         if (keys.isEmpty()) {
             throw Invocation.badArguments(BAD_COUNT);
         }
-        Operation.Watch operation = operation(one, keys);
-        invocation.store().watch(operation, reply -> {
-            try {
-                print(reply, format, program);
-            } catch (CliException e) {
-                fail(e);
-            }
-        });
+        WatchOptions options = options(one, keys);
+        Printer printer = new Printer(format, program, one.line().given("selector") != null, one.flag("prev-kv"));
+        printer.client.watch().watch(Octets.toBytes(keys.get(0)), options, printer);
     }
 
-    private static Operation.Watch operation(Invocation one, List<String> keys) {
-        boolean prefix = one.flag("prefix");
-        String key = keys.get(0);
-        String end = keys.size() == 2 ? keys.get(1) : "";
-        if (prefix && keys.size() == 2) {
+    private static WatchOptions options(Invocation one, List<String> keys) {
+        WatchOptions options = WatchOptions.DEFAULT.withStartRevision(one.number("rev"));
+        if (one.flag("prefix") && keys.size() == 2) {
             throw Invocation.badArguments("`range_end` and `--prefix` are mutually exclusive");
         }
-        if (prefix) {
-            end = key.isEmpty() ? Operation.NO_END : Operation.prefixEnd(key);
-            key = key.isEmpty() ? Operation.NO_END : key;
-        }
-        return new Operation.Watch(
-                key,
-                end,
-                one.number("rev"),
-                one.flag("prev-kv"),
-                one.flag("progress-notify"),
-                one.line().given("selector"));
+        options = keys.size() == 2 ? options.withRange(Octets.toBytes(keys.get(1))) : options;
+        options = one.flag("prefix") ? options.withPrefix() : options;
+        options = one.flag("prev-kv") ? options.withPrevious() : options;
+        options = one.flag("progress-notify") ? options.withProgressNotify() : options;
+        String selector = one.line().given("selector");
+        return selector == null ? options : options.withSelector(Octets.text(selector));
     }
 
-    private void print(Reply.Watched reply, OutputFormat format, List<String> program) {
-        synchronized (console) {
-            if (reply.canceled()) {
-                console.complain("watch was canceled (" + reply.reason() + ")");
+    /** Prints the responses of one watch, and runs its program. */
+    private final class Printer implements WatchListener {
+        private final SteleClient client = invocation.client();
+        private final OutputFormat format;
+        private final List<String> program;
+        private final boolean isSelection;
+        private final boolean showsPrevious;
+        private Header last = new Header(0, 0, 0, 0);
+
+        Printer(OutputFormat format, List<String> program, boolean isSelection, boolean showsPrevious) {
+            this.format = format;
+            this.program = program;
+            this.isSelection = isSelection;
+            this.showsPrevious = showsPrevious;
+        }
+
+        @Override
+        public void onEvents(WatchEvents events) {
+            last = events.header();
+            print(
+                    events.events().stream()
+                            .map(event -> OutputFormat.Event.of(event, isSelection, showsPrevious))
+                            .toList(),
+                    null);
+        }
+
+        @Override
+        public void onProgress(Header upTo) {
+            last = upTo;
+            print(List.of(), null);
+        }
+
+        @Override
+        public void onEnd(WatchEnd end) {
+            if (end.compactRevision() > 0 && last.memberId() == 0) {
+                // etcdctl names the member that cancelled, but the client passes on no header with the end.
+                last = client.maintenance()
+                        .status()
+                        .thenApply(StatusResult::header)
+                        .thenApply(now -> new Header(now.clusterId(), now.memberId(), 0, now.raftTerm()))
+                        .exceptionally(unreachable -> last)
+                        .join();
             }
-            if (reply.isProgress()) {
-                console.println("progress notify: " + reply.header().revision());
+            if (end.cause() != WatchEnd.Cause.CLOSED) {
+                print(List.of(), end);
+                end(new CliException(CliException.INTERRUPTED, "watch is canceled by the server"));
             }
-            format.watched(reply);
-            console.flush();
-            for (Reply.Event event : program.isEmpty() ? List.<Reply.Event>of() : reply.events()) {
-                String failure = runProgram(program, reply.header().revision(), event);
-                if (failure != null && !ended.isDone()) {
-                    console.complain("command " + quoted(program) + " error (" + failure + ")");
-                    end(new CliException(CliException.ERROR, ""));
+        }
+
+        private void print(List<OutputFormat.Event> events, WatchEnd end) {
+            synchronized (console) {
+                try {
+                    if (end != null) {
+                        console.complain("watch was canceled (" + Octets.utf8(end.text()) + ")");
+                    } else if (events.isEmpty()) {
+                        console.println("progress notify: " + last.revision());
+                    }
+                    format.watched(last, events, end);
+                    console.flush();
+                    if (!program.isEmpty()) {
+                        events.forEach(this::run);
+                    }
+                } catch (CliException e) {
+                    fail(e);
                 }
             }
         }
-        if (reply.canceled()) {
-            end(new CliException(CliException.INTERRUPTED, "watch is canceled by the server"));
+
+        private void run(OutputFormat.Event event) {
+            String failure = runProgram(program, last.revision(), event);
+            if (failure != null && !ended.isDone()) {
+                console.complain("command " + quoted(program) + " error (" + failure + ")");
+                end(new CliException(CliException.ERROR, ""));
+            }
         }
     }
 
@@ -208,15 +259,15 @@ final class WatchCommand {
     }
 
     /** Returns the failure, or null on success. */
-    private String runProgram(List<String> program, long revision, Reply.Event event) {
+    private String runProgram(List<String> program, long revision, OutputFormat.Event event) {
         if (ended.isDone()) {
             return null;
         }
         Map<String, String> variables = Map.of(
                 "ETCD_WATCH_REVISION", String.valueOf(revision),
                 "ETCD_WATCH_EVENT_TYPE", GoQuote.quote(event.type()),
-                "ETCD_WATCH_KEY", GoQuote.quote(event.pair().key()),
-                "ETCD_WATCH_VALUE", GoQuote.quote(event.pair().value()));
+                "ETCD_WATCH_KEY", GoQuote.quote(Octets.of(event.pair().key())),
+                "ETCD_WATCH_VALUE", GoQuote.quote(Octets.of(event.pair().value())));
         try {
             int code = ChildProgram.run(program, variables, console);
             return code == 0 ? null : "exit status " + code;

@@ -10,8 +10,12 @@ import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 final class ConnectionFlagsTest {
+    @RegisterExtension
+    static final Ctl CTL = new Ctl();
+
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private List<String> endpoints;
     private Security security;
@@ -19,10 +23,10 @@ final class ConnectionFlagsTest {
     private int run(Map<String, String> environment, String line) {
         out.reset();
         Console console = new Console(new ByteArrayInputStream(Octets.bytes("typed\n")), out, out);
-        Store.Connector connector = (given, secured, dial, command, isNumbered) -> {
+        Connection.Connector connector = (given, secured, dial, command, isNumbered) -> {
             endpoints = given;
             security = secured;
-            return new FakeStore();
+            return CTL.connection();
         };
         return Cli.run(Words.split(line), new CliContext(environment, console, connector, ns -> {}));
     }
@@ -90,9 +94,10 @@ final class ConnectionFlagsTest {
 
     @Test
     void shouldAppendFeatureLevelsOnRequest() {
-        assertEquals(output("endpoint status").strip() + ", 2, 1\n", output("endpoint status --feature-level"));
-        assertTrue(output("endpoint status --feature-level -w json").contains("\"clusterFeatureLevel\":1"));
-        assertTrue(output("endpoint status --feature-level -w fields").contains("\"MemberFeatureLevel\" : 2"));
+        assertTrue(output("endpoint status").endsWith(", false\n"));
+        assertTrue(output("endpoint status --feature-level").matches(".*, false, (\\d), \\1\n"));
+        assertTrue(output("endpoint status --feature-level -w json").contains("\"clusterFeatureLevel\":"));
+        assertTrue(output("endpoint status --feature-level -w fields").contains("\"MemberFeatureLevel\" : "));
         assertTrue(output("endpoint status --feature-level -w table").contains("CLUSTER FEATURE LEVEL"));
     }
 }

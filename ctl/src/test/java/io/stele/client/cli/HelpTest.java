@@ -15,7 +15,7 @@ final class HelpTest {
     private String run(String... words) {
         out.reset();
         Console console = new Console(new ByteArrayInputStream(new byte[0]), out, out);
-        Store.Connector none = (endpoints, security, dial, command, isNumbered) -> {
+        Connection.Connector none = (endpoints, security, dial, command, isNumbered) -> {
             throw new AssertionError("help needs no server");
         };
         assertEquals(0, Cli.run(List.of(words), new CliContext(Map.of(), console, none, ns -> {})));

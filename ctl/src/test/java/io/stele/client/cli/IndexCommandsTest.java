@@ -1,91 +1,64 @@
 package io.stele.client.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.stele.transport.codec.LabelFormat;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.util.ArrayList;
+import io.stele.client.Bytes;
+import io.stele.client.Header;
+import io.stele.client.IndexDefinition;
+import io.stele.client.IndexResult;
+import io.stele.client.IndexStatus;
+import io.stele.client.KeyValue;
+import io.stele.client.WatchEvent;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Arguments and output. {@code system-tests/scripts/labels} runs the same commands against a server. */
-final class IndexCommandsTest implements Indexes {
-    private static final Reply.Header HEADER = new Reply.Header(1, 2, 3, 4);
+final class IndexCommandsTest {
+    @RegisterExtension
+    static final Ctl CTL = new Ctl();
 
-    private final FakeStore store = new FakeStore();
-    private final List<String> calls = new ArrayList<>();
+    private static final Header HEADER = new Header(1, 2, 3, 4);
 
-    private static Reply.Indexes reply(boolean ready) {
-        Reply.IndexProgress progress = new Reply.IndexProgress(ready, 10, ready ? 10 : 4, 1, ready ? 3 : 0);
-        return new Reply.Indexes(HEADER, List.of(new Reply.Index("svc", "svc/\n", "json", "/labels", progress)));
-    }
-
-    @Override
-    public Reply.Indexes create(String name, String prefix, LabelFormat format, String labels) {
-        calls.add(String.join("|", "create", name, prefix, format.name(), labels));
-        return reply(false);
-    }
-
-    @Override
-    public Reply.Indexes awaitReady(String name) {
-        calls.add("await " + name);
-        return reply(true);
-    }
-
-    @Override
-    public Reply.Indexes list() {
-        return reply(false);
-    }
-
-    @Override
-    public Reply.Indexes drop(String name) {
-        calls.add("drop " + name);
-        return reply(true);
-    }
-
-    private String run(int exitCode, String command, String input) {
-        store.indexes = this;
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Console console = new Console(new ByteArrayInputStream(Octets.bytes(input)), out, out);
-        CliContext context =
-                new CliContext(Map.of(), console, (endpoints, security, dial, timeout, isNumbered) -> store, ns -> {});
-        assertEquals(exitCode, Cli.run(Words.split(command), context), () -> Octets.of(out.toByteArray()));
-        return Octets.of(out.toByteArray());
-    }
-
-    private String run(String command) {
-        return run(0, command, "");
+    private static String print(String format, boolean ready) {
+        IndexStatus index = new IndexStatus(
+                IndexDefinition.json("svc", "svc/\n", "/labels"), ready, 10, ready ? 10 : 4, 1, ready ? 3 : 0);
+        return Ctl.print(format, printer -> printer.indexes(new IndexResult(HEADER, List.of(index))));
     }
 
     @Test
     void shouldCreateAndDrop() {
+        assertTrue(CTL.run(0, "index create pods --prefix /registry/pods/ --format kubernetes")
+                .startsWith("Index pods created"));
         assertEquals(
-                "Index pods created; \"stelectl index list\" shows its progress\n",
-                run("index create pods --prefix /registry/pods/ --format kubernetes"));
-        assertEquals("Index svc created\n", run("index create svc --prefix= --format json --labels /labels --wait"));
-        assertEquals("Index svc dropped\n", run("index drop svc"));
+                IndexDefinition.kubernetes("pods", "/registry/pods/"),
+                CTL.client().awaitIndexReady("pods").indexes().get(0).definition());
+        assertEquals("Index pods dropped\n", CTL.run(0, "index drop pods"));
         assertEquals(
-                List.of("create|pods|/registry/pods/|KUBERNETES|", "create|svc||JSON|/labels", "await svc", "drop svc"),
-                calls);
+                "Index svc created\n", CTL.run(0, "index create svc --prefix= --format json --labels /labels --wait"));
+        assertEquals("svc, \"\", json, \"/labels\", ready, 0, 0, 0\n", CTL.run(0, "index list"));
+        assertTrue(CTL.run(0, "index drop svc -w json").contains("\"name\":\"svc\""));
     }
 
     @Test
     void shouldListInEveryFormat() {
-        assertEquals("svc, \"svc/\\n\", json, \"/labels\", building, 10, 4, 1\n", run("index list"));
+        assertEquals("svc, \"svc/\\n\", json, \"/labels\", building, 10, 4, 1\n", print("simple", false));
         assertEquals(
                 "{'header':{'cluster_id':1,'member_id':2,'revision':3,'raft_term':4},'indexes':[{'name':'svc',"
                         + "'prefix':'c3ZjLwo=','format':'json','labels':'/labels','state':'ready','key_count':10,"
                         + "'indexed_count':10,'unparsable_count':1,'ready_revision':3}]}\n",
-                run("index drop svc -w json").replace('"', '\''));
+                print("json", true).replace('"', '\''));
         assertEquals("""
                 +------+----------+--------+-----------+----------+------+---------+------------+
                 | NAME |  PREFIX  | FORMAT |  LABELS   |  STATE   | KEYS | INDEXED | UNPARSABLE |
                 +------+----------+--------+-----------+----------+------+---------+------------+
                 |  svc | "svc/\\n" |   json | "/labels" | building |   10 |       4 |          1 |
                 +------+----------+--------+-----------+----------+------+---------+------------+
-                """, run("index list -w table"));
+                """, print("table", false));
         assertEquals("""
                 "ClusterID" : 1
                 "MemberID" : 2
@@ -101,7 +74,7 @@ final class IndexCommandsTest implements Indexes {
                 "UnparsableCount" : 1
                 "ReadyRevision" : 0
 
-                """, run("index list -w fields"));
+                """, print("fields", false));
     }
 
     @Test
@@ -124,27 +97,29 @@ final class IndexCommandsTest implements Indexes {
                         "get a --prefix --selector a --min-mod-rev 2",
                         "`--selector` cannot be combined with minimum or maximum revisions")
                 .forEach((command, error) ->
-                        assertEquals("Error: " + error + "\n", run(CliException.BAD_ARGUMENTS, command, "")));
+                        assertEquals("Error: " + error + "\n", CTL.run(CliException.BAD_ARGUMENTS, command, "")));
         assertEquals(
                 "Error: invalid txn request: get a --selector b; --selector cannot be used in a transaction\n",
-                run(CliException.INVALID_INPUT, "txn", "\nget a --selector b\n\n\n"));
-        assertEquals(List.of(), calls);
+                CTL.run(CliException.INVALID_INPUT, "txn", "\nget a --selector b\n\n\n"));
+        assertEquals(List.of(), CTL.client().listIndexes().indexes());
     }
 
     @Test
     void shouldShowKeysThatEnterAndLeave() {
-        Reply.Pair pair = new Reply.Pair("k", "v", 1, 1, 1, 0);
-        List<Reply.Event> events = List.of(
-                new Reply.Event(false, pair, null, true, false),
-                new Reply.Event(false, pair, null, false, false),
-                new Reply.Event(false, pair, null, false, true),
-                new Reply.Event(true, pair, null, false, true));
-        store.watchers = replies -> replies.accept(new Reply.Watched(HEADER, events, 0, true, "dropped"));
-        String command = "watch k --prefix --selector a -w ";
+        KeyValue pair = new KeyValue(Bytes.of("k"), Bytes.of("v"), 1, 1, 1, 0);
+        KeyValue gone = new KeyValue(Bytes.of("k"), Bytes.EMPTY, 0, 1, 0, 0);
+        List<OutputFormat.Event> events = Stream.of(
+                        new WatchEvent(false, pair, null),
+                        new WatchEvent(false, pair, pair),
+                        new WatchEvent(true, pair, pair),
+                        new WatchEvent(true, gone, pair))
+                .map(event -> OutputFormat.Event.of(event, true, false))
+                .toList();
+        Consumer<ListFormat> watched = printer -> ((OutputFormat) printer).watched(HEADER, events, null);
         for (String format : List.of("simple", "fields")) {
             assertEquals(
                     List.of("ENTER", "PUT", "LEAVE", "DELETE"),
-                    run(CliException.INTERRUPTED, command + format, "")
+                    Ctl.print(format, watched)
                             .replace("\"Type\" : ", "")
                             .lines()
                             .filter(line -> line.matches("[A-Z]+"))
@@ -152,7 +127,7 @@ final class IndexCommandsTest implements Indexes {
         }
         assertEquals(
                 "[{'entered':true,},{},{'left':true,},{'type':1,'left':true,}]",
-                run(CliException.INTERRUPTED, command + "json", "")
+                Ctl.print("json", watched)
                         .replaceAll("(?s).*(\\[.*]).*", "$1")
                         .replaceAll("\"kv\":\\{[^}]*}", "")
                         .replace('"', '\''));

@@ -1,16 +1,24 @@
 package io.stele.client.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("slow")
 final class LeaseCommandsTest {
-    private final FakeStore store = new FakeStore();
+    @RegisterExtension
+    static final Ctl CTL = new Ctl();
+
+    private static final long TIMEOUT_NS = 2_000_000_000L;
+
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
@@ -19,14 +27,21 @@ final class LeaseCommandsTest {
         List<String> words = List.of("lease", "keep-alive", GoNumber.hex16(leaseId));
         return Cli.run(
                 words,
-                new CliContext(Map.of(), console, (endpoints, security, dial, command, isNumbered) -> store, pause));
+                new CliContext(
+                        Map.of(),
+                        console,
+                        (endpoints, security, dial, command, isNumbered) -> new Connection(
+                                List.of(CTL.server().endpoint(0)), security, TIMEOUT_NS, TIMEOUT_NS, false),
+                        pause));
     }
 
     @Test
     void shouldKeepRenewingAfterAnOutage() {
-        long leaseId = store.leaseGrant(100).id();
+        long leaseId = CTL.client().grant(100).leaseId();
         Iterator<Runnable> meanwhile = List.<Runnable>of(
-                        () -> store.absentCount = 2, () -> {}, () -> {}, () -> store.leaseRevoke(leaseId))
+                        () -> CTL.server().stop(0),
+                        CTL.server()::restartStopped,
+                        () -> CTL.client().revoke(leaseId))
                 .iterator();
         assertEquals(0, keepAlive(leaseId, ns -> meanwhile.next().run()));
         String name = "lease " + GoNumber.hex16(leaseId);
@@ -37,9 +52,10 @@ final class LeaseCommandsTest {
 
     @Test
     void shouldFailIfTheFirstRenewalFindsNoServer() {
-        long leaseId = store.leaseGrant(100).id();
-        store.absentCount = 1;
+        long leaseId = CTL.client().grant(100).leaseId();
+        CTL.server().stop(0);
         assertEquals(CliException.BAD_CONNECTION, keepAlive(leaseId, ns -> {}));
-        assertEquals("Error: connection lost\n", Octets.of(err.toByteArray()));
+        CTL.discard();
+        assertTrue(Octets.of(err.toByteArray()).startsWith("Error: cannot connect to "));
     }
 }

@@ -1,164 +1,151 @@
 package io.stele.client.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.ByteArrayInputStream;
+import io.stele.client.Bytes;
+import io.stele.client.GetOptions;
 import java.io.ByteArrayOutputStream;
-import java.util.ArrayList;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 final class MirrorCommandTest {
-    private static final String CANCELED = "the source is no more";
+    @RegisterExtension
+    static final Ctl SOURCE = new Ctl();
 
-    private final FakeStore source = new FakeStore();
-    private final FakeStore destination = new FakeStore();
+    @RegisterExtension
+    static final Ctl DESTINATION = new Ctl("--max-request-bytes=8192");
+
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private final CliContext.Pause never = ns -> {
-        try {
-            new CountDownLatch(1).await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    private final Semaphore reports = new Semaphore(0);
+    private final AtomicLong waitedNs = new AtomicLong();
+
+    /** The progress thread sleeps until the test asks for a report. */
+    private void pause(long ns) {
+        if (ns < 1_000_000_000L) {
+            waitedNs.addAndGet(ns);
+        } else {
+            reports.acquireUninterruptibly();
         }
-    };
-
-    private int run(CliContext.Pause pause, String... arguments) {
-        Console console = new Console(new ByteArrayInputStream(new byte[0]), out, err);
-        List<String> words = new ArrayList<>(List.of("make-mirror", "there:1"));
-        words.addAll(List.of(arguments));
-        Store.Connector stores = (endpoints, security, dial, command, isNumbered) -> isNumbered ? destination : source;
-        return Cli.run(words, new CliContext(Map.of(), console, stores, pause));
     }
 
-    private static void put(FakeStore store, String key, String value) {
-        store.put(new Operation.Put(key, value, 0, false, false, false));
+    private int run(String flags) {
+        Console console = new Console(InputStream.nullInputStream(), out, out);
+        List<String> words = Words.split("make-mirror " + DESTINATION.server().endpoint(0)
+                + " --dial-timeout=1m --command-timeout=1m --endpoints="
+                + SOURCE.server().endpoint(0) + " " + flags);
+        return Cli.run(words, new CliContext(Map.of(), console, Connection::new, this::pause));
     }
 
-    private String copy() {
-        Operation.Range all = new Operation.Range(
-                "\0",
-                "\0",
-                0,
-                0,
-                Operation.Order.NONE,
-                Operation.Target.KEY,
-                new Operation.Bounds(0, 0, 0, 0),
-                new Operation.Form(false, false, false));
-        StringBuilder text = new StringBuilder();
-        destination
-                .range(all)
-                .pairs()
-                .forEach(pair ->
-                        text.append(pair.key()).append('=').append(pair.value()).append(' '));
-        return text.toString().trim();
+    /** Mirrors until the condition holds, and then ends the command with a value that the destination refuses. */
+    private void mirror(String flags, BooleanSupplier condition) {
+        CompletableFuture<Integer> exitCode =
+                CompletableFuture.supplyAsync(() -> run(flags), task -> new Thread(task).start());
+        while (!condition.getAsBoolean()) {
+            assertFalse(exitCode.isDone(), this::output);
+            LockSupport.parkNanos(1_000_000);
+        }
+        SOURCE.client().put("a/last", "v".repeat(10_000));
+        assertEquals(1, exitCode.join());
+        assertTrue(output().endsWith("Error: etcdserver: request is too large\n"), output());
+        SOURCE.client().delete("a/last");
     }
 
-    /** Makes the source end its watch after the last event. */
-    private void end() {
-        source.watchers = replies ->
-                replies.accept(new Reply.Watched(new Reply.Header(0, 0, 0, 0), List.of(), 0, true, CANCELED));
+    private String output() {
+        return Octets.of(out.toByteArray());
+    }
+
+    private static String copy() {
+        return DESTINATION.client().get(Bytes.EMPTY, GetOptions.DEFAULT.withPrefix()).pairs().stream()
+                .map(pair -> pair.key() + "=" + pair.value())
+                .collect(Collectors.joining(" "));
     }
 
     @Test
     void shouldCopyExistingKeys() {
         for (int i = 10; i < 40; i++) {
-            put(source, "a/" + i, "v" + i);
+            SOURCE.client().put("a/" + i, "v" + i);
         }
-        put(source, "b", "other");
-        end();
-        assertEquals(1, run(never, "--prefix", "a/", "--max-txn-ops", "7"));
-        assertEquals("Error: " + CANCELED + "\n", Octets.of(err.toByteArray()));
+        SOURCE.client().put("b", "other");
+        long before = DESTINATION.revision();
+        mirror("--prefix a/ --max-txn-ops 7", () -> copy().endsWith("a/39=v39"));
         assertEquals(30, copy().chars().filter(c -> c == '=').count());
         assertTrue(copy().startsWith("a/10=v10 a/11=v11 "));
-        assertEquals(1 + 5, destination.status().header().revision(), "in transactions of seven");
+        assertEquals(before + 5, DESTINATION.revision(), "in transactions of seven");
     }
 
     @Test
     void shouldApplyTheDestinationPrefix() {
-        put(source, "a/a/x", "1");
-        end();
-        run(never, "--prefix", "a/", "--dest-prefix", "b/");
+        SOURCE.client().put("a/a/x", "1");
+        mirror("--prefix a/ --dest-prefix b/", () -> !copy().isEmpty());
         assertEquals("b/a/x=1", copy());
-        run(never, "--prefix", "a/", "--no-dest-prefix");
+        mirror("--prefix a/ --no-dest-prefix", () -> copy().contains(" "));
         assertEquals("a/x=1 b/a/x=1", copy());
     }
 
     @Test
     void shouldResumeFromARevision() {
-        put(source, "k", "not copied");
-        put(source, "l", "1");
-        put(source, "l", "2");
-        source.delete(new Operation.Delete("l", "", false));
-        put(source, "m", "3");
-        end();
-        run(never, "--rev", "3");
+        SOURCE.run(0, "shell", "put k 'not copied'\nput l 1\nput l 2\ndel l\nput m 3\n");
+        long before = DESTINATION.revision();
+        mirror("--rev " + (SOURCE.revision() - 3), () -> copy().contains("m="));
         assertEquals("m=3", copy());
-        assertEquals(1 + 4, destination.status().header().revision(), "each change is one there, too");
+        assertEquals(before + 4, DESTINATION.revision(), "each change is one there, too");
     }
 
     @Test
     void shouldReportACompactedRevision() {
-        put(source, "k", "1");
-        put(source, "k", "2");
-        put(source, "k", "3");
-        source.compact(4, false);
-        assertEquals(1, run(never, "--rev", "2"));
-        assertEquals("Error: etcdserver: mvcc: required revision has been compacted\n", Octets.of(err.toByteArray()));
+        SOURCE.run(0, "shell", "put k 1\nput k 2\nput k 3\n");
+        SOURCE.client().compact(SOURCE.revision(), false);
+        assertEquals(1, run("--rev 2"));
+        assertEquals("Error: etcdserver: mvcc: required revision has been compacted\n", output());
     }
 
     @Test
+    @Tag("slow")
     void shouldWaitForAnUnreachableDestination() {
-        put(source, "k", "1");
-        end();
-        destination.absentCount = 5;
-        AtomicLong waitedNs = new AtomicLong();
-        run(ns -> waited(ns, waitedNs), "--no-dest-prefix");
-        assertEquals("k=1", copy());
-        assertEquals(5 * 500_000_000L, waitedNs.get());
-    }
-
-    private void waited(long ns, AtomicLong waitedNs) {
-        if (ns < 1_000_000_000L) {
-            waitedNs.addAndGet(ns);
-        } else {
-            never.forNs(ns); // the progress thread
-        }
+        SOURCE.client().put("k", "1");
+        DESTINATION.server().stop(0);
+        mirror("--dial-timeout=2s", () -> {
+            if (waitedNs.get() == 0) {
+                return false;
+            }
+            DESTINATION.server().restartStopped();
+            return copy().equals("k=1");
+        });
+        assertEquals(0, waitedNs.get() % 500_000_000L);
     }
 
     @Test
-    void shouldReportTheNumberOfCopiedKeys() throws InterruptedException {
-        Semaphore told = new Semaphore(0);
-        Semaphore time = new Semaphore(0);
-        put(source, "a", "1");
-        put(source, "b", "2");
-        source.watchers = replies -> {
-            time.release();
-            told.acquireUninterruptibly(2);
-            replies.accept(new Reply.Watched(new Reply.Header(0, 0, 0, 0), List.of(), 0, true, CANCELED));
-        };
-        run(ns -> {
-            told.release();
-            time.acquireUninterruptibly();
+    void shouldReportTheNumberOfCopiedKeys() {
+        SOURCE.run(0, "shell", "put a 1\nput b 2\n");
+        mirror("", () -> {
+            if (!reports.hasQueuedThreads() || reports.availablePermits() > 0) {
+                return false; // a report is under way
+            }
+            boolean isReported = output().endsWith("2\n");
+            reports.release(isReported ? 0 : 1);
+            return isReported;
         });
-        assertEquals("2\n", Octets.of(out.toByteArray()));
+        assertEquals("a=1 b=2", copy());
     }
 
     @Test
     void shouldRefuseInvalidArguments() {
-        assertEquals(128, run(never, "there:2"));
-        assertEquals(128, run(never, "--dest-prefix", "x", "--no-dest-prefix"));
-        assertEquals(128, run(never, "--max-txn-ops", "0"));
+        assertEquals(128, run("there:2"));
+        assertEquals(128, run("--dest-prefix x --no-dest-prefix"));
+        assertEquals(128, run("--max-txn-ops 0"));
         assertEquals(
-                3,
-                Octets.of(err.toByteArray())
-                        .lines()
-                        .filter(line -> line.startsWith("Error: "))
-                        .count());
+                3, output().lines().filter(line -> line.startsWith("Error: ")).count());
     }
 }

@@ -5,6 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /*
  * A recorded script: commands and their outcomes.
@@ -49,6 +51,45 @@ final class Script {
             return exitCode == 0
                     ? text.toString()
                     : text.append("? ").append(exitCode).append('\n').toString();
+        }
+    }
+
+    /** The leases that a run has granted, and their placeholders. */
+    static final class Leases {
+        private static final Pattern LEASE =
+                Pattern.compile("lease ([0-9a-f]{16}) granted|\"ID\":(\\d{10,})|\"ID\" : (\\d{10,})");
+
+        private final List<Long> leases = new ArrayList<>();
+
+        void find(Outcome outcome) {
+            for (String line : outcome.output) {
+                Matcher matcher = LEASE.matcher(line);
+                if (matcher.find()) {
+                    long id = matcher.group(1) != null
+                            ? Long.parseLong(matcher.group(1), 16)
+                            : Long.parseLong(matcher.group(2) != null ? matcher.group(2) : matcher.group(3));
+                    if (!leases.contains(id)) {
+                        leases.add(id);
+                    }
+                }
+            }
+        }
+
+        String fill(String text) {
+            String result = text;
+            for (int i = 0; i < leases.size(); i++) {
+                result = result.replace("{L" + (i + 1) + "}", GoNumber.hex16(leases.get(i)));
+            }
+            return result;
+        }
+
+        String hide(String text) {
+            String result = text;
+            for (int i = 0; i < leases.size(); i++) {
+                result = result.replace(GoNumber.hex16(leases.get(i)), "{L" + (i + 1) + "}")
+                        .replace(String.valueOf(leases.get(i)), "{D" + (i + 1) + "}");
+            }
+            return result;
         }
     }
 

@@ -6,8 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /*
  * Runs a script's commands with etcdctl, and records their outcomes in the script.
@@ -18,12 +16,10 @@ import java.util.regex.Pattern;
  * The scripts were recorded with 3.4.23; where 3.7 differs, later() substitutes its output.
  */
 final class ScriptRecorder {
-    private static final Pattern LEASE =
-            Pattern.compile("lease ([0-9a-f]{16}) granted|\"ID\":(\\d{10,})|\"ID\" : (\\d{10,})");
 
     private final String program;
     private final String endpoint;
-    private final List<Long> leases = new ArrayList<>();
+    private final Script.Leases leases = new Script.Leases();
 
     private ScriptRecorder(String program, String endpoint) {
         this.program = program;
@@ -41,7 +37,7 @@ final class ScriptRecorder {
                     variable -> text.append("@ ").append(variable).append('\n'));
             input(step.input.toString(), text);
             text.append("$ ").append(step.command).append('\n');
-            text.append(step.isOurs() ? step.outcome : recorder.withoutLeases(outcome.toString()));
+            text.append(step.isOurs() ? step.outcome : recorder.leases.hide(outcome.toString()));
             text.append('\n');
         }
         Files.write(file, Octets.bytes(text.toString().stripTrailing() + "\n"));
@@ -59,7 +55,7 @@ final class ScriptRecorder {
 
     private Script.Outcome run(Script.Step step) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(program));
-        for (String word : Words.split(withLeases(step.command))) {
+        for (String word : Words.split(leases.fill(step.command))) {
             command.add(Octets.text(word));
         }
         Path input = Files.createTempFile("script", ".in");
@@ -107,33 +103,6 @@ final class ScriptRecorder {
         outcome.output.replaceAll(line -> line.replace("\"ResponsePut\"", "\"response_put\"")
                 .replace("\"ResponseRange\"", "\"response_range\"")
                 .replace("\"ResponseDeleteRange\"", "\"response_delete_range\""));
-        for (String line : outcome.output) {
-            Matcher matcher = LEASE.matcher(line);
-            if (matcher.find()) {
-                long id = matcher.group(1) != null
-                        ? Long.parseLong(matcher.group(1), 16)
-                        : Long.parseLong(matcher.group(2) != null ? matcher.group(2) : matcher.group(3));
-                if (!leases.contains(id)) {
-                    leases.add(id);
-                }
-            }
-        }
-    }
-
-    private String withLeases(String text) {
-        String result = text;
-        for (int i = 0; i < leases.size(); i++) {
-            result = result.replace("{L" + (i + 1) + "}", GoNumber.hex16(leases.get(i)));
-        }
-        return result;
-    }
-
-    private String withoutLeases(String text) {
-        String result = text;
-        for (int i = 0; i < leases.size(); i++) {
-            result = result.replace(GoNumber.hex16(leases.get(i)), "{L" + (i + 1) + "}")
-                    .replace(String.valueOf(leases.get(i)), "{D" + (i + 1) + "}");
-        }
-        return result;
+        leases.find(outcome);
     }
 }

@@ -3,25 +3,32 @@ package io.stele.client.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.client.SteleClient;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 final class ShellTest {
-    private final FakeStore store = new FakeStore();
+    @RegisterExtension
+    static final Ctl CTL = new Ctl();
+
+    private final long firstRevision = CTL.revision();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private int connectCount;
+    private final List<SteleClient> clients = new ArrayList<>();
 
     private int run(OutputStream output, String input, String... words) {
         Console console = new Console(new ByteArrayInputStream(Octets.bytes(input)), output, err);
-        Store.Connector connector = (endpoints, security, dial, command, isNumbered) -> {
-            connectCount++;
-            return store;
+        Connection.Connector connector = (endpoints, security, dial, command, isNumbered) -> {
+            Connection connection = CTL.connection();
+            clients.add(connection.client());
+            return connection;
         };
         return Cli.run(List.of(words), new CliContext(Map.of(), console, connector, ns -> {}));
     }
@@ -47,8 +54,8 @@ final class ShellTest {
         assertEquals("OK\nOK\na\n1\nb\ntwo words\na\n1\nb\ntwo words\n", out());
         assertEquals("", err());
         assertEquals(0, exitCode);
-        assertEquals(1, connectCount);
-        assertEquals(1, store.closedCount);
+        assertEquals(1, clients.size());
+        assertTrue(clients.get(0).isClosed());
     }
 
     @Test
@@ -99,7 +106,7 @@ final class ShellTest {
                 Error: txn command does not accept argument
                 Error: table not supported as output format
                 """, err());
-        assertEquals(1, store.range(read("k")).header().revision());
+        assertEquals(firstRevision, CTL.revision());
     }
 
     @Test
@@ -112,20 +119,20 @@ final class ShellTest {
             assertTrue(err().endsWith(end), err());
         }
         assertEquals("", out());
-        assertEquals(1, store.range(read("k")).header().revision());
+        assertEquals(firstRevision, CTL.revision());
     }
 
     @Test
     void shouldApplyShellFlagsToAllLinesAndLineFlagsToOne() {
         assertEquals(0, shell("put a 1\nget a\nget a --hex=false\nget a\n", "--hex"));
         assertEquals("OK\n\\x61\n\\x31\na\n1\n\\x61\n\\x31\n", out());
-        assertEquals(1, connectCount);
+        assertEquals(1, clients.size());
     }
 
     @Test
     void shouldConnectToTheEndpointsThatALineNames() {
         assertEquals(0, shell("put a 1\nget a --endpoints other:1\nget a --endpoints other:1\n"));
-        assertEquals(2, connectCount);
+        assertEquals(2, clients.size());
     }
 
     @Test
@@ -165,7 +172,7 @@ final class ShellTest {
         };
         assertEquals(CliException.BROKEN_PIPE, run(closed, "put a 1\nput a 2\n", "shell"));
         assertEquals("", err());
-        assertEquals(2, store.range(read("a")).header().revision());
+        assertEquals(firstRevision + 1, CTL.revision());
     }
 
     @Test
@@ -178,17 +185,5 @@ final class ShellTest {
         };
         assertEquals(CliException.IO, run(full, "", "put", "a", "1"));
         assertEquals("Error: No space left on device\n", err());
-    }
-
-    private static Operation.Range read(String key) {
-        return new Operation.Range(
-                key,
-                "",
-                0,
-                0,
-                Operation.Order.NONE,
-                Operation.Target.KEY,
-                new Operation.Bounds(0, 0, 0, 0),
-                new Operation.Form(false, false, false));
     }
 }

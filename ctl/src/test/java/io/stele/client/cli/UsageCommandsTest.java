@@ -4,33 +4,47 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The output of {@code top} and {@code usage}. */
 final class UsageCommandsTest {
-    private final FakeStore store = new FakeStore();
+    @RegisterExtension
+    static final Ctl CTL = new Ctl();
 
-    private String run(int exitCode, String command) {
+    private static final String DIAGNOSTICS = """
+{"members": [{"name": "users"}], "top": {"windowNs": 10000000000, "users": [
+{"name": "\\"lister\\"", "requests": 20, "bytes": 5000000000, "nodeNs": 2500000000},
+{"name": "\\"writer\\"", "requests": 90000, "bytes": 20000, "nodeNs": 100000000}],
+"addresses": [{"name": "10.0.0.7", "requests": 5, "bytes": 10, "nodeNs": 0}], "prefixes": []}}""";
+
+    private static String run(int exitCode, String command) {
+        return CTL.run(exitCode, command).replaceAll(" +", " ");
+    }
+
+    private static String top(String flags) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Console console = new Console(new ByteArrayInputStream(new byte[0]), out, out);
-        CliContext context =
-                new CliContext(Map.of(), console, (endpoints, security, dial, timeout, isNumbered) -> store, ns -> {});
-        assertEquals(exitCode, Cli.run(Words.split(command), context), () -> Octets.of(out.toByteArray()));
+        Console console = new Console(InputStream.nullInputStream(), out, out);
+        CommandLine line = CommandLine.parse(CommandTable.ROOT, Words.split("top " + flags));
+        TopCommand.run(
+                new Invocation(new Session(CTL.context(Map.of(), console), Map.of()), line), endpoint -> DIAGNOSTICS);
+        console.flush();
         return Octets.of(out.toByteArray()).replaceAll(" +", " ");
     }
 
     @Test
     void shouldShowRatesInTheChosenOrder() {
-        String byTime = run(0, "top --limit 1");
+        String byTime = top("--limit 1");
         assertTrue(byTime.contains("| \"lister\" | 2.0 | 500 MB | 25.0% |"), byTime);
         assertTrue(byTime.contains("| 10.0.0.7 | 0.5 |"), byTime);
         assertFalse(byTime.contains("writer"), byTime);
-        String byRequests = run(0, "top --limit 1 --sort-by requests -w json");
+        String byRequests = top("--limit 1 --sort-by requests -w json");
         assertTrue(byRequests.contains("\"users\":[{\"name\":\"writer\",\"requests\":90000,"), byRequests);
+        assertTrue(run(0, "top").contains(" KEY PREFIX "));
         assertTrue(run(CliException.BAD_ARGUMENTS, "top --sort-by size").contains("time, bytes or requests"));
     }
 

@@ -1,5 +1,6 @@
 package io.stele.client.cli;
 
+import static io.stele.client.cli.Connection.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands over a real connection. */
-final class ClientStoreTest {
+final class ConnectionTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
@@ -29,7 +30,7 @@ final class ClientStoreTest {
         Console console = new Console(new ByteArrayInputStream(Octets.bytes(input)), out, err);
         List<String> all = new ArrayList<>(List.of(words));
         all.add(0, "--endpoints=" + endpoints);
-        return Cli.run(all, new CliContext(Map.of(), console, ClientStore::new, ns -> {}));
+        return Cli.run(all, new CliContext(Map.of(), console, Connection::new, ns -> {}));
     }
 
     private String out() {
@@ -82,21 +83,22 @@ final class ClientStoreTest {
     @Test
     void shouldNumberWritesThatMayBeRetried() {
         try (FakeServer server = new FakeServer();
-                Store plain = store(server, false);
-                Store numbered = store(server, true)) {
-            List<Operation> change = List.of(new Operation.Put("k", "v", 0, false, false, false));
-            plain.txn(List.of(), change, List.of());
+                Connection plain = connect(server, false);
+                Connection numbered = connect(server, true)) {
+            await(plain.client().kv().put("k", "v"));
             assertEquals(0, server.sessionCount());
-            numbered.txn(List.of(), change, List.of());
+            await(numbered.client().kv().put("k", "v"));
             assertEquals(1, server.sessionCount());
+
             server.forgetAnswer();
-            CliException e = assertThrows(CliException.class, () -> numbered.txn(List.of(), change, List.of()));
+            CliException e = assertThrows(
+                    CliException.class, () -> await(numbered.client().kv().put("k", "v")));
             assertTrue(e.isTransient(), e.getMessage());
         }
     }
 
-    private static Store store(FakeServer server, boolean isNumbered) {
-        return new ClientStore(List.of(server.endpoint()), Security.NONE, 5_000_000_000L, 5_000_000_000L, isNumbered);
+    private static Connection connect(FakeServer server, boolean isNumbered) {
+        return new Connection(List.of(server.endpoint()), Security.NONE, 5_000_000_000L, 5_000_000_000L, isNumbered);
     }
 
     @Test
