@@ -117,7 +117,7 @@ final class Session implements ServerHandler {
     private boolean isRetired;
     private boolean isTlsFailure;
 
-    Session(ConnectionSlot connectionSlot, Endpoint endpoint, int inFlightMax, long timeoutNs) {
+    public Session(ConnectionSlot connectionSlot, Endpoint endpoint, int inFlightMax, long timeoutNs) {
         this.connectionSlot = connectionSlot;
         this.endpoint = endpoint;
         silenceLimitNs = connectionSlot.silenceLimitNs();

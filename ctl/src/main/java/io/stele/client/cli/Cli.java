@@ -1,5 +1,12 @@
 package io.stele.client.cli;
 
+import io.stele.client.cli.command.CliContext;
+import io.stele.client.cli.command.CommandLine;
+import io.stele.client.cli.command.Connection;
+import io.stele.client.cli.command.Session;
+import io.stele.client.cli.text.CliException;
+import io.stele.client.cli.text.Console;
+import io.stele.client.cli.text.Octets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;

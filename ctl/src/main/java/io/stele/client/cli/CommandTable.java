@@ -1,5 +1,29 @@
 package io.stele.client.cli;
 
+import io.stele.client.cli.admin.AuthCommands;
+import io.stele.client.cli.admin.EndpointCommands;
+import io.stele.client.cli.admin.MaintenanceCommands;
+import io.stele.client.cli.admin.MemberCommands;
+import io.stele.client.cli.admin.MemberReplaceCommand;
+import io.stele.client.cli.admin.RoleCommands;
+import io.stele.client.cli.admin.TopCommand;
+import io.stele.client.cli.admin.UsageCommand;
+import io.stele.client.cli.admin.UserCommands;
+import io.stele.client.cli.command.Command;
+import io.stele.client.cli.command.CommandLine;
+import io.stele.client.cli.command.Flag;
+import io.stele.client.cli.command.Help;
+import io.stele.client.cli.command.Invocation;
+import io.stele.client.cli.command.Security;
+import io.stele.client.cli.keys.IndexCommands;
+import io.stele.client.cli.keys.KvCommands;
+import io.stele.client.cli.keys.LeaseCommands;
+import io.stele.client.cli.keys.LockCommands;
+import io.stele.client.cli.keys.MirrorCommand;
+import io.stele.client.cli.keys.TxnCommand;
+import io.stele.client.cli.keys.UndeleteCommand;
+import io.stele.client.cli.keys.WatchCommand;
+
 /** All commands and flags, with their help texts. */
 final class CommandTable {
     static final String VERSION = "0.4.0";

@@ -1,5 +1,13 @@
 package io.stele.client.cli;
 
+import io.stele.client.cli.command.CommandLine;
+import io.stele.client.cli.command.Flag;
+import io.stele.client.cli.command.Invocation;
+import io.stele.client.cli.keys.WatchCommand;
+import io.stele.client.cli.text.CliException;
+import io.stele.client.cli.text.Console;
+import io.stele.client.cli.text.GoQuote;
+import io.stele.client.cli.text.Octets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;

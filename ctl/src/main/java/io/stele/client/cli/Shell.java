@@ -1,5 +1,11 @@
 package io.stele.client.cli;
 
+import io.stele.client.cli.command.Command;
+import io.stele.client.cli.command.CommandLine;
+import io.stele.client.cli.command.Invocation;
+import io.stele.client.cli.command.Session;
+import io.stele.client.cli.text.CliException;
+import io.stele.client.cli.text.Words;
 import java.util.List;
 
 /*

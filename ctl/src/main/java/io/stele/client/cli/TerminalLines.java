@@ -1,9 +1,14 @@
 package io.stele.client.cli;
 
-import static io.stele.client.cli.Connection.await;
+import static io.stele.client.cli.command.Connection.await;
 
 import io.stele.client.GetOptions;
 import io.stele.client.GetResult;
+import io.stele.client.cli.command.Command;
+import io.stele.client.cli.command.Invocation;
+import io.stele.client.cli.command.LineSource;
+import io.stele.client.cli.text.CliException;
+import io.stele.client.cli.text.Octets;
 import io.stele.transport.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;

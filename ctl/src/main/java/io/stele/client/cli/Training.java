@@ -1,5 +1,8 @@
 package io.stele.client.cli;
 
+import io.stele.client.cli.command.CliContext;
+import io.stele.client.cli.command.Connection;
+import io.stele.client.cli.text.Console;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.AlarmReplyEncoder;

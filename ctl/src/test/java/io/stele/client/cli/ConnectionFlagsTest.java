@@ -5,6 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.client.cli.command.CliContext;
+import io.stele.client.cli.command.Connection;
+import io.stele.client.cli.command.Security;
+import io.stele.client.cli.text.CliException;
+import io.stele.client.cli.text.Console;
+import io.stele.client.cli.text.Octets;
+import io.stele.client.cli.text.Words;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.util.List;

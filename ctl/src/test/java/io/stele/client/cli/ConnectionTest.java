@@ -1,11 +1,17 @@
 package io.stele.client.cli;
 
-import static io.stele.client.cli.Connection.await;
+import static io.stele.client.cli.command.Connection.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.FakeServer;
+import io.stele.client.cli.command.CliContext;
+import io.stele.client.cli.command.Connection;
+import io.stele.client.cli.command.Security;
+import io.stele.client.cli.text.CliException;
+import io.stele.client.cli.text.Console;
+import io.stele.client.cli.text.Octets;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -8,6 +8,14 @@ import io.stele.client.Bytes;
 import io.stele.client.ClientContext;
 import io.stele.client.DeleteOptions;
 import io.stele.client.SteleClient;
+import io.stele.client.cli.command.CliContext;
+import io.stele.client.cli.command.Command;
+import io.stele.client.cli.command.Connection;
+import io.stele.client.cli.command.Security;
+import io.stele.client.cli.format.ListFormat;
+import io.stele.client.cli.text.Console;
+import io.stele.client.cli.text.Octets;
+import io.stele.client.cli.text.Words;
 import io.stele.testkit.EmbeddedStele;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -22,18 +30,20 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Runs commands against an embedded server, whatever endpoints they name. Each test starts without keys. */
-final class Ctl implements AfterEachCallback, AfterAllCallback {
+public final class Ctl implements AfterEachCallback, AfterAllCallback {
+    public static final Command ROOT = CommandTable.ROOT;
+
     private static final long TIMEOUT_NS = 60_000_000_000L;
 
     private final String[] flags;
     private EmbeddedStele stele;
     private SteleClient client;
 
-    Ctl(String... flags) {
+    public Ctl(String... flags) {
         this.flags = flags;
     }
 
-    EmbeddedStele server() {
+    public EmbeddedStele server() {
         if (stele == null) {
             stele = EmbeddedStele.start(1, flags);
             client = SteleClient.connect(
@@ -42,38 +52,42 @@ final class Ctl implements AfterEachCallback, AfterAllCallback {
         return stele;
     }
 
-    BlockingClient client() {
+    public BlockingClient client() {
         server();
         return client.blocking();
     }
 
-    long revision() {
+    public long revision() {
         return client().get("any").header().revision();
     }
 
-    Connection connection() {
+    public Connection connection() {
         return new Connection(List.of(server().endpoint(0)), Security.NONE, TIMEOUT_NS, TIMEOUT_NS, false);
     }
 
-    CliContext context(Map<String, String> environment, Console console) {
+    public CliContext context(Map<String, String> environment, Console console) {
         return new CliContext(
                 environment, console, (endpoints, security, dial, command, isNumbered) -> connection(), ns -> {});
     }
 
     /** Checks the exit code, and returns standard output and error together. */
-    String run(int exitCode, String line) {
+    public String run(int exitCode, String line) {
         return run(exitCode, line, "");
     }
 
-    String run(int exitCode, String line, String input) {
+    public String run(int exitCode, String line, String input) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Console console = new Console(new ByteArrayInputStream(Octets.bytes(input)), out, out);
         assertEquals(exitCode, Cli.run(Words.split(line), context(Map.of(), console)), () -> out.toString(UTF_8));
         return Octets.of(out.toByteArray());
     }
 
+    public static int run(List<String> words, CliContext context) {
+        return Cli.run(words, context);
+    }
+
     /** Returns what a format prints. */
-    static String print(String format, Consumer<ListFormat> reply) {
+    public static String print(String format, Consumer<ListFormat> reply) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Console console = new Console(InputStream.nullInputStream(), out, out);
         reply.accept(ListFormat.of(format, console, false, false));
@@ -82,7 +96,7 @@ final class Ctl implements AfterEachCallback, AfterAllCallback {
     }
 
     /** Stops the server. The next command starts an empty one. */
-    void discard() {
+    public void discard() {
         CloseHelper.closeAll(client, stele);
         client = null;
         stele = null;

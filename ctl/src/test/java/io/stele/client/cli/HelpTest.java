@@ -3,6 +3,11 @@ package io.stele.client.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.stele.client.cli.command.CliContext;
+import io.stele.client.cli.command.Command;
+import io.stele.client.cli.command.Connection;
+import io.stele.client.cli.text.Console;
+import io.stele.client.cli.text.Octets;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.stele.client.cli;
 
+import io.stele.client.cli.text.GoNumber;
+import io.stele.client.cli.text.GoQuote;
+import io.stele.client.cli.text.Octets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,0 +1,65 @@
+package io.stele.client.cli.admin;
+
+import static io.stele.client.cli.command.Connection.await;
+
+import io.stele.client.AuthClient;
+import io.stele.client.cli.command.Invocation;
+import io.stele.client.cli.format.OutputFormat;
+import io.stele.client.cli.text.CliException;
+
+/** The commands auth enable, disable and status. */
+public final class AuthCommands {
+    private static final String NO_ROOT_ROLE = "etcdserver: root user does not have root role";
+    private static final String ROLE_EXISTS = "etcdserver: role name already exists";
+    private static final String ROOT = "root";
+
+    private AuthCommands() {}
+
+    /** Like etcdctl, creates and grants the role root if only that is missing. */
+    public static int enable(Invocation invocation) {
+        noArguments(invocation, "enable");
+        AuthClient auth = invocation.client().auth();
+        try {
+            await(auth.enable());
+        } catch (CliException e) {
+            if (!e.getMessage().equals(NO_ROOT_ROLE)) {
+                throw e;
+            }
+            makeRoot(auth);
+            await(auth.enable());
+        }
+        invocation.console().println("Authentication Enabled");
+        return 0;
+    }
+
+    private static void makeRoot(AuthClient auth) {
+        try {
+            await(auth.addRole(ROOT));
+        } catch (CliException e) {
+            if (!e.getMessage().equals(ROLE_EXISTS)) {
+                throw e;
+            }
+        }
+        await(auth.grantRole(ROOT, ROOT));
+    }
+
+    public static int disable(Invocation invocation) {
+        noArguments(invocation, "disable");
+        await(invocation.client().auth().disable());
+        invocation.console().println("Authentication Disabled");
+        return 0;
+    }
+
+    public static int status(Invocation invocation) {
+        noArguments(invocation, "status");
+        OutputFormat format = invocation.format();
+        format.authStatus(await(invocation.client().auth().status()));
+        return 0;
+    }
+
+    private static void noArguments(Invocation invocation, String command) {
+        if (!invocation.arguments().isEmpty()) {
+            throw Invocation.badArguments("auth " + command + " command does not accept any arguments");
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.stele.client.cli.admin;
+
+import static io.stele.client.cli.command.Connection.await;
+
+import io.stele.client.AuthResult;
+import io.stele.client.Permission;
+import io.stele.client.cli.command.Invocation;
+import io.stele.client.cli.format.OutputFormat;
+import io.stele.client.cli.format.SimpleFormat;
+import io.stele.client.cli.text.Octets;
+import java.util.List;
+import java.util.Locale;
+
+/** The commands role add, delete, get, list, grant-permission and revoke-permission. */
+public final class RoleCommands {
+
+    private RoleCommands() {}
+
+    public static int add(Invocation invocation) {
+        String name = name(invocation, "add");
+        OutputFormat format = invocation.format();
+        format.authChanged(await(invocation.client().auth().addRole(Octets.text(name))), "Role " + name + " created");
+        return 0;
+    }
+
+    public static int delete(Invocation invocation) {
+        String name = name(invocation, "delete");
+        OutputFormat format = invocation.format();
+        format.authChanged(
+                await(invocation.client().auth().deleteRole(Octets.text(name))), "Role " + name + " deleted");
+        return 0;
+    }
+
+    public static int get(Invocation invocation) {
+        String name = name(invocation, "get");
+        OutputFormat format = invocation.format();
+        format.role(name, await(invocation.client().auth().role(Octets.text(name))));
+        return 0;
+    }
+
+    public static int list(Invocation invocation) {
+        if (!invocation.arguments().isEmpty()) {
+            throw Invocation.badArguments("role list command requires no arguments");
+        }
+        OutputFormat format = invocation.format();
+        format.roles(await(invocation.client().auth().roles()));
+        return 0;
+    }
+
+    public static int grantPermission(Invocation invocation) {
+        List<String> arguments = invocation.arguments();
+        if (arguments.size() < 3) {
+            throw Invocation.badArguments(
+                    "role grant command requires role name, permission type, and key [endkey] as its argument");
+        }
+        Permission.Type type = type(arguments.get(1));
+        String key = key(arguments.get(2));
+        String end = end(invocation, arguments.subList(2, arguments.size()));
+        OutputFormat format = invocation.format();
+        String role = arguments.get(0);
+        AuthResult granted = await(invocation
+                .client()
+                .auth()
+                .grantPermission(Octets.text(role), new Permission(type, Octets.bytes(key), Octets.bytes(end))));
+        format.authChanged(granted, "Role " + role + " updated");
+        return 0;
+    }
+
+    public static int revokePermission(Invocation invocation) {
+        List<String> arguments = invocation.arguments();
+        if (arguments.size() < 2) {
+            throw Invocation.badArguments(
+                    "role revoke-permission command requires role name and key [endkey] as its argument");
+        }
+        String key = key(arguments.get(1));
+        String end = end(invocation, arguments.subList(1, arguments.size()));
+        OutputFormat format = invocation.format();
+        String role = arguments.get(0);
+        AuthResult revoked = await(
+                invocation.client().auth().revokePermission(Octets.text(role), Octets.bytes(key), Octets.bytes(end)));
+        String what = end.isEmpty() ? "key " + key : "range " + SimpleFormat.interval(key, end);
+        format.authChanged(revoked, "Permission of " + what + " is revoked from role " + role);
+        return 0;
+    }
+
+    private static Permission.Type type(String word) {
+        try {
+            return Permission.Type.valueOf(word.toUpperCase(Locale.ROOT));
+        } catch (IllegalArgumentException e) {
+            throw Invocation.badArguments("invalid permission type: " + word);
+        }
+    }
+
+    /** The empty key is not a valid key, and stands for the lowest one. */
+    private static String key(String given) {
+        return given.isEmpty() ? "\0" : given;
+    }
+
+    private static String end(Invocation invocation, List<String> range) {
+        boolean prefix = invocation.flag("prefix");
+        boolean fromKey = invocation.flag("from-key");
+        if (range.size() > 1 && !range.get(0).isEmpty()) {
+            if (prefix || fromKey) {
+                throw Invocation.badArguments(
+                        "unexpected endkey argument with " + (prefix ? "--prefix" : "--from-key") + " flag");
+            }
+            return range.get(1);
+        }
+        if (prefix && fromKey) {
+            throw Invocation.badArguments("--from-key and --prefix flags are mutually exclusive");
+        }
+        if (fromKey || (prefix && range.get(0).isEmpty())) {
+            return Octets.NO_END;
+        }
+        return prefix ? Octets.prefixEnd(range.get(0)) : "";
+    }
+
+    private static String name(Invocation invocation, String command) {
+        if (invocation.arguments().size() != 1) {
+            throw Invocation.badArguments("role " + command + " command requires role name as its argument");
+        }
+        return invocation.arguments().get(0);
+    }
+}

@@ -1,0 +1,469 @@
+package io.stele.client.cli.format;
+
+import io.stele.client.Alarm;
+import io.stele.client.AlarmResult;
+import io.stele.client.AuthResult;
+import io.stele.client.DeleteResult;
+import io.stele.client.DowngradeResult;
+import io.stele.client.GetResult;
+import io.stele.client.Header;
+import io.stele.client.IndexResult;
+import io.stele.client.IndexStatus;
+import io.stele.client.KeyValue;
+import io.stele.client.LeaseGrantResult;
+import io.stele.client.LeaseKeepAliveResult;
+import io.stele.client.LeaseListResult;
+import io.stele.client.LeaseRevokeResult;
+import io.stele.client.LeaseTimeToLiveResult;
+import io.stele.client.Member;
+import io.stele.client.MemberListResult;
+import io.stele.client.MoveLeaderResult;
+import io.stele.client.OpResult;
+import io.stele.client.Permission;
+import io.stele.client.PutResult;
+import io.stele.client.StatusResult;
+import io.stele.client.TxnResult;
+import io.stele.client.WatchEnd;
+import io.stele.client.cli.text.Console;
+import io.stele.client.cli.text.JsonText;
+import io.stele.client.cli.text.Octets;
+import java.util.List;
+
+/** One JSON object on one line, with etcd's names: bytes in base64, fields that are zero left out. */
+public final class JsonFormat implements OutputFormat {
+    private final Console console;
+
+    /** Whether member replies show IDs as hexadecimal strings. Other replies never do. */
+    private final boolean hex;
+
+    JsonFormat(Console console, boolean hex) {
+        this.console = console;
+        this.hex = hex;
+    }
+
+    private void println(JsonText json) {
+        console.println(json.toString());
+    }
+
+    private static JsonText header(JsonText json, Header header) {
+        json.begin("header");
+        headerFields(json, header);
+        return json.end();
+    }
+
+    private static void headerFields(JsonText json, Header header) {
+        json.unsignedIfSet("cluster_id", header.clusterId())
+                .unsignedIfSet("member_id", header.memberId())
+                .numberIfSet("revision", header.revision())
+                .unsignedIfSet("raft_term", header.raftTerm());
+    }
+
+    private static void pairFields(JsonText json, KeyValue pair) {
+        json.bytesIfSet("key", Octets.of(pair.key()))
+                .numberIfSet("create_revision", pair.createRevision())
+                .numberIfSet("mod_revision", pair.modRevision())
+                .numberIfSet("version", pair.version())
+                .bytesIfSet("value", Octets.of(pair.value()))
+                .numberIfSet("lease", pair.lease());
+    }
+
+    private static void pairs(JsonText json, String name, List<KeyValue> pairs) {
+        if (pairs.isEmpty()) {
+            return;
+        }
+        json.beginList(name);
+        for (KeyValue pair : pairs) {
+            json.begin();
+            pairFields(json, pair);
+            json.end();
+        }
+        json.endList();
+    }
+
+    private static void putFields(JsonText json, PutResult reply) {
+        header(json, reply.header());
+        if (reply.previous() != null) {
+            json.begin("prev_kv");
+            pairFields(json, reply.previous());
+            json.end();
+        }
+    }
+
+    private static void rangeFields(JsonText json, GetResult reply) {
+        header(json, reply.header());
+        pairs(json, "kvs", reply.pairs());
+        json.flagIfSet("more", reply.more()).numberIfSet("count", reply.count());
+    }
+
+    private static void deleteFields(JsonText json, DeleteResult reply) {
+        header(json, reply.header());
+        json.numberIfSet("deleted", reply.deleted());
+        pairs(json, "prev_kvs", reply.previous());
+    }
+
+    private static void txnFields(JsonText json, TxnResult reply) {
+        header(json, reply.header());
+        json.flagIfSet("succeeded", reply.succeeded());
+        if (reply.results().isEmpty()) {
+            return;
+        }
+        json.beginList("responses");
+        for (OpResult part : reply.results()) {
+            json.begin().begin("Response");
+            part(json, part);
+            json.end().end();
+        }
+        json.endList();
+    }
+
+    private static void part(JsonText json, OpResult part) {
+        if (part instanceof PutResult put) {
+            putFields(json.begin("response_put"), put);
+        } else if (part instanceof GetResult range) {
+            rangeFields(json.begin("response_range"), range);
+        } else if (part instanceof DeleteResult delete) {
+            deleteFields(json.begin("response_delete_range"), delete);
+        } else if (part instanceof TxnResult txn) {
+            txnFields(json.begin("response_txn"), txn);
+        }
+        json.end();
+    }
+
+    @Override
+    public void watched(Header header, List<Event> events, WatchEnd end) {
+        JsonText json = new JsonText().begin();
+        headerFields(json.begin("Header"), header);
+        json.end();
+        json.beginList("Events");
+        for (Event event : events) {
+            json.begin().numberIfSet("type", event.deletion() ? 1 : 0);
+            json.flagIfSet("entered", event.entered()).flagIfSet("left", event.left());
+            pairFields(json.begin("kv"), event.pair());
+            json.end();
+            if (event.previous() != null) {
+                pairFields(json.begin("prev_kv"), event.previous());
+                json.end();
+            }
+            json.end();
+        }
+        json.endList();
+        json.number("CompactRevision", end == null ? 0 : end.compactRevision())
+                .flag("Canceled", end != null)
+                .flag("Created", false);
+        println(json.end());
+    }
+
+    @Override
+    public void put(PutResult reply) {
+        JsonText json = new JsonText().begin();
+        putFields(json, reply);
+        println(json.end());
+    }
+
+    @Override
+    public void range(GetResult reply) {
+        JsonText json = new JsonText().begin();
+        rangeFields(json, reply);
+        println(json.end());
+    }
+
+    @Override
+    public void delete(DeleteResult reply) {
+        JsonText json = new JsonText().begin();
+        deleteFields(json, reply);
+        println(json.end());
+    }
+
+    @Override
+    public void txn(TxnResult reply) {
+        JsonText json = new JsonText().begin();
+        txnFields(json, reply);
+        println(json.end());
+    }
+
+    @Override
+    public void leaseGranted(LeaseGrantResult reply) {
+        JsonText json = new JsonText().begin();
+        headerFields(json, reply.header());
+        println(json.number("ID", reply.leaseId())
+                .number("TTL", reply.ttl())
+                .text("Error", "")
+                .end());
+    }
+
+    @Override
+    public void leaseRevoked(long id, LeaseRevokeResult reply) {
+        println(header(new JsonText().begin(), reply.header()).end());
+    }
+
+    @Override
+    public void leaseRenewed(LeaseKeepAliveResult reply) {
+        JsonText json = new JsonText().begin();
+        headerFields(json, reply.header());
+        println(json.number("ID", reply.leaseId()).number("TTL", reply.ttl()).end());
+    }
+
+    @Override
+    public void leaseTime(LeaseTimeToLiveResult reply, boolean keys) {
+        JsonText json = new JsonText().begin();
+        headerFields(json, reply.header());
+        json.number("id", reply.leaseId()).number("ttl", reply.ttl()).number("granted-ttl", reply.grantedTtl());
+        if (reply.keys().isEmpty()) {
+            json.nothing("keys");
+        } else {
+            json.beginList("keys");
+            reply.keys().forEach(key -> json.bytes(Octets.of(key)));
+            json.endList();
+        }
+        println(json.end());
+    }
+
+    @Override
+    public void leases(LeaseListResult reply) {
+        JsonText json = new JsonText().begin();
+        headerFields(json, reply.header());
+        json.beginList("leases");
+        for (long id : reply.leaseIds()) {
+            json.begin().number("id", id).end();
+        }
+        println(json.endList().end());
+    }
+
+    @Override
+    public void indexes(IndexResult reply) {
+        JsonText json = header(new JsonText().begin(), reply.header()).beginList("indexes");
+        for (IndexStatus index : reply.indexes()) {
+            json.begin()
+                    .text("name", index.definition().name())
+                    .bytesIfSet("prefix", Octets.of(index.definition().prefix()))
+                    .text("format", TableFormat.formatName(index))
+                    .textIfSet("labels", Octets.utf8(index.definition().labelsPointer()))
+                    .text("state", TableFormat.state(index))
+                    .number("key_count", index.keyCount())
+                    .number("indexed_count", index.indexedCount())
+                    .number("unparsable_count", index.unparsableCount())
+                    .numberIfSet("ready_revision", index.readyRevision())
+                    .end();
+        }
+        println(json.endList().end());
+    }
+
+    @Override
+    public void members(MemberListResult reply) {
+        JsonText json = memberHeader(reply.header()).beginList("members");
+        for (Member member : reply.members()) {
+            memberFields(json.begin(), member);
+            json.end();
+        }
+        println(json.endList().end());
+    }
+
+    @Override
+    public void memberAdded(MemberListResult reply) {
+        JsonText json = memberHeader(reply.header());
+        for (Member member : reply.members()) {
+            if (member.id() == reply.changedId()) {
+                memberFields(json.begin("member"), member);
+                json.end();
+            }
+        }
+        json.beginList("members");
+        for (Member member : reply.members()) {
+            memberFields(json.begin(), member);
+            json.end();
+        }
+        println(json.endList().end());
+    }
+
+    @Override
+    public void memberChanged(MemberListResult reply, String done) {
+        members(reply);
+    }
+
+    @Override
+    public void leaderMoved(MoveLeaderResult reply, long from, long to) {
+        println(header(new JsonText().begin(), reply.header()).end());
+    }
+
+    private JsonText memberHeader(Header header) {
+        JsonText json = new JsonText().begin();
+        if (!hex) {
+            return header(json, header);
+        }
+        return json.begin("header")
+                .text("cluster_id", Long.toHexString(header.clusterId()))
+                .text("member_id", Long.toHexString(header.memberId()))
+                .numberIfSet("revision", header.revision())
+                .unsignedIfSet("raft_term", header.raftTerm())
+                .end();
+    }
+
+    private void memberFields(JsonText json, Member member) {
+        if (hex) {
+            json.text("ID", Long.toHexString(member.id()));
+        } else {
+            json.unsignedIfSet("ID", member.id());
+        }
+        json.textIfSet("name", Octets.utf8(member.name()));
+        texts(json, "peerURLs", member.peerUrls());
+        texts(json, "clientURLs", member.clientUrls());
+        json.flagIfSet("isLearner", member.isLearner());
+    }
+
+    private static void texts(JsonText json, String name, List<String> texts) {
+        if (!texts.isEmpty()) {
+            json.beginList(name);
+            texts.forEach(json::text);
+            json.endList();
+        }
+    }
+
+    @Override
+    public void alarms(AlarmResult reply) {
+        JsonText json = header(new JsonText().begin(), reply.header());
+        if (!reply.alarms().isEmpty()) {
+            json.beginList("alarms");
+            for (Alarm alarm : reply.alarms()) {
+                json.begin().unsignedIfSet("memberID", alarm.memberId());
+                json.numberIfSet("alarm", alarm.kind() == Alarm.Kind.NOSPACE ? 1 : 2)
+                        .end();
+            }
+            json.endList();
+        }
+        println(json.end());
+    }
+
+    @Override
+    public void downgraded(DowngradeResult reply, String text) {
+        println(header(new JsonText().begin(), reply.header())
+                .textIfSet("version", Octets.utf8(reply.clusterVersion()))
+                .end());
+    }
+
+    @Override
+    public void authChanged(AuthResult reply, String text) {
+        println(header(new JsonText().begin(), reply.header()).end());
+    }
+
+    @Override
+    public void authStatus(AuthResult reply) {
+        println(header(new JsonText().begin(), reply.header())
+                .flagIfSet("enabled", reply.isEnabled())
+                .numberIfSet("authRevision", reply.authRevision())
+                .end());
+    }
+
+    @Override
+    public void user(String name, AuthResult reply) {
+        names("roles", reply);
+    }
+
+    @Override
+    public void users(AuthResult reply) {
+        names("users", reply);
+    }
+
+    @Override
+    public void roles(AuthResult reply) {
+        names("roles", reply);
+    }
+
+    private void names(String field, AuthResult reply) {
+        JsonText json = header(new JsonText().begin(), reply.header());
+        texts(json, field, Octets.utf8(reply.names()));
+        println(json.end());
+    }
+
+    private static int typeNumber(Permission.Type type) {
+        return switch (type) {
+            case READ -> 0;
+            case WRITE -> 1;
+            case READWRITE -> 2;
+        };
+    }
+
+    @Override
+    public void role(String name, AuthResult reply) {
+        JsonText json = header(new JsonText().begin(), reply.header());
+        if (!reply.permissions().isEmpty()) {
+            json.beginList("perm");
+            for (Permission permission : reply.permissions()) {
+                json.begin()
+                        .numberIfSet("permType", typeNumber(permission.type()))
+                        .bytesIfSet("key", Octets.of(permission.key()))
+                        .bytesIfSet("range_end", Octets.of(permission.rangeEnd()))
+                        .end();
+            }
+            json.endList();
+        }
+        println(json.end());
+    }
+
+    @Override
+    public void hashes(List<EndpointHash> list) {
+        if (list.isEmpty()) {
+            console.println("null");
+            return;
+        }
+        JsonText json = new JsonText().beginList();
+        for (EndpointHash each : list) {
+            json.begin().text("Endpoint", each.endpoint()).begin("HashKV");
+            header(json, each.hash().header())
+                    .numberIfSet("hash", each.hash().hash())
+                    .numberIfSet("compact_revision", each.hash().compactRevision())
+                    .numberIfSet("hash_revision", each.hash().hashRevision())
+                    .end()
+                    .end();
+        }
+        println(json.endList());
+    }
+
+    @Override
+    public void health(List<Health> list) {
+        JsonText json = new JsonText().beginList();
+        for (Health health : list) {
+            json.begin().text("endpoint", health.endpoint()).flag("health", health.healthy());
+            json.text("took", health.took());
+            if (!health.error().isEmpty()) {
+                json.text("error", health.error());
+            }
+            json.end();
+        }
+        println(json.endList());
+    }
+
+    @Override
+    public void status(List<EndpointStatus> list) {
+        if (list.isEmpty()) {
+            console.println("null");
+            return;
+        }
+        JsonText json = new JsonText().beginList();
+        for (EndpointStatus endpoint : list) {
+            StatusResult status = endpoint.status();
+            json.begin().text("Endpoint", endpoint.endpoint()).begin("Status");
+            header(json, status.header())
+                    .textIfSet("version", Octets.utf8(status.version()))
+                    .numberIfSet("dbSize", status.dbLength())
+                    .unsignedIfSet("leader", status.leaderId())
+                    .numberIfSet("raftIndex", status.raftIndex())
+                    .unsignedIfSet("raftTerm", status.header().raftTerm())
+                    .numberIfSet("raftAppliedIndex", status.raftAppliedIndex());
+            if (!Octets.utf8(status.errors()).isEmpty()) {
+                json.beginList("errors");
+                Octets.utf8(status.errors()).forEach(json::text);
+                json.endList();
+            }
+            json.numberIfSet("dbSizeInUse", status.dbLengthInUse())
+                    .flagIfSet("isLearner", status.isLearner())
+                    .textIfSet("storageVersion", Octets.utf8(status.storageVersion()))
+                    .numberIfSet("dbSizeQuota", status.dbQuota());
+            if (endpoint.levels() != null) {
+                json.number("memberFeatureLevel", endpoint.levels().memberFeatureLevel())
+                        .number("clusterFeatureLevel", endpoint.levels().clusterFeatureLevel());
+            }
+            json.end().end();
+        }
+        println(json.endList());
+    }
+}

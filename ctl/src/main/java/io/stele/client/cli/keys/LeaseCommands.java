@@ -1,0 +1,129 @@
+package io.stele.client.cli.keys;
+
+import static io.stele.client.cli.command.Connection.await;
+
+import io.stele.client.LeaseKeepAliveResult;
+import io.stele.client.cli.command.CliContext;
+import io.stele.client.cli.command.Connection;
+import io.stele.client.cli.command.Invocation;
+import io.stele.client.cli.format.OutputFormat;
+import io.stele.client.cli.format.SimpleFormat;
+import io.stele.client.cli.text.CliException;
+import io.stele.client.cli.text.GoNumber;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The commands lease grant, revoke, timetolive, list and keep-alive. */
+public final class LeaseCommands {
+    private static final long SECOND_NS = 1_000_000_000L;
+
+    private LeaseCommands() {}
+
+    public static int grant(Invocation invocation) {
+        List<String> arguments = invocation.arguments();
+        if (arguments.size() != 1) {
+            throw Invocation.badArguments("lease grant command needs TTL argument");
+        }
+        long ttl;
+        try {
+            ttl = GoNumber.parseLong(arguments.get(0), 10);
+        } catch (IllegalArgumentException e) {
+            throw Invocation.badArguments("bad TTL (" + e.getMessage() + ")");
+        }
+        OutputFormat format = invocation.format();
+        try {
+            format.leaseGranted(await(invocation.client().lease().grant(ttl)));
+        } catch (CliException e) {
+            throw new CliException(e.exitCode(), "failed to grant lease (" + e.getMessage() + ")");
+        }
+        return 0;
+    }
+
+    public static int revoke(Invocation invocation) {
+        long id = lease(invocation, "lease revoke command needs 1 argument");
+        OutputFormat format = invocation.format();
+        try {
+            format.leaseRevoked(id, await(invocation.client().lease().revoke(id)));
+        } catch (CliException e) {
+            throw new CliException(e.exitCode(), "failed to revoke lease (" + e.getMessage() + ")");
+        }
+        return 0;
+    }
+
+    public static int timeToLive(Invocation invocation) {
+        long id = lease(invocation, "lease timetolive command needs lease ID as argument");
+        boolean keys = invocation.flag("keys");
+        OutputFormat format = invocation.format();
+        Connection connection = invocation.connection();
+        format.leaseTime(asConnection(() -> connection.client().lease().timeToLive(id, keys)), keys);
+        return 0;
+    }
+
+    public static int list(Invocation invocation) {
+        OutputFormat format = invocation.format();
+        Connection connection = invocation.connection();
+        format.leases(asConnection(() -> connection.client().lease().list()));
+        return 0;
+    }
+
+    /** Renews once, or every third of the TTL until the lease is gone. */
+    public static int keepAlive(Invocation invocation) {
+        long id = lease(invocation, "lease keep-alive command needs lease ID as argument");
+        boolean once = invocation.flag("once");
+        OutputFormat format = invocation.format();
+        Connection connection = invocation.connection();
+        CliContext.Pause pause = invocation.session().context().pause();
+        long endNs = System.nanoTime(); // the lease's expiry, as far as it is known here
+        while (true) {
+            long sentNs = System.nanoTime();
+            LeaseKeepAliveResult reply;
+            try {
+                reply = await(connection.client().lease().keepAliveOnce(id));
+            } catch (CliException e) {
+                if (e.isTransient() && sentNs - endNs < 0) {
+                    pause.forNs(SECOND_NS / 2);
+                    continue;
+                }
+                throw new CliException(CliException.BAD_CONNECTION, e.getMessage());
+            }
+            boolean gone = reply.ttl() <= 0;
+            if (gone && once) {
+                throw new CliException(CliException.BAD_CONNECTION, "etcdserver: requested lease not found");
+            }
+            if (gone) {
+                if (format instanceof SimpleFormat) {
+                    invocation.console().println("lease " + GoNumber.hex16(id) + " expired or revoked.");
+                }
+                return 0;
+            }
+            format.leaseRenewed(reply);
+            if (once) {
+                return 0;
+            }
+            invocation.console().flush();
+            endNs = sentNs + reply.ttl() * SECOND_NS;
+            pause.forNs(Math.max(SECOND_NS / 2, reply.ttl() * SECOND_NS / 3));
+        }
+    }
+
+    private static long lease(Invocation invocation, String otherwise) {
+        if (invocation.arguments().size() != 1) {
+            throw Invocation.badArguments(otherwise);
+        }
+        try {
+            return GoNumber.parseLong(invocation.arguments().get(0), 16);
+        } catch (IllegalArgumentException e) {
+            throw Invocation.badArguments("bad lease ID arg (" + e.getMessage() + "), expecting ID in Hex");
+        }
+    }
+
+    /** Failures of these commands have an exit code of their own, as in etcdctl. */
+    private static <T> T asConnection(Supplier<CompletableFuture<T>> call) {
+        try {
+            return await(call.get());
+        } catch (CliException e) {
+            throw new CliException(CliException.BAD_CONNECTION, e.getMessage());
+        }
+    }
+}
