@@ -86,12 +86,7 @@ final class CommandTable {
                         role(),
                         shell(),
                         snapshot(),
-                        new Command("top", "Shows the heaviest users, addresses and key prefixes of each endpoint")
-                                .flags(
-                                        Flag.string("sort-by", "time", "order of the rows: time, bytes or requests"),
-                                        Flag.number("limit", "rows of each kind, at most 20")
-                                                .withDefault("10"))
-                                .does(TopCommand::run),
+                        top(),
                         txn(),
                         UndeleteCommand.command(),
                         new Command("usage [prefix]", "Shows which keys take the space")
@@ -162,6 +157,14 @@ final class CommandTable {
                         Flag.bool("prev-kv", "return deleted key-value pairs"),
                         Flag.bool("range", "delete range of keys"))
                 .does(KvCommands::del);
+    }
+
+    private static Command top() {
+        return new Command("top", "Shows the heaviest users, addresses and key prefixes of each endpoint")
+                .flags(
+                        Flag.string("sort-by", "time", "order of the rows: time, bytes or requests"),
+                        Flag.number("limit", "rows of each kind, at most 20").withDefault("10"))
+                .does(TopCommand::run);
     }
 
     private static Command txn() {

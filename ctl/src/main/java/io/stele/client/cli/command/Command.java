@@ -3,7 +3,7 @@ package io.stele.client.cli.command;
 import java.util.ArrayList;
 import java.util.List;
 
-/* One node of the command tree: its name, help text, flags and action. A node with children has no action. */
+/** One node of the command tree: its name, help text, flags and action. A node with children has no action. */
 public final class Command {
     /** A command's implementation, which returns the exit code. */
     @FunctionalInterface

@@ -8,11 +8,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/*
+/**
  * A parsed command line: the command, its flag values and its arguments.
  *
+ * <pre>
  *     stelectl [flags] command [sub-command] [flags and arguments, in any order] [-- arguments]
  *     --name value   --name=value   -n value   -nvalue   -n=value   --switch   --switch=false   -ab (both switches)
+ * </pre>
  *
  * The grammar and the error texts are etcdctl's.
  */

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/*
+/**
  * The state that the commands of one run share: the context, the global flag values, and the connections, which open on
  * first use. A run is one command, or all commands of a shell.
  */

@@ -21,7 +21,7 @@ import io.stele.client.WatchEnd;
 import io.stele.client.WatchEvent;
 import java.util.List;
 
-/*
+/**
  * Prints replies, with one implementation for each value of --write-out. A format that cannot show a reply is refused
  * before the request is sent, whereas etcdctl sends it first.
  */

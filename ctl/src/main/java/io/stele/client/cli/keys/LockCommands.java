@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.IntSupplier;
 
-/*
+/**
  * The commands lock and elect. They acquire, print the key, and hold on until a signal arrives or the session is lost.
  * A lock can also be held just while a program runs.
  */

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/*
+/**
  * make-mirror: copies all pairs under a prefix to another cluster, then follows every change until an error occurs.
  * With --rev it skips the copy and replays the changes from that revision on, which resumes a stopped mirror. Each
  * source revision becomes one transaction at the destination, unless it exceeds --max-txn-ops. Both connections are

@@ -18,14 +18,16 @@ import io.stele.client.cli.text.Words;
 import java.util.ArrayList;
 import java.util.List;
 
-/*
+/**
  * txn: three sections of lines, each ended by an empty one: comparisons, operations if they hold, operations if not.
  *
- *     mod("k") > "0"
+ * <pre>
+ *     mod("k") &gt; "0"
  *
  *     put k "overwritten"
  *
  *     put k "created"
+ * </pre>
  *
  * All three are read before any is parsed, or after an error a shell would run the remaining lines as commands.
  */

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/*
+/**
  * stelectl watch: prints events, and optionally runs a program for each, until the server ends the watch. In
  * interactive mode, each line of standard input is "watch ..." or "progress". The watch thread prints the events, so no
  * more are read from the server while a program runs.

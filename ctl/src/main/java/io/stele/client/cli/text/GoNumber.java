@@ -3,7 +3,7 @@ package io.stele.client.cli.text;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 
-/*
+/**
  * Parses and formats numbers, booleans and durations as Go does, because etcdctl's users and their scripts rely on
  * that. Invalid text throws IllegalArgumentException with Go's error text.
  */

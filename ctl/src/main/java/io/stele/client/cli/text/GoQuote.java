@@ -1,6 +1,6 @@
 package io.stele.client.cli.text;
 
-/*
+/**
  * Go's quoted strings (%q), which etcdctl prints in the fields format and reads in transactions. Printable characters
  * in valid UTF-8 stay as they are, and all other bytes are escaped.
  */

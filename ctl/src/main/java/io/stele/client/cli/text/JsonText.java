@@ -2,7 +2,7 @@ package io.stele.client.cli.text;
 
 import java.util.Base64;
 
-/*
+/**
  * Writes JSON as Go's encoder does, into one octet string. The caller keeps the nesting right; `…IfSet` leaves out
  * zero, as Go's omitempty.
  */

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/*
+/**
  * Octet strings: Strings in which each char is one byte, 0 to 255. Keys and values are bytes, whatever the terminal's
  * encoding, and must pass unchanged from the arguments and standard input to the server and back to standard output. An
  * octet string does that, and can be parsed and joined like any String. Non-ASCII text, such as an error message or a

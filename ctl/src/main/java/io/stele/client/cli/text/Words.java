@@ -3,7 +3,7 @@ package io.stele.client.cli.text;
 import java.util.ArrayList;
 import java.util.List;
 
-/*
+/**
  * Splits a line into words as etcdctl splits a transaction's lines: "double quotes" take Go's escapes, and 'single
  * quotes' take none. A quote counts only at the start of a word, so a"b is one word of three characters. etcdctl skips
  * an unterminated quote; here it is an error, because the data would silently change.
