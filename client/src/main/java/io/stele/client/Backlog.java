@@ -12,21 +12,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  * ahead of it succeed, as if the caller had waited for a semaphore.
  */
 final class Backlog {
-    /** The client's side of the queue. */
-    interface Sender {
-        /** Returns false if there is still no capacity. */
-        boolean dispatch(Call<?> call);
-
-        /** Fails a request that has waited too long, or whose client is closed. */
-        void giveUp(Call<?> call);
-
-        boolean isClosed();
-    }
-
     /** A queued request. The latch {@code left} opens when the request leaves the queue. */
     private record Entry(Call<?> call, boolean isNew, CountDownLatch left) {}
 
-    private final Sender sender;
+    private final Dispatcher dispatcher;
     private final long timeoutNs;
     private final ArrayDeque<Entry> retries = new ArrayDeque<>();
     private final ArrayDeque<Entry> arrivals = new ArrayDeque<>();
@@ -38,8 +27,8 @@ final class Backlog {
     private volatile boolean hasProgressed;
     private long progressNs = System.nanoTime();
 
-    Backlog(Sender sender, long timeoutNs) {
-        this.sender = sender;
+    Backlog(Dispatcher dispatcher, long timeoutNs) {
+        this.dispatcher = dispatcher;
         this.timeoutNs = timeoutNs;
     }
 
@@ -103,9 +92,11 @@ final class Backlog {
             if (entry.isNew && progressNs + timeoutNs - call.deadlineNs > 0) {
                 call.deadlineNs = progressNs + timeoutNs;
             }
-            if (sender.isClosed() || call.isOver(nowNs)) {
-                sender.giveUp(call);
-            } else if (!hasCapacity || !sender.dispatch(call)) {
+            if (call.isOver(nowNs) && !dispatcher.isClosed && dispatcher.isConnected()) {
+                Dispatcher.refuse(call);
+            } else if (dispatcher.isClosed || call.isOver(nowNs)) {
+                dispatcher.giveUp(call);
+            } else if (!hasCapacity || !dispatcher.dispatch(call)) {
                 putBack(queue, entry);
                 return false;
             }

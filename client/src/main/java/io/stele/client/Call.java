@@ -122,7 +122,7 @@ abstract class Call<T> implements ReplyHandler {
     private void receive(DirectBuffer buffer, int offset, int length, boolean isPartial) {
         if (future.isSettled()) { // cancelled, or its handler has failed: drop the rest
             if (!isPartial) {
-                client.settled(this, false);
+                client.dispatcher.settled(this, false);
             }
             return;
         }
@@ -144,7 +144,7 @@ abstract class Call<T> implements ReplyHandler {
                 reader.timings(buffer, offset, length);
             }
             T result = decode(reader, reply);
-            client.settled(this, false);
+            client.dispatcher.settled(this, false);
             finish(result, null);
         }
     }
@@ -178,7 +178,7 @@ abstract class Call<T> implements ReplyHandler {
 
     @Override
     public final void onFailure(long token, ErrorCode code, Outcome outcome, String text) {
-        boolean again = restart() && client.retry(this, code, outcome, text);
+        boolean again = restart() && client.dispatcher.retry(this, code, outcome, text);
         if (again) {
             return;
         }
@@ -199,7 +199,7 @@ abstract class Call<T> implements ReplyHandler {
         if (isUncertain && known == Outcome.NOT_APPLIED && !isConclusive(code, text)) {
             known = Outcome.UNKNOWN; // refusing this attempt says nothing about the earlier one
         }
-        client.settled(this, true);
+        client.dispatcher.settled(this, true);
         finish(
                 null,
                 known == Outcome.UNKNOWN

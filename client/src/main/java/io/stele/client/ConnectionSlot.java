@@ -93,7 +93,7 @@ final class ConnectionSlot {
             client.history().onRevision(reader.identity().clusterId(), highestRevision);
         }
         client.callbacks().queue().flush();
-        client.onCapacity();
+        client.dispatcher.backlog.drain(); // the replies have freed capacity
     }
 
     boolean isClusterMode() {

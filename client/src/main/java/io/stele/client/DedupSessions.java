@@ -208,7 +208,7 @@ final class DedupSessions {
             }
             mustOpen = !waiting.isEmpty() && !client.isClosed() && mustOpen();
         }
-        ready.forEach(client::submit);
+        ready.forEach(client.dispatcher::submit);
         if (mustOpen && failure == null) {
             open();
         } else if (mustOpen) {
@@ -230,6 +230,6 @@ final class DedupSessions {
             denied = List.copyOf(waiting);
             waiting.clear();
         }
-        denied.forEach(call -> client.failWaiting(call, cause));
+        denied.forEach(call -> client.dispatcher.failWaiting(call, cause));
     }
 }

@@ -1,25 +1,12 @@
 package io.stele.client;
 
-import io.stele.client.internal.Background;
-import io.stele.transport.ApiError;
-import io.stele.transport.HeapBuffer;
-import io.stele.transport.SendResult;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.dial.Dialer;
 import io.stele.transport.dial.DialerContext;
-import io.stele.transport.dial.ServerIdentity;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.agrona.DirectBuffer;
 
@@ -37,12 +24,8 @@ import org.agrona.DirectBuffer;
  * beside it. See {@link ClientContext#callbackExecutor}.
  */
 public final class SteleClient implements ClientView, AutoCloseable {
-
     static final String CLOSED = "the client was closed";
 
-    private static final long RETRY_MIN_NS = TimeUnit.MILLISECONDS.toNanos(2);
-    private static final long RETRY_MAX_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long EXPIRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(30);
 
     /** For requests whose replies are not needed. */
@@ -65,19 +48,11 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private final ConnectionSlot[] connectionSlots;
     private final CompletableFuture<Void> firstOpen = new CompletableFuture<>();
     private final Endpoints endpoints;
-    private final DedupSessions dedupSessions;
-    private final Backlog backlog;
+    final Dispatcher dispatcher;
     private final History history;
     private final LeaderMonitor leaderMonitor;
     private final ThreadLocal<RequestWriter> writers = ThreadLocal.withInitial(RequestWriter::new);
 
-    /** Requests that are on no connection at the moment: they wait for one, for a session slot or for a retry. */
-    private final Set<Call<?>> waiting = ConcurrentHashMap.newKeySet();
-
-    /** The waiting requests that need a connection. */
-    private final ConcurrentLinkedQueue<Call<?>> parked = new ConcurrentLinkedQueue<>();
-
-    private final AtomicBoolean isWatching = new AtomicBoolean();
     private final KvClient kv = new KvClient(this);
     private final LeaseClient lease = new LeaseClient(this);
     private final MaintenanceClient maintenance = new MaintenanceClient(this);
@@ -97,7 +72,6 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     private volatile String lastFailure;
     private volatile boolean hasTlsFailed;
-    private volatile boolean isClosed;
 
     /** Connects to {@code host:port}, or to several, separated by commas. */
     public static SteleClient connect(String endpoints) {
@@ -139,15 +113,14 @@ public final class SteleClient implements ClientView, AutoCloseable {
         authenticator =
                 isForStreams ? parent.authenticator : new Authenticator(Logins.source(this, context), this::findLeader);
         history = isForStreams ? parent.history : new History(this, this::onRestore);
-        backlog = new Backlog(new BacklogSender(), context.requestTimeoutNs);
         leaderMonitor = new LeaderMonitor(this, context);
         dialer = new Dialer(new DialerContext()
                 .loopCount(context.threadCount)
                 .useEpoll(context.useEpoll)
                 .connectTimeoutNs(context.connectTimeoutNs));
         networkThreadTest = dialer::inNetworkThread;
-        dedupSessions = context.isExactlyOnce() ? new DedupSessions(this, context) : null;
         connectionSlots = new ConnectionSlot[context.connectionCount];
+        dispatcher = new Dispatcher(this, context, dialer, connectionSlots);
         for (int i = 0; i < connectionSlots.length; i++) {
             connectionSlots[i] = new ConnectionSlot(this, context, dialer, endpoints, i);
         }
@@ -171,7 +144,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     /** Refreshes the member list periodically, because members and addresses change. */
     private void refresh() {
-        if (!isClosed) {
+        if (!dispatcher.isClosed) {
             findLeader();
             dialer.schedule(this::refresh, REFRESH_NS);
         }
@@ -211,7 +184,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         }
     }
 
-    private String cannotConnect() {
+    String cannotConnect() {
         return context.endpoints.size() == 1
                 ? "cannot connect to " + lastFailure
                 : "cannot connect to any of " + context.endpoints + ", last " + lastFailure;
@@ -265,9 +238,9 @@ public final class SteleClient implements ClientView, AutoCloseable {
      */
     @Override
     public void close() {
-        closeSessions();
+        dispatcher.closeSessions();
         synchronized (streamsLock) {
-            isClosed = true;
+            dispatcher.isClosed = true;
         }
         onConnectionChange();
         lease.close();
@@ -276,7 +249,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         shutdown.start();
         watch.beginClose();
         if (streams != null) {
-            streams.isClosed = true;
+            streams.dispatcher.isClosed = true;
             streams.shutdown.start();
         }
         if (mayBlock() && !watch.inWatchThread() && (streams == null || streams.mayBlock())) {
@@ -291,10 +264,10 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     /** Returns whether a member is connected at the moment. */
     public ConnectionState connectionState() {
-        if (isClosed) {
+        if (dispatcher.isClosed) {
             return ConnectionState.CLOSED;
         }
-        return isConnected() ? ConnectionState.CONNECTED : ConnectionState.DISCONNECTED;
+        return dispatcher.isConnected() ? ConnectionState.CONNECTED : ConnectionState.DISCONNECTED;
     }
 
     /**
@@ -303,7 +276,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
      */
     public ClusterState clusterState() {
         leaderMonitor.start();
-        if (!leaderMonitor.hasResult() && isConnected() && !dialer.inNetworkThread()) {
+        if (!leaderMonitor.hasResult() && dispatcher.isConnected() && !dialer.inNetworkThread()) {
             leaderMonitor.awaitFirstResult();
         }
         return switch (connectionState()) {
@@ -320,7 +293,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     @Override
     public boolean isClosed() {
-        return isClosed;
+        return dispatcher.isClosed;
     }
 
     private void end() {
@@ -328,36 +301,8 @@ public final class SteleClient implements ClientView, AutoCloseable {
             connectionSlot.close();
         }
         dialer.close();
-        failWaiting();
+        dispatcher.failWaiting();
         callbacks.hurry();
-    }
-
-    void failWaiting(Call<?> call, SteleException cause) {
-        if (waiting.remove(call)) {
-            call.fail(cause.code(), Outcome.NOT_APPLIED, cause.getMessage());
-        }
-    }
-
-    /** Fails the requests that are on no connection. {@link Call#fail} accounts for their earlier attempts. */
-    private void failWaiting() {
-        for (Call<?> call : new ArrayList<>(waiting)) {
-            if (waiting.remove(call)) {
-                call.fail(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, CLOSED);
-            }
-        }
-        backlog.drain();
-    }
-
-    /** Closes the deduplication sessions, as a best effort: the cluster evicts unused ones anyway. */
-    private void closeSessions() {
-        Session session = connectionSlots[0] == null ? null : connectionSlots[0].session();
-        if (dedupSessions == null || session == null || isClosed) {
-            return;
-        }
-        for (long id : dedupSessions.ids()) {
-            HeapBuffer request = new HeapBuffer(writer().closeSession(id));
-            session.send(request, 0, request.capacity(), true, IGNORE_REPLY, 0);
-        }
     }
 
     // ---- for connection slots
@@ -375,11 +320,6 @@ public final class SteleClient implements ClientView, AutoCloseable {
         return history;
     }
 
-    /** Replies have freed capacity. */
-    void onCapacity() {
-        backlog.drain();
-    }
-
     Authenticator authenticator() {
         return authenticator;
     }
@@ -394,7 +334,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         if (!isForStreams) {
             history.verify();
         }
-        sendParked();
+        dispatcher.sendParked();
     }
 
     void slotFailed(String text, int failureCount, boolean isTlsFailure) {
@@ -427,7 +367,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     SteleClient streams() {
         synchronized (streamsLock) {
-            if (context.directCallbacks || isClosed) {
+            if (context.directCallbacks || dispatcher.isClosed) {
                 return this;
             }
             if (streams == null) {
@@ -438,7 +378,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     /** Back pressure blocks application threads only. */
-    private boolean mayBlock() {
+    boolean mayBlock() {
         return !callbacks.inCallback() && !dialer.inNetworkThread();
     }
 
@@ -446,7 +386,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         call.begin(context.requestTimeoutNs);
         callbacks.queue().mayAwaitQueue(true);
         call.starter = Thread.currentThread(); // a request that is rejected at once is returned as failed
-        admit(call);
+        dispatcher.admit(call);
         call.starter = null;
         return call.future;
     }
@@ -460,335 +400,8 @@ public final class SteleClient implements ClientView, AutoCloseable {
         call.isInternal = true;
         call.hasPriority = true;
         call.begin(timeoutNs);
-        submit(call);
+        dispatcher.submit(call);
         return call.future;
-    }
-
-    private void admit(Call<?> call) {
-        CallbackQueue queue = callbacks.queue();
-        if (queue.isBacklogged()
-                && !isClosed
-                && !call.hasPriority
-                && (context.failFast || (mayBlock() && !queue.awaitBacklog(call.deadlineNs)))) {
-            call.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, "too many requests wait for their callbacks");
-            return;
-        }
-        if ((backlog.isEmpty() || call.hasPriority) && dispatch(call)) {
-            return;
-        }
-        if (context.failFast && !isClosed) {
-            refuse(call);
-            return;
-        }
-        CountDownLatch left = enqueue(call, true);
-        if (mayBlock()) {
-            Backlog.await(left);
-        }
-    }
-
-    /** Numbers a write if necessary and sends the request. Returns false if there is no capacity. */
-    private boolean dispatch(Call<?> call) {
-        if (dedupSessions == null || isClosed || call.dedupSession != null || !DedupSessions.appliesTo(call)) {
-            return send(call, false);
-        }
-        if (!dedupSessions.hasRoom()) {
-            return false;
-        }
-        waiting.add(call); // before numbering it, since another thread may then send it
-        if (dedupSessions.assign(call)) {
-            return !waiting.remove(call) || send(call, true);
-        }
-        watchDeadlines();
-        return true;
-    }
-
-    /** Sends a request that was admitted earlier, or queues it ahead of new ones. Never blocks. */
-    void submit(Call<?> call) {
-        boolean wasAdmitted = waiting.remove(call); // before sending it, since a failure may add it again
-        if (call.future.isSettled()) { // cancelled: it must not overwrite the caller's later writes
-            settled(call, true);
-        } else if (send(call, wasAdmitted || call.isInternal)) {
-            return;
-        } else if (context.failFast && !call.isUncertain() && !call.isInternal) {
-            refuse(call);
-        } else {
-            enqueue(call, false);
-        }
-    }
-
-    private CountDownLatch enqueue(Call<?> call, boolean isNew) {
-        boolean isFirst = backlog.isEmpty();
-        CountDownLatch left = backlog.add(call, isNew);
-        if (isFirst) { // the last reply may have arrived since the failed dispatch
-            dialer.execute(backlog::drain);
-        }
-        watchDeadlines();
-        return left;
-    }
-
-    /** Returns false if there is no capacity. Otherwise the request is sent, waits for a connection or has failed. */
-    private boolean send(Call<?> call, boolean wasAdmitted) {
-        if (isClosed) {
-            giveUp(call);
-            return true;
-        }
-        int result = trySend(call);
-        if (result == SendResult.QUEUED) {
-            if (isClosed) { // the network thread may have ended
-                call.fail(ErrorCode.CANCELLED, Outcome.UNKNOWN, CLOSED);
-            }
-            return true;
-        }
-        if (result == SendResult.BACK_PRESSURED || !(wasAdmitted || mayWait())) {
-            return false;
-        }
-        park(call);
-        return true;
-    }
-
-    /** While disconnected, as many requests may wait as the connections would carry. */
-    private boolean mayWait() {
-        return waiting.size() < context.inFlightMax * context.connectionCount;
-    }
-
-    private static void refuse(Call<?> call) {
-        call.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, "too many requests in flight");
-    }
-
-    /** Fails a request that is on no connection. */
-    private void giveUp(Call<?> call) {
-        if (isClosed) {
-            call.fail(ErrorCode.CANCELLED, Outcome.NOT_APPLIED, CLOSED);
-        } else if (isConnected()) {
-            call.fail(
-                    ErrorCode.UNAVAILABLE,
-                    Outcome.NOT_APPLIED,
-                    "the cluster did not become available in time; it may have no leader");
-        } else {
-            call.fail(ErrorCode.UNAVAILABLE, Outcome.NOT_APPLIED, cannotConnect());
-        }
-    }
-
-    private final class BacklogSender implements Backlog.Sender {
-        @Override
-        public boolean dispatch(Call<?> call) {
-            return SteleClient.this.dispatch(call);
-        }
-
-        @Override
-        public void giveUp(Call<?> call) {
-            if (!isClosed && isConnected()) {
-                refuse(call);
-            } else {
-                SteleClient.this.giveUp(call);
-            }
-        }
-
-        @Override
-        public boolean isClosed() {
-            return isClosed;
-        }
-    }
-
-    private int trySend(Call<?> call) {
-        int result = SendResult.NOT_CONNECTED;
-        int first = connectionSlots.length == 1 ? 0 : Math.floorMod(call.threadId, connectionSlots.length);
-        for (int i = 0; i < connectionSlots.length; i++) {
-            Session session = connectionSlots[(first + i) % connectionSlots.length].session();
-            if (session == null) {
-                continue;
-            }
-            ServerIdentity identity = session.identity();
-            if (call.request.capacity() > identity.frameLengthMax()) {
-                ApiError error = ApiError.REQUEST_TOO_LARGE;
-                call.fail(error.code(), Outcome.NOT_APPLIED, error.text());
-                return SendResult.QUEUED;
-            }
-            if (call.isLogin && !session.supportsAuth()) {
-                ApiError error = ApiError.AUTH_NOT_ENABLED;
-                call.fail(error.code(), Outcome.NOT_APPLIED, error.text());
-                return SendResult.QUEUED;
-            }
-            if (call.needsIndexes && !session.supportsIndexes()) {
-                call.fail(ErrorCode.UNIMPLEMENTED, Outcome.NOT_APPLIED, IndexFrames.unsupported(identity));
-                return SendResult.QUEUED;
-            }
-            call.identity = identity;
-            call.authToken = authenticator.token();
-            call.isLost = false;
-            result = session.send(call.request, 0, call.request.capacity(), call.isWrite, call, 0);
-            if (result == SendResult.QUEUED) {
-                return result;
-            }
-        }
-        return result == SendResult.CLOSED ? SendResult.NOT_CONNECTED : result;
-    }
-
-    // ---- waiting
-
-    /** Holds a request until a connection opens. */
-    private void park(Call<?> call) {
-        waiting.add(call);
-        parked.add(call);
-        if (isConnected()) { // a connection opened after the failed attempt
-            sendParked();
-        }
-        watchDeadlines();
-    }
-
-    private boolean isConnected() {
-        for (ConnectionSlot connectionSlot : connectionSlots) {
-            if (connectionSlot.session() != null) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Tries each currently parked request once. It may be parked again. */
-    private void sendParked() {
-        for (int i = parked.size(); i > 0; i--) {
-            Call<?> call = parked.poll();
-            if (call == null) {
-                return;
-            }
-            submitSoon(call);
-        }
-    }
-
-    /** Submits from a later task on a network thread, because the current connection may be closing. */
-    private void submitSoon(Call<?> call) {
-        dialer.schedule(() -> submit(call), 0);
-    }
-
-    /** Retries a refused request with exponential backoff and jitter. */
-    private void retryLater(Call<?> call) {
-        long ceilingNs = Math.min(RETRY_MAX_NS, RETRY_MIN_NS << Math.min(call.attemptCount, 10));
-        call.attemptCount++;
-        waiting.add(call);
-        dialer.schedule(() -> submit(call), ThreadLocalRandom.current().nextLong(ceilingNs / 2, ceilingNs + 1));
-        if (isClosed) { // the network thread may have ended
-            failWaiting();
-        }
-    }
-
-    private void watchDeadlines() {
-        if (isWatching.compareAndSet(false, true)) {
-            dialer.schedule(this::expire, EXPIRY_INTERVAL_NS);
-        }
-        if (isClosed) { // closed meanwhile, so the timer may never run
-            failWaiting();
-        }
-    }
-
-    private void expire() {
-        isWatching.set(false);
-        if (isClosed) {
-            failWaiting(); // closing waits for listeners, which may wait for these requests
-            return;
-        }
-        long nowNs = System.nanoTime();
-        List<Call<?>> late = new ArrayList<>();
-        boolean mustWatch = dedupSessions != null && dedupSessions.expire(nowNs, late);
-        for (int i = parked.size(); i > 0; i--) {
-            Call<?> call = parked.poll();
-            if (call != null && call.isOver(nowNs)) {
-                late.add(call);
-            } else if (call != null) {
-                parked.add(call);
-                mustWatch = true;
-            }
-        }
-        for (Call<?> call : late) {
-            waiting.remove(call);
-            giveUp(call);
-        }
-        if (!parked.isEmpty() && isConnected()) { // a connection opened during the loop above
-            sendParked();
-        }
-        backlog.drain();
-        if (mustWatch || !backlog.isEmpty()) {
-            watchDeadlines();
-        }
-    }
-
-    // ---- the end of an attempt
-
-    /** Retries a failed attempt if that is safe and the deadline allows it. Returns false otherwise. */
-    boolean retry(Call<?> call, ErrorCode code, Outcome outcome, String text) {
-        boolean isNew = !call.isUncertain();
-        if (outcome == Outcome.UNKNOWN) {
-            call.onUncertain();
-        }
-        if (isClosed || outcome == Outcome.APPLIED || call.deadlineNs - System.nanoTime() <= 0) {
-            return false;
-        }
-        if (!call.isLogin
-                && authenticator.canRecover(call.authToken, text)
-                && call.tokenRefreshCount++ < Authenticator.REFRESHES_MAX) {
-            retryWithNewToken(call);
-            return true;
-        }
-        if (code == ErrorCode.ABORTED && call.dedupSession != null) {
-            dedupSessions.lost(call);
-            boolean again = isNew && outcome == Outcome.NOT_APPLIED;
-            if (again) {
-                waiting.add(call);
-                if (dedupSessions.assign(call)) {
-                    submitSoon(call);
-                } else {
-                    watchDeadlines();
-                }
-            }
-            return again;
-        }
-        boolean needsOtherMember = context.isCluster() && text.equals(ApiError.NOT_FOR_LEARNER.text());
-        boolean isTransient =
-                code == ErrorCode.UNAVAILABLE || needsOtherMember || text.equals(ApiError.TOO_MANY_REQUESTS.text());
-        if (!isTransient || !(outcome == Outcome.NOT_APPLIED || call.isRepeatable())) {
-            return false;
-        }
-        if (call.isLost) {
-            waiting.add(call);
-            submitSoon(call);
-        } else {
-            retryLater(call);
-        }
-        return true;
-    }
-
-    /** The write keeps its session and sequence, so an earlier attempt that did succeed is not applied twice. */
-    private void retryWithNewToken(Call<?> call) {
-        waiting.add(call);
-        CompletableFuture<Void> refreshed = new CompletableFuture<>();
-        var unusedLogin = authenticator
-                .refresh(call.authToken)
-                .handle((done, failure) ->
-                        failure == null ? refreshed.complete(null) : refreshed.completeExceptionally(failure));
-        Background.unlessDone(
-                refreshed,
-                call.deadlineNs - System.nanoTime(),
-                () -> refreshed.completeExceptionally(Logins.timedOut()));
-        var unused = refreshed.whenComplete((done, failure) -> {
-            if (failure == null) {
-                retryLater(call);
-            } else {
-                failWaiting(call, failure instanceof SteleException e ? e : Logins.timedOut());
-            }
-        });
-    }
-
-    /** The request will not be sent again, so a waiting write can take its session slot. */
-    void settled(Call<?> call, boolean hasFailed) {
-        if (!hasFailed && !call.hasPriority) {
-            backlog.onProgress();
-        }
-        Call<?> next = call.dedupSession == null ? null : dedupSessions.release(call);
-        if (next != null && hasFailed) {
-            submitSoon(next); // thousands may fail in a chain, which must not recurse
-        } else if (next != null) {
-            submit(next);
-        }
     }
 
     /** Runs the task on a network thread. */
