@@ -1,5 +1,7 @@
 package io.stele.client;
 
+import static io.stele.client.SteleClientTest.failure;
+import static io.stele.client.SteleClientTest.key;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -22,6 +24,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -288,5 +292,53 @@ final class CallbacksTest {
             @Override
             public void onLost(String why) {}
         };
+    }
+
+    @Test
+    void shouldNotCallAHandlerAgainThatHasFailed() {
+        for (int i = 0; i < 3 * FakeServer.RANGE_CHUNK; i++) {
+            server.store().put(key(i), Bytes.EMPTY);
+        }
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+            AtomicInteger calls = new AtomicInteger();
+            failure(client.kv().stream(Bytes.EMPTY, GetOptions.DEFAULT.withPrefix(), pair -> {
+                calls.incrementAndGet();
+                throw new IllegalStateException("the disk is full");
+            }));
+            client.kv().get("a").join(); // ordered after the rest of the list
+            assertEquals(1, calls.get());
+        }
+    }
+
+    @Test
+    void shouldFailARequestWhoseHandlerThrowsAnError() {
+        server.store().put(key(1), Bytes.EMPTY);
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+            SteleException e = failure(client.kv().stream(Bytes.EMPTY, GetOptions.DEFAULT.withPrefix(), pair -> {
+                throw new AssertionError("not what I expected");
+            }));
+            assertTrue(e.getMessage().contains("not what I expected"), e.getMessage());
+            client.kv().get("a").join();
+        }
+    }
+
+    /** The request timeout does not include the handler's time. */
+    @Test
+    void shouldNotCountAHandlersTimeAgainstTheTimeout() {
+        for (int i = 0; i < 2 * FakeServer.RANGE_CHUNK; i++) {
+            server.store().put(key(i), Bytes.EMPTY);
+        }
+        try (SteleClient client = SteleClient.connect(context.requestTimeout(Duration.ofSeconds(2)))) {
+            server.readSlowly();
+            AtomicInteger calls = new AtomicInteger();
+            CompletableFuture<?> streamed = client.kv().stream(Bytes.EMPTY, GetOptions.DEFAULT.withPrefix(), pair -> {
+                if (calls.incrementAndGet() == 1) {
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2_500));
+                    server.endReads();
+                }
+            });
+            streamed.join();
+            assertEquals(server.store().size(), calls.get());
+        }
     }
 }

@@ -1,10 +1,10 @@
 package io.stele.client;
 
+import static io.stele.client.SteleClientTest.failure;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
@@ -43,11 +42,6 @@ class FailoverTest {
 
     private ClientContext both() {
         return new ClientContext().endpoints(first.endpoint() + "," + second.endpoint());
-    }
-
-    private static SteleException failure(CompletableFuture<?> future) {
-        CompletionException e = assertThrows(CompletionException.class, future::join);
-        return assertInstanceOf(SteleException.class, e.getCause());
     }
 
     private int puts() {

@@ -1,27 +1,35 @@
 package io.stele.client;
 
+import static io.stele.client.SteleClientTest.key;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.stele.client.recipes.Election;
 import io.stele.client.recipes.LeaseSession;
 import io.stele.client.recipes.WorkQueue;
 import io.stele.transport.ApiError;
+import java.time.Duration;
 import java.util.Locale;
-import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Recipes under server faults and unusual JVM settings. {@code RecipesTest} runs them on a real node. */
+/** Leases and recipes under server faults and unusual JVM settings. {@code RecipesTest} runs them on a real node. */
 @Timeout(60)
 class RecipeFailuresTest {
+    @AutoClose
+    private final FakeServer server = new FakeServer();
+
     @Test
     void shouldReportAnUnrenewedLeaseLostAtItsDeadline() throws Exception {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
             server.swallows.set(Integer.MAX_VALUE);
             BlockingQueue<String> lost = new LinkedBlockingQueue<>();
             LeaseSession unknown = LeaseSession.on(client, 1);
@@ -34,10 +42,8 @@ class RecipeFailuresTest {
 
     @Test
     void shouldFollowAnElectionAgainWhenItCouldNotBeRead() {
-        TreeMap<Bytes, Bytes> store = new TreeMap<>();
-        store.put(Bytes.of("e/1"), Bytes.of("a"));
-        try (FakeServer server = new FakeServer(0, store);
-                SteleClient client = SteleClient.connect(server.endpoint())) {
+        server.store().put(Bytes.of("e/1"), Bytes.of("a"));
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
             server.refuseOnce(ApiError.CORRUPT);
             CompletableFuture<Bytes> leader = new CompletableFuture<>();
             var observation = new Election(client, "e").observe(pair -> leader.complete(pair.value()));
@@ -48,13 +54,11 @@ class RecipeFailuresTest {
 
     @Test
     void shouldNotFollowAnElectionWithAClosedClient() {
-        try (FakeServer server = new FakeServer()) {
-            SteleClient client = SteleClient.connect(server.endpoint());
-            client.close();
-            AtomicInteger reads = new AtomicInteger();
-            new Election(counting(client, reads), "e").observe(leader -> {}).close();
-            assertEquals(1, reads.get());
-        }
+        SteleClient client = SteleClient.connect(server.endpoint());
+        client.close();
+        AtomicInteger reads = new AtomicInteger();
+        new Election(counting(client, reads), "e").observe(leader -> {}).close();
+        assertEquals(1, reads.get());
     }
 
     private static ClientView counting(SteleClient client, AtomicInteger reads) {
@@ -80,13 +84,102 @@ class RecipeFailuresTest {
     @Test
     void shouldWritePrioritiesInTheSameDigitsEverywhere() {
         Locale before = Locale.getDefault();
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
             Locale.setDefault(Locale.forLanguageTag("ar-EG-u-nu-arab"));
             new WorkQueue(client, "q").put(Bytes.of("x"), 7).join();
             assertEquals("q/00007/", server.store().firstKey().utf8().substring(0, 8));
         } finally {
             Locale.setDefault(before);
+        }
+    }
+
+    /** Requests chained in callbacks keep every slot occupied. */
+    @Test
+    void shouldKeepALeaseAliveBesideRequestsThatNeverEnd() throws Exception {
+        try (SteleClient client = SteleClient.connect(
+                new ClientContext().endpoints(server.endpoint()).inFlightMax(4))) {
+            for (int i = 0; i < 8; i++) {
+                putAgainAndAgain(client);
+            }
+            for (long leaseId = 60; leaseId < 80; leaseId++) { // the ID is also the TTL
+                BlockingQueue<Long> renewed = new LinkedBlockingQueue<>();
+                client.lease().keepAlive(leaseId, new LeaseListener() {
+                    @Override
+                    public void onRenewed(long ttl) {
+                        renewed.add(ttl);
+                    }
+
+                    @Override
+                    public void onLost(String why) {}
+                });
+                assertEquals(leaseId, renewed.poll(10, TimeUnit.SECONDS));
+            }
+            assertTrue(server.puts.get() > 0);
+        }
+    }
+
+    private static void putAgainAndAgain(SteleClient client) {
+        var unused = client.kv().put("a", "1").whenComplete((done, failure) -> {
+            if (failure == null) {
+                putAgainAndAgain(client);
+            }
+        });
+    }
+
+    @Test
+    void shouldReportAShortLeaseLostBeforeALongOne() throws Exception {
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
+            BlockingQueue<Long> renewed = new LinkedBlockingQueue<>();
+            BlockingQueue<Long> lost = new LinkedBlockingQueue<>();
+            for (long leaseId : new long[] {5, 1}) { // the IDs are also the TTLs
+                client.lease().keepAlive(leaseId, new LeaseListener() {
+                    @Override
+                    public void onRenewed(long ttl) {
+                        renewed.add(ttl);
+                    }
+
+                    @Override
+                    public void onLost(String why) {
+                        lost.add(leaseId);
+                    }
+                });
+            }
+            while (renewed.take() != 1) {} // the other lease was renewed first
+            server.isMute = true;
+            assertEquals(1, lost.take());
+        }
+    }
+
+    @Test
+    void shouldReportALostLeaseWhileTheConnectionIsFull() throws Exception {
+        try (SteleClient client = SteleClient.connect(new ClientContext()
+                .endpoints(server.endpoint())
+                .inFlightMax(4)
+                .requestTimeout(Duration.ofSeconds(30)))) {
+            CountDownLatch renewed = new CountDownLatch(1);
+            CompletableFuture<String> lost = new CompletableFuture<>();
+            client.lease().keepAlive(1, new LeaseListener() {
+                @Override
+                public void onRenewed(long ttl) {
+                    renewed.countDown();
+                }
+
+                @Override
+                public void onLost(String why) {
+                    lost.complete(why);
+                }
+            });
+            renewed.await();
+            server.close();
+            BlockingQueue<CompletableFuture<GetResult>> parked = new LinkedBlockingQueue<>();
+            new Thread(() -> {
+                        for (int i = 0; i < 10; i++) {
+                            parked.add(client.kv().get("a"));
+                        }
+                    })
+                    .start();
+            lost.join();
+            assertFalse(parked.take().isDone());
         }
     }
 }

@@ -24,18 +24,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,20 +40,21 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(60)
 class SteleClientTest {
+    @AutoClose
+    private final FakeServer server = new FakeServer();
 
-    private static Bytes key(int i) {
+    static Bytes key(int i) {
         return Bytes.of(String.format("key-%05d", i));
     }
 
-    private static SteleException failure(CompletableFuture<?> future) {
+    static SteleException failure(CompletableFuture<?> future) {
         CompletionException e = assertThrows(CompletionException.class, future::join);
         return assertInstanceOf(SteleException.class, e.getCause());
     }
 
     @Test
     void shouldPutGetAndDelete() {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
             PutResult first = client.kv().put("a", "1").join();
             assertEquals(new Header(77, 5, 2, 2), first.header());
             assertNull(first.previous());
@@ -77,8 +75,7 @@ class SteleClientTest {
 
     @Test
     void shouldReadLongRangesInChunksWholeAndStreamed() {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
             int count = 10 * FakeServer.RANGE_CHUNK + 7;
             for (int i = 0; i < count; i++) {
                 server.store().put(key(i), Bytes.of(new byte[2000]));
@@ -97,8 +94,7 @@ class SteleClientTest {
 
     @Test
     void shouldAssembleLongRepliesOtherThanRanges() {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
             for (int i = 0; i < 500; i++) {
                 server.store().put(key(i), Bytes.of(new byte[1000 + i]));
             }
@@ -115,8 +111,7 @@ class SteleClientTest {
 
     @Test
     void shouldSendNestedTransactions() {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
             Bytes a = Bytes.of("a");
             TxnResult result = client.kv()
                     .txn()
@@ -147,8 +142,7 @@ class SteleClientTest {
 
     @Test
     void shouldReportAWriteAsAppliedWhenItsReplyIsTooLong() {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
             server.overflows.set(1);
             SteleException e = failure(client.kv().put("a", "1"));
             assertEquals(ErrorCode.RESOURCE_EXHAUSTED, e.code());
@@ -159,8 +153,7 @@ class SteleClientTest {
 
     @Test
     void shouldReturnTheStatus() {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
             StatusResult status = client.maintenance().status().join();
             assertEquals(5, status.leaderId());
             assertEquals("0.0.1", status.version());
@@ -170,11 +163,10 @@ class SteleClientTest {
 
     @Test
     void shouldPipelineFromManyThreads() throws Exception {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(new ClientContext()
-                        .endpoints(server.endpoint())
-                        .connectionCount(2)
-                        .inFlightMax(64))) {
+        try (SteleClient client = SteleClient.connect(new ClientContext()
+                .endpoints(server.endpoint())
+                .connectionCount(2)
+                .inFlightMax(64))) {
             Thread[] threads = new Thread[4];
             CompletableFuture<?>[] futures = new CompletableFuture<?>[threads.length * 2000];
             for (int t = 0; t < threads.length; t++) {
@@ -205,9 +197,8 @@ class SteleClientTest {
 
     @Test
     void shouldQueueRequestsFromNetworkThreads() {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(
-                        new ClientContext().endpoints(server.endpoint()).inFlightMax(4))) {
+        try (SteleClient client = SteleClient.connect(
+                new ClientContext().endpoints(server.endpoint()).inFlightMax(4))) {
             Bytes value = Bytes.of(new byte[10_000]);
             CompletableFuture<?>[] chains = new CompletableFuture<?>[40];
             for (int chain = 0; chain < chains.length; chain++) {
@@ -225,7 +216,6 @@ class SteleClientTest {
 
     @Test
     void shouldBlockCallersWhileDisconnected() {
-        FakeServer server = new FakeServer();
         try (SteleClient client = SteleClient.connect(new ClientContext()
                 .endpoints(server.endpoint())
                 .inFlightMax(4)
@@ -244,19 +234,14 @@ class SteleClientTest {
 
     @Test
     void shouldFailFastAtTheInFlightLimit() {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(new ClientContext()
-                        .endpoints(server.endpoint())
-                        .inFlightMax(2)
-                        .failFast(true))) {
+        try (SteleClient client = SteleClient.connect(
+                new ClientContext().endpoints(server.endpoint()).inFlightMax(2).failFast(true))) {
             server.isMute = true;
             List<CompletableFuture<PutResult>> puts = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
                 puts.add(client.kv().put(key(i), Bytes.EMPTY));
             }
-            SteleException refusal = assertInstanceOf(
-                    SteleException.class,
-                    assertThrows(CompletionException.class, puts.get(2)::join).getCause());
+            SteleException refusal = failure(puts.get(2));
             assertEquals(ErrorCode.RESOURCE_EXHAUSTED, refusal.code());
             assertFalse(refusal.isOutcomeUnknown());
             assertFalse(puts.get(0).isDone());
@@ -265,8 +250,7 @@ class SteleClientTest {
 
     @Test
     void shouldSendARawRequestFromOffHeapMemory() {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
             byte[] request = client.writer().request(Op.put(key(1), key(2)));
             UnsafeBuffer direct = new UnsafeBuffer(ByteBuffer.allocateDirect(request.length + 3));
             direct.putBytes(3, request);
@@ -277,8 +261,7 @@ class SteleClientTest {
 
     @Test
     void shouldSendRawRequests() throws Exception {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
             UnsafeBuffer text = new UnsafeBuffer("key-value".getBytes(UTF_8));
             List<Long> tokens = new ArrayList<>();
             CountDownLatch latch = new CountDownLatch(100);
@@ -343,8 +326,7 @@ class SteleClientTest {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             deadPort = socket.getLocalPort();
         }
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect("http://127.0.0.1:" + deadPort + "," + server.endpoint())) {
+        try (SteleClient client = SteleClient.connect("http://127.0.0.1:" + deadPort + "," + server.endpoint())) {
             assertEquals(2, client.kv().put("a", "1").join().header().revision());
         }
     }
@@ -399,8 +381,7 @@ class SteleClientTest {
 
     @Test
     void shouldRetryAWriteThatTheServerRefused() {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
             server.refusals.set(3);
             client.kv().put("a", "1").join();
             assertEquals(1, server.puts.get());
@@ -409,9 +390,8 @@ class SteleClientTest {
 
     @Test
     void shouldFailAtTheRequestTimeout() {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(
-                        new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofSeconds(1)))) {
+        try (SteleClient client = SteleClient.connect(
+                new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofSeconds(1)))) {
             server.isMute = true;
             SteleException put = failure(client.kv().put("a", "1"));
             assertEquals(ErrorCode.DEADLINE_EXCEEDED, put.code());
@@ -429,8 +409,7 @@ class SteleClientTest {
 
     @Test
     void shouldRefuseRequestsBeyondTheServersLimit() {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
             SteleException e = failure(client.kv().put(Bytes.of("a"), Bytes.of(new byte[3 << 20])));
             assertEquals(ErrorCode.INVALID_ARGUMENT, e.code());
             assertEquals("etcdserver: request is too large", e.getMessage());
@@ -441,9 +420,8 @@ class SteleClientTest {
 
     @Test
     void shouldTimeOutRequestsBehindAFullSocket() throws Exception {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(
-                        new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofSeconds(1)))) {
+        try (SteleClient client = SteleClient.connect(
+                new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofSeconds(1)))) {
             server.isFrozen = true;
             Bytes value = Bytes.of(new byte[1 << 20]);
             List<CompletableFuture<?>> puts = new ArrayList<>();
@@ -459,13 +437,12 @@ class SteleClientTest {
 
     @Test
     void shouldOpenASessionWhenThereIsCapacityAgain() {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(new ClientContext()
-                        .endpoints(server.endpoint())
-                        .exactlyOnce(true)
-                        .failFast(true)
-                        .inFlightMax(1)
-                        .requestTimeout(Duration.ofSeconds(1)))) {
+        try (SteleClient client = SteleClient.connect(new ClientContext()
+                .endpoints(server.endpoint())
+                .exactlyOnce(true)
+                .failFast(true)
+                .inFlightMax(1)
+                .requestTimeout(Duration.ofSeconds(1)))) {
             server.swallows.set(1);
             CompletableFuture<GetResult> blocking = client.kv().get("a");
             CompletableFuture<Boolean> first = client.kv().put("a", "1").handle((result, e) -> result != null);
@@ -482,9 +459,8 @@ class SteleClientTest {
             value = ApiError.class,
             names = {"NOT_FOR_LEARNER", "TOO_MANY_OPERATIONS", "REQUEST_TOO_LARGE"})
     void shouldKeepAnEarlierAttemptUnknownAfterAMemberSpecificError(ApiError refusal) {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(
-                        new ClientContext().endpoints(server.endpoint()).exactlyOnce(true))) {
+        try (SteleClient client = SteleClient.connect(
+                new ClientContext().endpoints(server.endpoint()).exactlyOnce(true))) {
             client.kv().put("a", "1").join();
             server.isDemoted = true;
             server.refusalOnReturn = refusal;
@@ -496,184 +472,11 @@ class SteleClientTest {
         }
     }
 
-    /** Requests chained in callbacks keep every slot occupied. */
-    @Test
-    void shouldKeepALeaseAliveBesideRequestsThatNeverEnd() throws Exception {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(
-                        new ClientContext().endpoints(server.endpoint()).inFlightMax(4))) {
-            for (int i = 0; i < 8; i++) {
-                putAgainAndAgain(client);
-            }
-            for (long leaseId = 60; leaseId < 80; leaseId++) { // the ID is also the TTL
-                BlockingQueue<Long> renewed = new LinkedBlockingQueue<>();
-                client.lease().keepAlive(leaseId, new LeaseListener() {
-                    @Override
-                    public void onRenewed(long ttl) {
-                        renewed.add(ttl);
-                    }
-
-                    @Override
-                    public void onLost(String why) {}
-                });
-                assertEquals(leaseId, renewed.poll(10, TimeUnit.SECONDS));
-            }
-            assertTrue(server.puts.get() > 0);
-        }
-    }
-
-    private static void putAgainAndAgain(SteleClient client) {
-        var unused = client.kv().put("a", "1").whenComplete((done, failure) -> {
-            if (failure == null) {
-                putAgainAndAgain(client);
-            }
-        });
-    }
-
-    @Test
-    void shouldReportAShortLeaseLostBeforeALongOne() throws Exception {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(server.endpoint())) {
-            BlockingQueue<Long> renewed = new LinkedBlockingQueue<>();
-            BlockingQueue<Long> lost = new LinkedBlockingQueue<>();
-            for (long leaseId : new long[] {5, 1}) { // the IDs are also the TTLs
-                client.lease().keepAlive(leaseId, new LeaseListener() {
-                    @Override
-                    public void onRenewed(long ttl) {
-                        renewed.add(ttl);
-                    }
-
-                    @Override
-                    public void onLost(String why) {
-                        lost.add(leaseId);
-                    }
-                });
-            }
-            while (renewed.take() != 1) {} // the other lease was renewed first
-            server.isMute = true;
-            assertEquals(1, lost.take());
-        }
-    }
-
-    @Test
-    void shouldReportALostLeaseWhileTheConnectionIsFull() throws Exception {
-        FakeServer server = new FakeServer();
-        try (SteleClient client = SteleClient.connect(new ClientContext()
-                .endpoints(server.endpoint())
-                .inFlightMax(4)
-                .requestTimeout(Duration.ofSeconds(30)))) {
-            CountDownLatch renewed = new CountDownLatch(1);
-            CompletableFuture<String> lost = new CompletableFuture<>();
-            client.lease().keepAlive(1, new LeaseListener() {
-                @Override
-                public void onRenewed(long ttl) {
-                    renewed.countDown();
-                }
-
-                @Override
-                public void onLost(String why) {
-                    lost.complete(why);
-                }
-            });
-            renewed.await();
-            server.close();
-            BlockingQueue<CompletableFuture<GetResult>> parked = new LinkedBlockingQueue<>();
-            new Thread(() -> {
-                        for (int i = 0; i < 10; i++) {
-                            parked.add(client.kv().get("a"));
-                        }
-                    })
-                    .start();
-            lost.join();
-            assertFalse(parked.take().isDone());
-        }
-    }
-
-    @Test
-    void shouldBeClosedByACallback() throws Exception {
-        try (FakeServer server = new FakeServer()) {
-            SteleClient client = SteleClient.connect(server.endpoint());
-            server.swallows.set(1);
-            CompletableFuture<GetResult> pending = client.kv().get("a");
-            CompletableFuture<?> closing = client.kv().put("a", "1").whenComplete((result, e) -> client.close());
-            closing.get(10, TimeUnit.SECONDS);
-            assertThrows(ExecutionException.class, () -> pending.get(10, TimeUnit.SECONDS));
-        }
-    }
-
-    @Test
-    void shouldBeClosedByTheListenerOfAWatch() throws Exception {
-        try (FakeServer server = new FakeServer()) {
-            SteleClient client = SteleClient.connect(server.endpoint());
-            server.swallows.set(1);
-            CompletableFuture<GetResult> pending = client.kv().get("a");
-            CompletableFuture<WatchEnd> other = new CompletableFuture<>();
-            client.watch().watch("b", onEnd(other::complete));
-            client.watch().watch("a", onEnd(end -> client.close())).close();
-            assertEquals(WatchEnd.Cause.CLOSED, other.get(10, TimeUnit.SECONDS).cause());
-            assertThrows(ExecutionException.class, () -> pending.get(10, TimeUnit.SECONDS));
-        }
-    }
-
-    @Test
-    void shouldBeClosedWhileAListenerWaitsForARequestThatCannotBeSent() throws Exception {
-        FakeServer server = new FakeServer();
-        SteleClient client = SteleClient.connect(server.endpoint());
-        server.close();
-        CountDownLatch waits = new CountDownLatch(1);
-        client.watch()
-                .watch("a", onEnd(end -> {
-                    CompletableFuture<GetResult> parked = client.kv().get("a");
-                    waits.countDown();
-                    failure(parked);
-                }))
-                .close();
-        waits.await();
-        CompletableFuture.runAsync(client::close).get(30, TimeUnit.SECONDS);
-    }
-
-    @Test
-    void shouldFailAnyNumberOfNumberedWritesWhenClosed() {
-        try (FakeServer server = new FakeServer()) {
-            SteleClient client = SteleClient.connect(
-                    new ClientContext().endpoints(server.endpoint()).exactlyOnce(true));
-            client.kv().put("a", "1").join();
-            server.readSlowly(); // or this thread might run the callback, and block
-            CompletableFuture<List<CompletableFuture<?>>> puts = client.kv()
-                    .get("a")
-                    .thenApply(got -> {
-                        server.isMute = true;
-                        List<CompletableFuture<?>> started = new ArrayList<>();
-                        for (int i = 0; i < 20_000; i++) {
-                            started.add(client.kv().put("a", "2")); // back pressure never blocks a callback
-                        }
-                        return started;
-                    });
-            server.endReads();
-            List<CompletableFuture<?>> started = puts.join();
-            client.close();
-            assertTrue(started.stream().allMatch(CompletableFuture::isDone));
-        }
-    }
-
-    @Test
-    void shouldBeClosedThoughTheListenerOfALeaseFails() {
-        try (FakeServer server = new FakeServer()) {
-            SteleClient client = SteleClient.connect(server.endpoint());
-            server.isMute = true;
-            CompletableFuture<GetResult> pending = client.kv().get("a");
-            client.lease().keepAlive(1, why -> client.lease().keepAlive(2, again -> {}));
-            client.close();
-            assertTrue(pending.isCompletedExceptionally());
-        }
-    }
-
     /** TCP would retransmit for 15 minutes, and every request on the connection would time out. */
     @Test
     void shouldLeaveAConnectionOnWhichARequestWasLost() {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(
-                        new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofSeconds(2)))) {
+        try (SteleClient client = SteleClient.connect(
+                new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofSeconds(2)))) {
             client.kv().get("a").join(); // now the server has registered the connection too
             server.loseConnections();
             assertEquals(
@@ -684,115 +487,11 @@ class SteleClientTest {
 
     @Test
     void shouldFailARawRequestWithAWrongLengthAlone() throws Exception {
-        try (FakeServer server = new FakeServer();
-                SteleClient client = SteleClient.connect(server.endpoint())) {
+        try (SteleClient client = SteleClient.connect(server.endpoint())) {
             UnsafeBuffer five = new UnsafeBuffer(new byte[5]);
-            ReplyHandler ignoring = new ReplyHandler() {
-                @Override
-                public void onReply(long token, DirectBuffer buffer, int offset, int length) {}
-
-                @Override
-                public void onFailure(long token, ErrorCode code, Outcome outcome, String text) {}
-            };
+            ReplyHandler ignoring = SteleClient.IGNORE_REPLY;
             assertThrows(IndexOutOfBoundsException.class, () -> client.raw().put(five, 0, 10, five, 0, 5, ignoring, 0));
             client.kv().put("a", "1").get(30, TimeUnit.SECONDS);
-        }
-    }
-
-    @Test
-    void shouldNotCallAHandlerAgainThatHasFailed() {
-        TreeMap<Bytes, Bytes> store = new TreeMap<>();
-        for (int i = 0; i < 3 * FakeServer.RANGE_CHUNK; i++) {
-            store.put(key(i), Bytes.EMPTY);
-        }
-        try (FakeServer server = new FakeServer(0, store);
-                SteleClient client = SteleClient.connect(server.endpoint())) {
-            AtomicInteger calls = new AtomicInteger();
-            failure(client.kv().stream(Bytes.EMPTY, GetOptions.DEFAULT.withPrefix(), pair -> {
-                calls.incrementAndGet();
-                throw new IllegalStateException("the disk is full");
-            }));
-            client.kv().get("a").join(); // ordered after the rest of the list
-            assertEquals(1, calls.get());
-        }
-    }
-
-    @Test
-    void shouldFailARequestWhoseHandlerThrowsAnError() {
-        TreeMap<Bytes, Bytes> store = new TreeMap<>();
-        store.put(key(1), Bytes.EMPTY);
-        try (FakeServer server = new FakeServer(0, store);
-                SteleClient client = SteleClient.connect(server.endpoint())) {
-            SteleException e = failure(client.kv().stream(Bytes.EMPTY, GetOptions.DEFAULT.withPrefix(), pair -> {
-                throw new AssertionError("not what I expected");
-            }));
-            assertTrue(e.getMessage().contains("not what I expected"), e.getMessage());
-            client.kv().get("a").join();
-        }
-    }
-
-    /** The request timeout does not include the handler's time. */
-    @Test
-    void shouldNotCountAHandlersTimeAgainstTheTimeout() {
-        TreeMap<Bytes, Bytes> store = new TreeMap<>();
-        for (int i = 0; i < 2 * FakeServer.RANGE_CHUNK; i++) {
-            store.put(key(i), Bytes.EMPTY);
-        }
-        try (FakeServer server = new FakeServer(0, store);
-                SteleClient client = SteleClient.connect(
-                        new ClientContext().endpoints(server.endpoint()).requestTimeout(Duration.ofSeconds(2)))) {
-            server.readSlowly();
-            AtomicInteger calls = new AtomicInteger();
-            CompletableFuture<?> streamed = client.kv().stream(Bytes.EMPTY, GetOptions.DEFAULT.withPrefix(), pair -> {
-                if (calls.incrementAndGet() == 1) {
-                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2_500));
-                    server.endReads();
-                }
-            });
-            streamed.join();
-            assertEquals(store.size(), calls.get());
-        }
-    }
-
-    @Test
-    void shouldLetAWatchBeClosedAfterItsClient() {
-        try (FakeServer server = new FakeServer()) {
-            SteleClient client = SteleClient.connect(server.endpoint());
-            Watch watch = client.watch().watch("a", onEnd(end -> {}));
-            client.close();
-            watch.close();
-            watch.pause();
-            watch.resume();
-        }
-    }
-
-    private static WatchListener onEnd(Consumer<WatchEnd> action) {
-        return new WatchListener() {
-            @Override
-            public void onEvents(WatchEvents events) {}
-
-            @Override
-            public void onEnd(WatchEnd end) {
-                action.accept(end);
-            }
-        };
-    }
-
-    @Test
-    void shouldFailPendingRequestsWhenClosed() {
-        try (FakeServer server = new FakeServer()) {
-            server.isMute = true;
-            List<CompletableFuture<?>> futures = new ArrayList<>();
-            SteleClient client = SteleClient.connect(server.endpoint());
-            for (int i = 0; i < 100; i++) {
-                futures.add(client.kv().put(key(i), Bytes.EMPTY));
-                futures.add(client.kv().get(key(i)));
-            }
-            client.close();
-            for (CompletableFuture<?> future : futures) {
-                assertTrue(future.isCompletedExceptionally());
-            }
-            assertEquals(ErrorCode.CANCELLED, failure(client.kv().get("a")).code());
         }
     }
 }
