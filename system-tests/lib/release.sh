@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # variables come from stele.sh and go to the scripts
 # Provides a build of the release that the script's arguments name. Sets version, feature_level, release (the built
 # checkout), ctl_module (the module that holds its stelectl) and sources. $work is kept after a failure.
+# $libraries names further modules to build, from 0.3.0 on.
 
 sources=$home/system-tests/src/test/java/io/stele/systemtests/release
 if [[ -n ${JAVA_HOME:-} ]]; then PATH=$JAVA_HOME/bin:$PATH; fi
@@ -33,7 +34,7 @@ fi
 case $version in
     0.1.0) release_commit=112e981 feature_level=1 ctl_module=client modules=gateway,client ;;
     0.2.0) release_commit=923eb1b feature_level=2 ctl_module=ctl modules=gateway,ctl,testkit ;;
-    0.3.0) release_commit=78574eee feature_level=3 ctl_module=ctl modules=gateway,ctl,testkit ;;
+    0.3.0) release_commit=78574eee feature_level=3 ctl_module=ctl modules=gateway,ctl,testkit${libraries:+,$libraries} ;;
     *) fail_usage "'$version' is not a release" ;;
 esac
 if [[ -z $release ]]; then need git mvn; fi

@@ -29,7 +29,7 @@ public final class ApiSignatures {
     static final String REQUIRES = " requires ";
 
     private static final Pattern ROOT =
-            Pattern.compile("io/stele/(client/(recipes/|metrics/)?|testkit/|server/(?=Server\\.)"
+            Pattern.compile("io/stele/(client/(recipes/|metrics/)?|testkit/(process/)?|spring/|server/(?=Server\\.)"
                     + "|server/config/(?=ServerOptions\\.|ConfigException\\.|Version\\.))\\w+\\.class");
     private static final Pattern OWN_TYPE = Pattern.compile("io\\.stele\\.[\\w.$]+");
 
