@@ -520,6 +520,7 @@
                 <configuration>
                   <excludes>
                     <exclude>**/sim/**</exclude>
+                    <exclude>**/SimEncryption*</exclude>
                   </excludes>
                 </configuration>
               </execution>
@@ -532,6 +533,7 @@
                   <classifier>sim</classifier>
                   <includes>
                     <include>**/sim/**</include>
+                    <include>**/SimEncryption*</include>
                   </includes>
                 </configuration>
               </execution>

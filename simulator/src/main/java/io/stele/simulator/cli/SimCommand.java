@@ -100,7 +100,7 @@ public final class SimCommand implements Callable<Integer> {
     }
 
     private long firstSeed() {
-        return node ? 1 : ClusterSimulation.FIRST_SEED_WITH_BACKUP;
+        return node ? 1 : ClusterSimulation.FIRST_SEED;
     }
 
     private String replay(long number) {

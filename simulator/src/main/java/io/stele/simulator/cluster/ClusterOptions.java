@@ -1,6 +1,7 @@
 package io.stele.simulator.cluster;
 
 import io.stele.machine.record.MachineLimits;
+import io.stele.server.node.agent.CycleQuota;
 import io.stele.server.watch.WatchLimits;
 import io.stele.simulator.Decision;
 import io.stele.simulator.NodeSettings;
@@ -53,6 +54,9 @@ final class ClusterOptions {
 
     /** From this seed on three clusters in four back up continuously. */
     static final long BACKUP_SEEDS_FROM = 3_000_000_000_000L;
+
+    /** From this seed on a third of the clusters seal their peer frames, and some processes have no time quota. */
+    static final long SEALED_SEEDS_FROM = 4_000_000_000_000L;
 
     /** The prefix of the exactly-once clients' keys, which sort after all others. */
     static final String EXACTLY_ONCE_KEYS = "~once/";
@@ -291,5 +295,14 @@ final class ClusterOptions {
                 + (rolloutNs > 0 ? ", rolling upgrade" : "")
                 + (authChangeNs > 0 ? ", auth" : "") + (workload.hasIndexes ? ", indexes" : "")
                 + (backup == null ? "" : ", " + backup);
+    }
+
+    boolean sealsFrames() {
+        return prng.seed() >= SEALED_SEEDS_FROM && prng.seed() % 3 == 0;
+    }
+
+    /** Without a quota, each duty cycle takes one step of each kind of work. */
+    long cycleQuotaNs(long bootNumber) {
+        return prng.seed() >= SEALED_SEEDS_FROM && bootNumber % 4 == 0 ? 0 : CycleQuota.DEFAULT_NS;
     }
 }

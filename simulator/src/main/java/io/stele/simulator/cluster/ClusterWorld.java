@@ -85,7 +85,7 @@ public final class ClusterWorld {
         this.ports = ports;
         timeline = new Timeline(time, listener);
         networkFaults = new NetworkFaults(this, options.networkFaults);
-        network = new SimPeerNetwork(time, networkFaults);
+        network = new SimPeerNetwork(time, networkFaults).sealed(options.sealsFrames());
         rollout = new Rollout(this);
         raft = new RaftChecks(this::memberById, coverage);
         ReferenceModel model =

@@ -6,7 +6,6 @@ import io.stele.machine.StateMachine;
 import io.stele.server.node.Joining;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
-import io.stele.server.node.agent.CycleQuota;
 import io.stele.simulator.Decision;
 import io.stele.simulator.NodeSettings;
 import io.stele.simulator.ObservedLink;
@@ -177,8 +176,7 @@ public final class SimMember {
                 .index(() -> world.ports.index(new HeapKeyIndex(), process))
                 .clients(identity -> world.ports.clients(observed, process))
                 .peers(identity -> world.ports.peers(peers(identity), process))
-                // Without a quota, each duty cycle takes one step of each kind of work.
-                .cycleQuotaNs(bootNumber % 4 == 0 ? 0 : CycleQuota.DEFAULT_NS)
+                .cycleQuotaNs(world.options.cycleQuotaNs(bootNumber))
                 .clock(world.ports.clock(clock, process))
                 .backup(backup == null ? null : backup.context())
                 .trace(world.raft.trace(this))

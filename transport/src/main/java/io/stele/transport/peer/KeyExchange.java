@@ -113,16 +113,21 @@ public final class KeyExchange {
             throw new IOException("the peer closed the connection; its log gives the reason");
         }
         require(Status.of((byte) code));
-        KeyOffer offer = new KeyOffer(socket.getInputStream().readNBytes(KeyOffer.LENGTH));
-        require(check(offer));
-        require(offer.sender() == memberId ? Status.OK : Status.OTHER_MEMBER);
-        SessionKeys keys = new SessionKeys(own, offer, () -> isRevoked.test(chain), clock.nanoTime());
-        keys.confirm();
-        require(peer.add(keys) ? Status.OK : Status.BUSY);
+        complete(own, socket.getInputStream().readNBytes(KeyOffer.LENGTH), chain, peer);
         socket.getOutputStream().write(Status.OK.code);
     }
 
-    private KeyOffer newOffer(long memberId, PeerKeys peer) {
+    /** Installs the dialling side's keys, from the offer in the response. */
+    void complete(KeyOffer own, byte[] response, List<X509Certificate> chain, PeerKeys peer) throws IOException {
+        KeyOffer offer = new KeyOffer(response);
+        require(check(offer));
+        require(offer.sender() == own.receiver() ? Status.OK : Status.OTHER_MEMBER);
+        SessionKeys keys = new SessionKeys(own, offer, () -> isRevoked.test(chain), clock.nanoTime());
+        keys.confirm();
+        require(peer.add(keys) ? Status.OK : Status.BUSY);
+    }
+
+    KeyOffer newOffer(long memberId, PeerKeys peer) {
         KeyOffer offer = KeyOffer.generate(identity, memberId);
         return peer.offersDatagramAuthentication() ? offer.offerDatagramAuthentication() : offer;
     }

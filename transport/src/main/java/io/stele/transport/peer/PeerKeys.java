@@ -54,6 +54,7 @@ final class PeerKeys {
     /** By stream kind, whether the last accepted piece was plaintext. */
     private final boolean[] isStreamPlaintext = new boolean[StreamKind.values().length];
 
+    private long rekeyAgeNs = SessionKeys.REKEY_AGE_NS;
     private boolean isOwnUrlSecure;
     private boolean isPeerUrlSecure;
     private boolean hasExchanged;
@@ -74,6 +75,11 @@ final class PeerKeys {
     PeerKeys(boolean hasCertificate, LongSupplier acceptedBootId) {
         this.hasCertificate = hasCertificate;
         this.acceptedBootId = acceptedBootId;
+    }
+
+    /** The simulator replaces keys sooner. */
+    void rekeyAgeNs(long value) {
+        rekeyAgeNs = value;
     }
 
     void onUrls(boolean isOwnSecure, boolean isPeerSecure, long nowNs) {
@@ -251,7 +257,7 @@ final class PeerKeys {
         SessionKeys keys = forSending();
         return keys == null
                 || isOutOfSync
-                || keys.needsRekey(nowNs)
+                || keys.needsRekey(nowNs, rekeyAgeNs)
                 || (offersDatagramAuthentication && !keys.own().offersDatagramAuthentication());
     }
 

@@ -97,8 +97,8 @@ final class SessionKeys {
         return nowNs - createdNs;
     }
 
-    boolean needsRekey(long nowNs) {
-        return ageNs(nowNs) >= REKEY_AGE_NS || usedBytes >= REKEY_BYTES;
+    boolean needsRekey(long nowNs, long rekeyAgeNs) {
+        return ageNs(nowNs) >= rekeyAgeNs || usedBytes >= REKEY_BYTES;
     }
 
     boolean isExpired(long nowNs) {

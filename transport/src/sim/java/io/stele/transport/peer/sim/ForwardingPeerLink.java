@@ -21,6 +21,11 @@ public abstract class ForwardingPeerLink implements PeerLink {
     }
 
     @Override
+    public void authenticateDatagrams() {
+        link.authenticateDatagrams();
+    }
+
+    @Override
     public void removePeer(long memberId) {
         link.removePeer(memberId);
     }

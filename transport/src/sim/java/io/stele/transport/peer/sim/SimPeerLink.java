@@ -3,15 +3,18 @@ package io.stele.transport.peer.sim;
 import io.stele.transport.SendResult;
 import io.stele.transport.peer.FrameGate;
 import io.stele.transport.peer.FrameSealer;
+import io.stele.transport.peer.KeyExchange;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerCounters;
 import io.stele.transport.peer.PeerHandler;
 import io.stele.transport.peer.PeerIdentity;
 import io.stele.transport.peer.PeerLink;
+import io.stele.transport.peer.SimEncryption;
 import io.stele.transport.peer.StreamKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayList;
 import org.agrona.collections.LongHashSet;
@@ -24,7 +27,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class SimPeerLink implements PeerLink {
     private static final int FRAME_LENGTH_MAX = 16 * 1024 * 1024;
 
-    private record Arrival(long atNs, int streamKind, long sequence, UnsafeBuffer piece, SimPeerLink from)
+    /** What happens on the receiver's link when a piece or a step of a key exchange arrives. */
+    private interface Delivery {
+        void to(SimPeerLink receiver, PeerHandler handler);
+    }
+
+    private record Arrival(long atNs, int streamKind, long sequence, Delivery delivery, SimPeerLink from)
             implements Comparable<Arrival> {
         @Override
         public int compareTo(Arrival other) {
@@ -39,6 +47,10 @@ public final class SimPeerLink implements PeerLink {
     private final PeerCounters counters = new PeerCounters();
     private final FrameSealer sealer;
     private final FrameGate gate;
+
+    /** Null on a plaintext network. */
+    private final SimEncryption encryption;
+
     private final LongHashSet peers = new LongHashSet();
     private final PriorityQueue<Arrival> arrivals = new PriorityQueue<>();
     private final ArrayList<Arrival> later = new ArrayList<>();
@@ -63,18 +75,46 @@ public final class SimPeerLink implements PeerLink {
                         speaking.rejectedAsDuplicate.addLong(identity.memberId());
                     }
                 });
+        encryption = network.isSealed() ? new SimEncryption(identity, network::nowNs, gate, this::dial) : null;
+    }
+
+    private void dial(long memberId, Consumer<SimEncryption> onArrival) {
+        if (isReachable(memberId)) {
+            long delayNs = network.networkFaults()
+                    .delayNs(identity.memberId(), memberId, StreamKind.URGENT, KeyExchange.REQUEST_LENGTH);
+            if (delayNs >= 0) {
+                arrive(
+                        memberId,
+                        StreamKind.URGENT,
+                        delayNs,
+                        (receiver, handler) -> onArrival.accept(receiver.encryption));
+            }
+        }
+    }
+
+    @Override
+    public void authenticateDatagrams() {
+        if (encryption != null) {
+            encryption.authenticateDatagrams();
+        }
     }
 
     @Override
     public void addPeer(long memberId, PeerAddress address) {
         gate.addPeer(memberId);
         peers.add(memberId);
+        if (encryption != null) {
+            encryption.addPeer(memberId);
+        }
     }
 
     @Override
     public void removePeer(long memberId) {
         gate.removePeer(memberId);
         peers.remove(memberId);
+        if (encryption != null) {
+            encryption.removePeer(memberId);
+        }
     }
 
     @Override
@@ -102,11 +142,14 @@ public final class SimPeerLink implements PeerLink {
                 continue;
             }
             speaking = arrival.from();
-            gate.onPiece(arrival.piece(), 0, arrival.piece().capacity(), nowNs, handler);
+            arrival.delivery().to(this, handler);
             count++;
         }
         arrivals.addAll(later);
         later.clear();
+        if (encryption != null && !isClosed) {
+            encryption.doWork();
+        }
         for (int i = 0; i < gone.size(); i++) {
             handler.onPeerStopped(gone.getLong(i));
         }
@@ -137,9 +180,15 @@ public final class SimPeerLink implements PeerLink {
         }
         sealer.seal(memberId, streamKind, length, 0, buffer, offset, length);
         counters.onSent(length);
-        launch(memberId, streamKind, buffer, offset, length);
+        DirectBuffer body = new UnsafeBuffer(buffer, offset, length);
+        SimEncryption.Datagram sealed = encryption == null
+                ? null
+                : encryption
+                        .seal(memberId, streamKind, false, sealer.header(), body)
+                        .get(0);
+        launch(memberId, streamKind, body, sealed);
         if (networkFaults.repeats(identity.memberId(), memberId, streamKind, length)) {
-            launch(memberId, streamKind, buffer, offset, length);
+            launch(memberId, streamKind, body, sealed);
         }
         return SendResult.QUEUED;
     }
@@ -147,33 +196,50 @@ public final class SimPeerLink implements PeerLink {
     private void sendChallenge(long memberId, byte kind, long challenge) {
         if (isConnected(memberId)) {
             sealer.sealChallenge(memberId, kind, challenge);
-            launch(
-                    memberId,
-                    StreamKind.URGENT,
-                    sealer.challenge(),
-                    0,
-                    sealer.challenge().capacity());
+            if (encryption == null) {
+                launch(memberId, StreamKind.URGENT, sealer.challenge(), null);
+            } else {
+                encryption
+                        .seal(memberId, StreamKind.URGENT, true, sealer.header(), sealer.challenge())
+                        .forEach(each -> launch(memberId, StreamKind.URGENT, sealer.challenge(), each));
+            }
         }
     }
 
-    private void launch(long memberId, StreamKind streamKind, DirectBuffer buffer, int offset, int length) {
+    /** {@code sealed}: null on a plaintext network. */
+    private void launch(long memberId, StreamKind streamKind, DirectBuffer body, SimEncryption.Datagram sealed) {
         SimPeerFaults networkFaults = network.networkFaults();
-        long delayNs = networkFaults.delayNs(identity.memberId(), memberId, streamKind, length);
+        long delayNs = networkFaults.delayNs(identity.memberId(), memberId, streamKind, body.capacity());
         if (delayNs < 0) {
             return;
         }
-        int headerLength = sealer.headerLength();
-        UnsafeBuffer piece = new UnsafeBuffer(new byte[headerLength + length]);
-        piece.putBytes(0, sealer.header(), 0, headerLength);
-        piece.putBytes(headerLength, buffer, offset, length);
+        UnsafeBuffer piece = sealed == null ? withHeader(body) : new UnsafeBuffer(sealed.bytes());
         int bit = networkFaults.flippedBit(identity.memberId(), memberId, piece.capacity() * Byte.SIZE);
         if (bit >= 0) {
             int place = bit / Byte.SIZE;
             piece.putByte(place, (byte) (piece.getByte(place) ^ 1 << bit % Byte.SIZE));
         }
-        SimPeerLink receiver = network.linkOf(memberId);
-        receiver.arrivals.add(
-                new Arrival(network.nowNs() + delayNs, streamKind.code(), network.nextSequence(), piece, this));
+        arrive(memberId, streamKind, delayNs, (receiver, handler) -> {
+            if (sealed == null) {
+                receiver.gate.onPiece(piece, 0, piece.capacity(), network.nowNs(), handler);
+            } else {
+                receiver.encryption.onDatagram(encryption, sealed, piece, handler);
+            }
+        });
+    }
+
+    private UnsafeBuffer withHeader(DirectBuffer body) {
+        int headerLength = sealer.headerLength();
+        UnsafeBuffer piece = new UnsafeBuffer(new byte[headerLength + body.capacity()]);
+        piece.putBytes(0, sealer.header(), 0, headerLength);
+        piece.putBytes(headerLength, body, 0, body.capacity());
+        return piece;
+    }
+
+    private void arrive(long memberId, StreamKind streamKind, long delayNs, Delivery delivery) {
+        network.linkOf(memberId)
+                .arrivals
+                .add(new Arrival(network.nowNs() + delayNs, streamKind.code(), network.nextSequence(), delivery, this));
     }
 
     /** Makes all frames in flight to this member arrive now. */
@@ -183,7 +249,7 @@ public final class SimPeerLink implements PeerLink {
         arrivals.clear();
         for (Arrival each : all) {
             arrivals.add(new Arrival(
-                    Math.min(each.atNs(), nowNs), each.streamKind(), each.sequence(), each.piece(), each.from()));
+                    Math.min(each.atNs(), nowNs), each.streamKind(), each.sequence(), each.delivery(), each.from()));
         }
     }
 
@@ -192,6 +258,10 @@ public final class SimPeerLink implements PeerLink {
 
     @Override
     public boolean isConnected(long memberId) {
+        return isReachable(memberId) && (encryption == null || encryption.canSend(memberId));
+    }
+
+    private boolean isReachable(long memberId) {
         return peers.contains(memberId)
                 && network.linkOf(memberId) != null
                 && network.networkFaults().isConnected(identity.memberId(), memberId);

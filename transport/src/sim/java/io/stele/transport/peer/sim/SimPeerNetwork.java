@@ -24,10 +24,21 @@ public final class SimPeerNetwork {
     private final List<SimPeerLink> open = new ArrayList<>();
 
     private long lastSequence;
+    private boolean isSealed;
 
     public SimPeerNetwork(NanoClock clock, SimPeerFaults networkFaults) {
         this.clock = clock;
         this.networkFaults = networkFaults;
+    }
+
+    /** Whether the links that are opened from now on exchange keys and encrypt their frames. */
+    public SimPeerNetwork sealed(boolean value) {
+        isSealed = value;
+        return this;
+    }
+
+    boolean isSealed() {
+        return isSealed;
     }
 
     /** The link of a member's process. A member has one at a time; for duplicates see {@link #openBeside}. */

@@ -1,0 +1,32 @@
+package io.stele.simulator.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.stele.simulator.Verdict;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Clusters that exchange keys and seal their peer frames, under every fault of the network. */
+@Tag("slow")
+class SealedSeedsTest {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
+    void shouldHold(int number) {
+        Verdict verdict = ClusterSimulation.run(sealedSeed(number));
+        assertTrue(verdict.passed(), verdict.name() + ": " + verdict.violation());
+    }
+
+    @Test
+    void shouldReplayAlikeAlthoughTheKeysDiffer() {
+        assertEquals(
+                ClusterSimulation.run(sealedSeed(1)).traceHash(),
+                ClusterSimulation.run(sealedSeed(1)).traceHash());
+    }
+
+    private static long sealedSeed(int number) {
+        return (ClusterSimulation.FIRST_SEED / 3 + 1 + number) * 3;
+    }
+}
