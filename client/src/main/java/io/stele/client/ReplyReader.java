@@ -3,6 +3,7 @@ package io.stele.client;
 import io.stele.client.KeyValueHandler.KeyValueView;
 import io.stele.transport.MalformedMessageException;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.ReplyDecoder;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.AlarmItemDecoder;
 import io.stele.transport.codec.AlarmReplyDecoder;
@@ -44,7 +45,7 @@ import org.agrona.DirectBuffer;
 /**
  * Decodes replies into results. Each method expects the sequence at the reply's message, and leaves it after its parts.
  */
-final class ReplyReader implements KeyValueView {
+final class ReplyReader extends ReplyDecoder<OpResult, KeyValue> implements KeyValueView {
     private static final int TIMINGS_LENGTH = MessageHeaderDecoder.ENCODED_LENGTH + TimingsDecoder.BLOCK_LENGTH;
     private static final int LENGTH_LENGTH = KeyValueDecoder.keyHeaderLength();
 
@@ -70,38 +71,61 @@ final class ReplyReader implements KeyValueView {
         if (at < offset || RequestFrame.templateId(reply, at) != TimingsDecoder.TEMPLATE_ID) {
             return;
         }
-        TimingsDecoder decoder = new TimingsDecoder().wrapAndApplyHeader(reply, at, new MessageHeaderDecoder());
+        var decoder = new TimingsDecoder().wrapAndApplyHeader(reply, at, new MessageHeaderDecoder());
         timings = Optional.of(
                 new Timings(decoder.queuedNs(), decoder.durableNs(), decoder.appliedNs(), decoder.repliedNs()));
     }
 
+    @Override
+    protected KeyValue toPair(byte[] key, byte[] value, KeyValueDecoder numbers) {
+        return new KeyValue(
+                Bytes.wrap(key),
+                Bytes.wrap(value),
+                numbers.createRevision(),
+                numbers.modRevision(),
+                numbers.version(),
+                numbers.lease());
+    }
+
+    @Override
+    protected OpResult toPut(Head head, KeyValue previous) {
+        return new PutResult(header(head.revision(), head.raftTerm()), previous);
+    }
+
+    @Override
+    protected OpResult toRange(Head head, List<KeyValue> pairs, long count, boolean more) {
+        return new GetResult(
+                header(head.revision(), head.raftTerm()), Collections.unmodifiableList(pairs), count, more);
+    }
+
+    @Override
+    protected OpResult toDelete(Head head, long deleted, List<KeyValue> previous) {
+        return new DeleteResult(
+                header(head.revision(), head.raftTerm()), deleted, Collections.unmodifiableList(previous));
+    }
+
+    @Override
+    protected OpResult toTxn(Head head, boolean succeeded, List<OpResult> parts) {
+        return new TxnResult(header(head.revision(), head.raftTerm()), succeeded, Collections.unmodifiableList(parts));
+    }
+
     PutResult put(MessageSequence reply) {
-        expect(reply, PutReplyDecoder.TEMPLATE_ID);
-        PutReplyDecoder decoder =
-                new PutReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
-        Header header = header(decoder.revision(), decoder.raftTerm());
-        KeyValue previous = null;
-        if (decoder.flags().previous()) {
-            previous = nextPair(reply).copy();
-        }
-        return new PutResult(header, previous);
+        return (PutResult) operation(reply, PutReplyDecoder.TEMPLATE_ID);
     }
 
     /** Decodes the last or only chunk. {@code earlier} holds the pairs of the earlier chunks, or is null. */
     GetResult get(MessageSequence reply, List<KeyValue> earlier) {
-        RangeReplyDecoder decoder = range(reply);
-        Header header = header(decoder.revision(), decoder.raftTerm());
-        long count = decoder.count();
-        boolean more = decoder.flags().more();
-        long pairCount = decoder.kvCount();
-        List<KeyValue> pairs = earlier == null ? new ArrayList<>((int) Math.min(pairCount, 1024)) : earlier;
-        pairs(reply, pairCount, pairs);
-        return new GetResult(header, Collections.unmodifiableList(pairs), count, more);
+        GetResult last = (GetResult) operation(reply, RangeReplyDecoder.TEMPLATE_ID);
+        if (earlier == null) {
+            return last;
+        }
+        earlier.addAll(last.pairs());
+        return new GetResult(last.header(), Collections.unmodifiableList(earlier), last.count(), last.more());
     }
 
     /** Decodes a chunk other than the last. */
     void chunk(MessageSequence reply, List<KeyValue> into) {
-        pairs(reply, range(reply).kvCount(), into);
+        into.addAll(pairs(reply, range(reply).kvCount()));
     }
 
     /** Passes a chunk's pairs to the handler. The result is meaningful only for the last chunk. */
@@ -122,49 +146,23 @@ final class ReplyReader implements KeyValueView {
     }
 
     DeleteResult delete(MessageSequence reply) {
-        expect(reply, DeleteRangeReplyDecoder.TEMPLATE_ID);
-        DeleteRangeReplyDecoder decoder = new DeleteRangeReplyDecoder()
-                .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
-        List<KeyValue> pairs = new ArrayList<>();
-        long deleted = decoder.deleted();
-        Header header = header(decoder.revision(), decoder.raftTerm());
-        pairs(reply, decoder.kvCount(), pairs);
-        return new DeleteResult(header, deleted, Collections.unmodifiableList(pairs));
+        return (DeleteResult) operation(reply, DeleteRangeReplyDecoder.TEMPLATE_ID);
     }
 
     TxnResult txn(MessageSequence reply) {
-        expect(reply, TxnReplyDecoder.TEMPLATE_ID);
-        TxnReplyDecoder decoder =
-                new TxnReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
-        Header header = header(decoder.revision(), decoder.raftTerm());
-        boolean succeeded = decoder.flags().succeeded();
-        List<OpResult> results = new ArrayList<>();
-        for (long remaining = decoder.replyCount(); remaining > 0; remaining--) {
-            if (!reply.next()) {
-                throw new MalformedMessageException("transaction's reply ends too early");
-            }
-            results.add(
-                    switch (reply.templateId()) {
-                        case PutReplyDecoder.TEMPLATE_ID -> put(reply);
-                        case RangeReplyDecoder.TEMPLATE_ID -> get(reply, null);
-                        case DeleteRangeReplyDecoder.TEMPLATE_ID -> delete(reply);
-                        case TxnReplyDecoder.TEMPLATE_ID -> txn(reply);
-                        default -> throw new MalformedMessageException("message " + reply.templateId() + " in a reply");
-                    });
-        }
-        return new TxnResult(header, succeeded, Collections.unmodifiableList(results));
+        return (TxnResult) operation(reply, TxnReplyDecoder.TEMPLATE_ID);
     }
 
     CompactResult compact(MessageSequence reply) {
         expect(reply, CompactReplyDecoder.TEMPLATE_ID);
-        CompactReplyDecoder decoder = new CompactReplyDecoder()
+        var decoder = new CompactReplyDecoder()
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         return new CompactResult(header(decoder.revision(), decoder.raftTerm()));
     }
 
     StatusResult status(MessageSequence reply) {
         expect(reply, StatusReplyDecoder.TEMPLATE_ID);
-        StatusReplyDecoder decoder =
+        var decoder =
                 new StatusReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         String version = decoder.serverVersion();
         String storageVersion = decoder.storageVersion();
@@ -187,7 +185,7 @@ final class ReplyReader implements KeyValueView {
 
     VersionResult version(MessageSequence reply) {
         expect(reply, StatusReplyDecoder.TEMPLATE_ID);
-        StatusReplyDecoder decoder =
+        var decoder =
                 new StatusReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         boolean hasLevels = reply.version() >= StatusReplyDecoder.memberFeatureLevelSinceVersion();
         return new VersionResult(
@@ -206,7 +204,7 @@ final class ReplyReader implements KeyValueView {
 
     AlarmResult alarms(MessageSequence reply) {
         expect(reply, AlarmReplyDecoder.TEMPLATE_ID);
-        AlarmReplyDecoder decoder =
+        var decoder =
                 new AlarmReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         Header header = header(decoder.revision(), decoder.raftTerm());
         List<Alarm> alarms = new ArrayList<>();
@@ -223,21 +221,21 @@ final class ReplyReader implements KeyValueView {
 
     DowngradeResult downgrade(MessageSequence reply) {
         expect(reply, DowngradeReplyDecoder.TEMPLATE_ID);
-        DowngradeReplyDecoder decoder = new DowngradeReplyDecoder()
+        var decoder = new DowngradeReplyDecoder()
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         return new DowngradeResult(header(decoder.revision(), decoder.raftTerm()), decoder.clusterVersion());
     }
 
     DefragmentResult defragment(MessageSequence reply) {
         expect(reply, DefragmentReplyDecoder.TEMPLATE_ID);
-        DefragmentReplyDecoder decoder = new DefragmentReplyDecoder()
+        var decoder = new DefragmentReplyDecoder()
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         return new DefragmentResult(header(decoder.revision(), decoder.raftTerm()));
     }
 
     HashKvResult hashKv(MessageSequence reply) {
         expect(reply, HashKvReplyDecoder.TEMPLATE_ID);
-        HashKvReplyDecoder decoder =
+        var decoder =
                 new HashKvReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         return new HashKvResult(
                 header(decoder.revision(), decoder.raftTerm()),
@@ -276,14 +274,14 @@ final class ReplyReader implements KeyValueView {
 
     OpenedSession openSession(MessageSequence reply) {
         expect(reply, OpenSessionReplyDecoder.TEMPLATE_ID);
-        OpenSessionReplyDecoder decoder = new OpenSessionReplyDecoder()
+        var decoder = new OpenSessionReplyDecoder()
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         return new OpenedSession(decoder.sessionId(), decoder.slotCount());
     }
 
     AuthResult auth(MessageSequence reply) {
         expect(reply, AuthReplyDecoder.TEMPLATE_ID);
-        AuthReplyDecoder decoder =
+        var decoder =
                 new AuthReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         Header header = header(decoder.revision(), decoder.raftTerm());
         long authRevision = decoder.authRevision();
@@ -306,7 +304,7 @@ final class ReplyReader implements KeyValueView {
 
     private static Permission permission(MessageSequence reply) {
         expect(reply, AuthPermissionDecoder.TEMPLATE_ID);
-        AuthPermissionDecoder decoder = new AuthPermissionDecoder()
+        var decoder = new AuthPermissionDecoder()
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         Permission.Type type = switch (decoder.permission()) {
             case READ -> Permission.Type.READ;
@@ -323,7 +321,7 @@ final class ReplyReader implements KeyValueView {
 
     MemberListResult members(MessageSequence reply) {
         expect(reply, MemberListReplyDecoder.TEMPLATE_ID);
-        MemberListReplyDecoder decoder = new MemberListReplyDecoder()
+        var decoder = new MemberListReplyDecoder()
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         Header header = header(decoder.revision(), decoder.raftTerm());
         long changedId = decoder.memberId();
@@ -345,28 +343,28 @@ final class ReplyReader implements KeyValueView {
 
     MoveLeaderResult moveLeader(MessageSequence reply) {
         expect(reply, MoveLeaderReplyDecoder.TEMPLATE_ID);
-        MoveLeaderReplyDecoder decoder = new MoveLeaderReplyDecoder()
+        var decoder = new MoveLeaderReplyDecoder()
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         return new MoveLeaderResult(header(decoder.revision(), decoder.raftTerm()));
     }
 
     LeaseGrantResult leaseGrant(MessageSequence reply) {
         expect(reply, LeaseGrantReplyDecoder.TEMPLATE_ID);
-        LeaseGrantReplyDecoder decoder = new LeaseGrantReplyDecoder()
+        var decoder = new LeaseGrantReplyDecoder()
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         return new LeaseGrantResult(header(decoder.revision(), decoder.raftTerm()), decoder.leaseId(), decoder.ttl());
     }
 
     LeaseRevokeResult leaseRevoke(MessageSequence reply) {
         expect(reply, LeaseRevokeReplyDecoder.TEMPLATE_ID);
-        LeaseRevokeReplyDecoder decoder = new LeaseRevokeReplyDecoder()
+        var decoder = new LeaseRevokeReplyDecoder()
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         return new LeaseRevokeResult(header(decoder.revision(), decoder.raftTerm()));
     }
 
     LeaseKeepAliveResult leaseKeepAlive(MessageSequence reply) {
         expect(reply, LeaseKeepAliveReplyDecoder.TEMPLATE_ID);
-        LeaseKeepAliveReplyDecoder decoder = new LeaseKeepAliveReplyDecoder()
+        var decoder = new LeaseKeepAliveReplyDecoder()
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         return new LeaseKeepAliveResult(
                 header(decoder.revision(), decoder.raftTerm()), decoder.leaseId(), decoder.ttl());
@@ -374,7 +372,7 @@ final class ReplyReader implements KeyValueView {
 
     LeaseTimeToLiveResult leaseTimeToLive(MessageSequence reply) {
         expect(reply, LeaseTimeToLiveReplyDecoder.TEMPLATE_ID);
-        LeaseTimeToLiveReplyDecoder decoder = new LeaseTimeToLiveReplyDecoder()
+        var decoder = new LeaseTimeToLiveReplyDecoder()
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         List<Bytes> keys = new ArrayList<>();
         for (long remaining = decoder.kvCount(); remaining > 0; remaining--) {
@@ -390,7 +388,7 @@ final class ReplyReader implements KeyValueView {
 
     LeaseListResult leases(MessageSequence reply) {
         expect(reply, LeaseLeasesReplyDecoder.TEMPLATE_ID);
-        LeaseLeasesReplyDecoder decoder = new LeaseLeasesReplyDecoder()
+        var decoder = new LeaseLeasesReplyDecoder()
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
         List<Long> ids = new ArrayList<>();
         LeaseItemDecoder item = new LeaseItemDecoder();
@@ -404,18 +402,6 @@ final class ReplyReader implements KeyValueView {
 
     Header header(long revision, long raftTerm) {
         return new Header(identity.clusterId(), identity.memberId(), revision, raftTerm, timings);
-    }
-
-    static void expect(MessageSequence reply, int templateId) {
-        if (reply.templateId() != templateId) {
-            throw new MalformedMessageException("expected message " + templateId + ", got " + reply.templateId());
-        }
-    }
-
-    private void pairs(MessageSequence reply, long count, List<KeyValue> into) {
-        for (long remaining = count; remaining > 0; remaining--) {
-            into.add(nextPair(reply).copy());
-        }
     }
 
     private ReplyReader nextPair(MessageSequence reply) {
@@ -481,6 +467,6 @@ final class ReplyReader implements KeyValueView {
         byte[] value = new byte[valueLength];
         buffer.getBytes(keyOffset, key);
         buffer.getBytes(valueOffset, value);
-        return new KeyValue(Bytes.wrap(key), Bytes.wrap(value), createRevision(), modRevision(), version(), lease());
+        return toPair(key, value, pair);
     }
 }

@@ -12,41 +12,17 @@ import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
 import io.stele.transport.LongBuffer;
+import io.stele.transport.RequestEncoder;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.Access;
 import io.stele.transport.codec.AccessCheckRequestEncoder;
-import io.stele.transport.codec.AlarmRequestEncoder;
 import io.stele.transport.codec.AuthChangeRequestEncoder;
 import io.stele.transport.codec.AuthQuestion;
 import io.stele.transport.codec.AuthReadRequestEncoder;
-import io.stele.transport.codec.AuthenticateRequestEncoder;
-import io.stele.transport.codec.CompactRequestEncoder;
-import io.stele.transport.codec.CompareEncoder;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.CompareTarget;
-import io.stele.transport.codec.DefragmentRequestEncoder;
-import io.stele.transport.codec.DeleteRangeRequestEncoder;
-import io.stele.transport.codec.DiagnosticsRequestEncoder;
-import io.stele.transport.codec.DowngradeRequestEncoder;
-import io.stele.transport.codec.HashKvRequestEncoder;
-import io.stele.transport.codec.LeaseGrantRequestEncoder;
-import io.stele.transport.codec.LeaseKeepAliveRequestEncoder;
-import io.stele.transport.codec.LeaseLeasesRequestEncoder;
-import io.stele.transport.codec.LeaseRevokeRequestEncoder;
-import io.stele.transport.codec.LeaseTimeToLiveRequestEncoder;
-import io.stele.transport.codec.MemberChangeRequestEncoder;
-import io.stele.transport.codec.MemberListRequestEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.MetricsRequestEncoder;
-import io.stele.transport.codec.MoveLeaderRequestEncoder;
-import io.stele.transport.codec.NoOperationEncoder;
-import io.stele.transport.codec.PutRequestEncoder;
-import io.stele.transport.codec.RangeRequestEncoder;
-import io.stele.transport.codec.SnapshotRequestEncoder;
 import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
-import io.stele.transport.codec.StatusRequestEncoder;
-import io.stele.transport.codec.TxnRequestEncoder;
 import io.stele.transport.codec.WatchCancelRequestEncoder;
 import io.stele.transport.codec.WatchCreateRequestEncoder;
 import io.stele.transport.codec.WatchProgressRequestEncoder;
@@ -56,7 +32,7 @@ import org.agrona.ExpandableDirectByteBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /** Encodes etcd's requests as native ones. {@link #buffer} holds the last request. Each thread has one writer. */
-public final class RequestWriter {
+public final class RequestWriter extends RequestEncoder<RequestWriter> {
     /** The operations of a MemberChangeRequest. */
     public enum MemberChange {
         ADD(1),
@@ -72,7 +48,6 @@ public final class RequestWriter {
         }
     }
 
-    private static final int LENGTH_LENGTH = PutRequestEncoder.keyHeaderLength();
     private static final SortOrder[] ORDERS = {SortOrder.NONE, SortOrder.ASCEND, SortOrder.DESCEND};
     private static final SortTarget[] TARGETS = {
         SortTarget.KEY, SortTarget.VERSION, SortTarget.CREATE, SortTarget.MOD, SortTarget.VALUE
@@ -89,28 +64,22 @@ public final class RequestWriter {
 
     private static final int FIRST_LENGTH = 4096;
 
-    private final ExpandableArrayBuffer reused = new ExpandableArrayBuffer(FIRST_LENGTH);
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final PutRequestEncoder put = new PutRequestEncoder();
-    private final RangeRequestEncoder range = new RangeRequestEncoder();
-    private final DeleteRangeRequestEncoder delete = new DeleteRangeRequestEncoder();
-    private final TxnRequestEncoder txn = new TxnRequestEncoder();
-    private final CompareEncoder compare = new CompareEncoder();
-    private MutableDirectBuffer buffer = reused;
-    private int limit;
+    private final MutableDirectBuffer reused;
     private int operationCount;
 
-    public MutableDirectBuffer buffer() {
-        return buffer;
+    public RequestWriter() {
+        super(new ExpandableArrayBuffer(FIRST_LENGTH));
+        reused = buffer;
+    }
+
+    @Override
+    protected RequestWriter request() {
+        return this;
     }
 
     /** Call once the request has been copied or refused. Frees the buffer if a long request has grown it. */
     void release() {
         buffer = reused;
-    }
-
-    public int length() {
-        return limit;
     }
 
     /** A put without the bytes of its value, which {@link NodeConnection} sends after it. */
@@ -142,54 +111,14 @@ public final class RequestWriter {
     }
 
     public RequestWriter compact(CompactionRequest request) {
-        CompactRequestEncoder encoder = new CompactRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0).sessionId(0).sequence(0).revision(request.getRevision());
-        encoder.flags().clear().physical(request.getPhysical());
-        limit = encoder.limit();
-        return this;
-    }
-
-    public RequestWriter status() {
-        StatusRequestEncoder encoder = new StatusRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0);
-        limit = encoder.limit();
-        return this;
-    }
-
-    public RequestWriter metrics() {
-        MetricsRequestEncoder encoder = new MetricsRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0);
-        limit = encoder.limit();
-        return this;
-    }
-
-    public RequestWriter diagnostics() {
-        DiagnosticsRequestEncoder encoder = new DiagnosticsRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0);
-        limit = encoder.limit();
-        return this;
-    }
-
-    public RequestWriter defragment() {
-        DefragmentRequestEncoder encoder = new DefragmentRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0);
-        limit = encoder.limit();
-        return this;
-    }
-
-    public RequestWriter authenticate(String name, String password) {
-        AuthenticateRequestEncoder encoder = new AuthenticateRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0).name(name).password(password);
-        limit = encoder.limit();
-        return this;
+        return compact(request.getRevision(), request.getPhysical());
     }
 
     /** Fails unless the caller has this access, which must not be one to a key range. */
     public RequestWriter accessCheck(Access access) {
         AccessCheckRequestEncoder encoder = new AccessCheckRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.correlationId(0).access(access).putKey(new byte[0], 0, 0).putRangeEnd(new byte[0], 0, 0);
-        limit = encoder.limit();
-        return this;
+        return end(encoder.limit());
     }
 
     /** A change of users and roles. */
@@ -216,75 +145,6 @@ public final class RequestWriter {
         return this;
     }
 
-    public RequestWriter snapshot() {
-        SnapshotRequestEncoder encoder = new SnapshotRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0);
-        limit = encoder.limit();
-        return this;
-    }
-
-    /** {@code action} has etcd's values: 0 GET, 1 ACTIVATE, 2 DEACTIVATE. */
-    public RequestWriter alarm(int action, long memberId, int alarm) {
-        AlarmRequestEncoder encoder = new AlarmRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0).sessionId(0).sequence(0).memberId(memberId);
-        encoder.action((short) action).alarm((short) alarm).cause((short) 0);
-        limit = encoder.limit();
-        return this;
-    }
-
-    /** {@code action} has etcd's values: 0 VALIDATE, 1 ENABLE, 2 CANCEL. */
-    public RequestWriter downgrade(int action, String targetVersion) {
-        DowngradeRequestEncoder encoder = new DowngradeRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0).sessionId(0).sequence(0).action((short) action);
-        encoder.targetVersion(targetVersion);
-        limit = encoder.limit();
-        return this;
-    }
-
-    public RequestWriter hashKv(long revision) {
-        HashKvRequestEncoder encoder = new HashKvRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0).atRevision(revision);
-        limit = encoder.limit();
-        return this;
-    }
-
-    public RequestWriter leaseGrant(long leaseId, long ttl) {
-        LeaseGrantRequestEncoder encoder = new LeaseGrantRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0).sessionId(0).sequence(0).leaseId(leaseId).ttl(ttl);
-        limit = encoder.limit();
-        return this;
-    }
-
-    public RequestWriter leaseRevoke(long leaseId) {
-        LeaseRevokeRequestEncoder encoder = new LeaseRevokeRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0).sessionId(0).sequence(0).leaseId(leaseId);
-        limit = encoder.limit();
-        return this;
-    }
-
-    public RequestWriter leaseTimeToLive(long leaseId, boolean keys) {
-        LeaseTimeToLiveRequestEncoder encoder =
-                new LeaseTimeToLiveRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0).leaseId(leaseId);
-        encoder.flags().clear().keys(keys);
-        limit = encoder.limit();
-        return this;
-    }
-
-    public RequestWriter leaseKeepAlive(long leaseId) {
-        LeaseKeepAliveRequestEncoder encoder = new LeaseKeepAliveRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0).leaseId(leaseId);
-        limit = encoder.limit();
-        return this;
-    }
-
-    public RequestWriter leases() {
-        LeaseLeasesRequestEncoder encoder = new LeaseLeasesRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0);
-        limit = encoder.limit();
-        return this;
-    }
-
     public RequestWriter watchCreate(WatchCreateRequest request, boolean requireLeader) {
         WatchCreateRequestEncoder encoder = new WatchCreateRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.correlationId(0).watchId(request.getWatchId()).startRevision(request.getStartRevision());
@@ -304,38 +164,18 @@ public final class RequestWriter {
     public RequestWriter watchCancel(long watchId) {
         WatchCancelRequestEncoder encoder = new WatchCancelRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.correlationId(0).watchId(watchId);
-        limit = encoder.limit();
-        return this;
+        return end(encoder.limit());
     }
 
     /** Requests a progress notification for all watches of the connection. */
     public RequestWriter watchProgress() {
         WatchProgressRequestEncoder encoder = new WatchProgressRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
         encoder.correlationId(0).putWatchIds(new byte[0], 0, 0);
-        limit = encoder.limit();
-        return this;
-    }
-
-    public RequestWriter memberList(boolean linearizable) {
-        MemberListRequestEncoder encoder = new MemberListRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0).linearizable((short) (linearizable ? 1 : 0));
-        limit = encoder.limit();
-        return this;
+        return end(encoder.limit());
     }
 
     public RequestWriter memberChange(MemberChange change, long memberId, List<String> peerUrls) {
-        MemberChangeRequestEncoder encoder = new MemberChangeRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0).memberId(memberId).operation((short) change.number);
-        encoder.name("").peerUrls(String.join(",", peerUrls)).clientUrls("");
-        limit = encoder.limit();
-        return this;
-    }
-
-    public RequestWriter moveLeader(long targetId) {
-        MoveLeaderRequestEncoder encoder = new MoveLeaderRequestEncoder().wrapAndApplyHeader(buffer, 0, header);
-        encoder.correlationId(0).targetId(targetId);
-        limit = encoder.limit();
-        return this;
+        return memberChange(change.number, memberId, peerUrls, List.of());
     }
 
     /** Ends a request whose fixed fields were written into {@link #buffer}, up to {@code blockEnd}. */
@@ -353,43 +193,29 @@ public final class RequestWriter {
     }
 
     private void writePutWithoutValue(PutRequest request) {
-        put.wrapAndApplyHeader(buffer, limit, header);
-        put.correlationId(0).sessionId(0).sequence(0).lease(request.getLease());
-        put.flags()
-                .clear()
-                .previous(request.getPrevKv())
-                .ignoreValue(request.getIgnoreValue())
-                .ignoreLease(request.getIgnoreLease());
-        limit = put.limit();
+        appendPut(request.getLease(), request.getPrevKv(), request.getIgnoreValue(), request.getIgnoreLease());
         writeBytes(request.getKey());
     }
 
     private void writeRange(RangeRequest request) {
-        range.wrapAndApplyHeader(buffer, limit, header);
-        range.correlationId(0)
-                .revision(request.getRevision())
-                .pairLimit(request.getLimit())
+        appendRange(
+                        request.getRevision(),
+                        request.getLimit(),
+                        request.getKeysOnly(),
+                        request.getCountOnly(),
+                        request.getSerializable())
                 .minModRevision(request.getMinModRevision())
                 .maxModRevision(request.getMaxModRevision())
                 .minCreateRevision(request.getMinCreateRevision())
                 .maxCreateRevision(request.getMaxCreateRevision())
                 .sortOrder(pick(ORDERS, request.getSortOrderValue(), SortOrder.NULL_VAL))
                 .sortTarget(pick(TARGETS, request.getSortTargetValue(), SortTarget.NULL_VAL));
-        range.flags()
-                .clear()
-                .keysOnly(request.getKeysOnly())
-                .countOnly(request.getCountOnly())
-                .serializable(request.getSerializable());
-        limit = range.limit();
         writeBytes(request.getKey());
         writeBytes(request.getRangeEnd());
     }
 
     private void writeDelete(DeleteRangeRequest request) {
-        delete.wrapAndApplyHeader(buffer, limit, header);
-        delete.correlationId(0).sessionId(0).sequence(0);
-        delete.flags().clear().previous(request.getPrevKv());
-        limit = delete.limit();
+        appendDelete(request.getPrevKv());
         writeBytes(request.getKey());
         writeBytes(request.getRangeEnd());
     }
@@ -399,13 +225,7 @@ public final class RequestWriter {
         if (depth > RequestFrame.TXN_DEPTH_MAX || operationCount > OPERATIONS_MAX) {
             return false;
         }
-        txn.wrapAndApplyHeader(buffer, limit, header);
-        txn.correlationId(0).sessionId(0).sequence(0);
-        txn.compareCount(request.getCompareCount())
-                .successCount(request.getSuccessCount())
-                .failureCount(request.getFailureCount());
-        txn.flags().clear();
-        limit = txn.limit();
+        appendTxn(request.getCompareCount(), request.getSuccessCount(), request.getFailureCount());
         for (int i = 0; i < request.getCompareCount(); i++) {
             writeCompare(request.getCompare(i));
         }
@@ -427,21 +247,16 @@ public final class RequestWriter {
             case REQUEST_TXN -> {
                 return writeTxn(operation.getRequestTxn(), depth + 1);
             }
-            case REQUEST_NOT_SET -> {
-                NoOperationEncoder none = new NoOperationEncoder().wrapAndApplyHeader(buffer, limit, header);
-                none.correlationId(0);
-                limit = none.limit();
-            }
+            case REQUEST_NOT_SET -> appendNoOperation();
         }
         return true;
     }
 
     private void writeCompare(Compare condition) {
-        compare.wrapAndApplyHeader(buffer, limit, header);
-        compare.number(number(condition))
-                .result(pick(RESULTS, condition.getResultValue(), CompareResult.NULL_VAL))
-                .target(pick(COMPARE_TARGETS, condition.getTargetValue(), CompareTarget.NULL_VAL));
-        limit = compare.limit();
+        appendCompare(
+                pick(COMPARE_TARGETS, condition.getTargetValue(), CompareTarget.NULL_VAL),
+                pick(RESULTS, condition.getResultValue(), CompareResult.NULL_VAL),
+                number(condition));
         writeBytes(condition.getKey());
         writeBytes(condition.getRangeEnd());
         writeBytes(condition.getValue());

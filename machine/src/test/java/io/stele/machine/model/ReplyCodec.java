@@ -3,6 +3,7 @@ package io.stele.machine.model;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.stele.transport.MessageSequence;
+import io.stele.transport.ReplyDecoder;
 import io.stele.transport.ReplySplitter;
 import io.stele.transport.codec.CloseSessionReplyDecoder;
 import io.stele.transport.codec.CompactReplyDecoder;
@@ -15,12 +16,11 @@ import io.stele.transport.codec.OpenSessionReplyDecoder;
 import io.stele.transport.codec.PutReplyDecoder;
 import io.stele.transport.codec.RangeReplyDecoder;
 import io.stele.transport.codec.TxnReplyDecoder;
-import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
 /** Decodes replies of the native protocol into {@link Reply}s. */
-public final class ReplyCodec {
+public final class ReplyCodec extends ReplyDecoder<Reply, Reply.Pair> {
     private final MessageSequence sequence = new MessageSequence();
     private boolean partial;
     private long correlationId;
@@ -54,36 +54,13 @@ public final class ReplyCodec {
         int block = sequence.blockLength();
         int version = sequence.version();
         switch (sequence.templateId()) {
-            case PutReplyDecoder.TEMPLATE_ID -> {
-                PutReplyDecoder decoder = new PutReplyDecoder().wrap(buffer, at, block, version);
-                return new Reply.Put(decoder.revision(), decoder.flags().previous() ? readPair() : null);
+            case PutReplyDecoder.TEMPLATE_ID, DeleteRangeReplyDecoder.TEMPLATE_ID, TxnReplyDecoder.TEMPLATE_ID -> {
+                return operation(sequence, sequence.templateId());
             }
             case RangeReplyDecoder.TEMPLATE_ID -> {
-                RangeReplyDecoder decoder = new RangeReplyDecoder().wrap(buffer, at, block, version);
-                partial = decoder.flags().partial();
-                boolean more = decoder.flags().more();
-                return new Reply.Range(decoder.revision(), decoder.count(), more, readPairs(decoder.kvCount()));
+                partial = ReplySplitter.isPartial(buffer, sequence.messageOffset());
+                return operation(sequence, sequence.templateId());
             }
-            case DeleteRangeReplyDecoder.TEMPLATE_ID -> {
-                DeleteRangeReplyDecoder decoder = new DeleteRangeReplyDecoder().wrap(buffer, at, block, version);
-                return new Reply.DeleteRange(decoder.revision(), decoder.deleted(), readPairs(decoder.kvCount()));
-            }
-            case TxnReplyDecoder.TEMPLATE_ID -> {
-                TxnReplyDecoder decoder = new TxnReplyDecoder().wrap(buffer, at, block, version);
-                List<Reply> replies = new ArrayList<>();
-                for (long i = decoder.replyCount(); i > 0; i--) {
-                    replies.add(read());
-                }
-                return new Reply.Txn(decoder.revision(), decoder.flags().succeeded(), replies);
-            }
-            default -> {
-                return readOther(buffer, at, block, version);
-            }
-        }
-    }
-
-    private Reply readOther(DirectBuffer buffer, int at, int block, int version) {
-        switch (sequence.templateId()) {
             case CompactReplyDecoder.TEMPLATE_ID -> {
                 return new Reply.Compact(new CompactReplyDecoder()
                         .wrap(buffer, at, block, version)
@@ -115,28 +92,34 @@ public final class ReplyCodec {
         }
     }
 
-    private List<Reply.Pair> readPairs(long count) {
-        List<Reply.Pair> pairs = new ArrayList<>();
-        for (long i = 0; i < count; i++) {
-            pairs.add(readPair());
-        }
-        return pairs;
-    }
-
-    private Reply.Pair readPair() {
-        sequence.next(KeyValueDecoder.TEMPLATE_ID);
-        KeyValueDecoder decoder = new KeyValueDecoder()
-                .wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        byte[] key = new byte[decoder.keyLength()];
-        decoder.getKey(key, 0, key.length);
-        byte[] value = new byte[decoder.valueLength()];
-        decoder.getValue(value, 0, value.length);
+    @Override
+    protected Reply.Pair toPair(byte[] key, byte[] value, KeyValueDecoder numbers) {
         return new Reply.Pair(
                 new String(key, ISO_8859_1),
                 new String(value, ISO_8859_1),
-                decoder.createRevision(),
-                decoder.modRevision(),
-                decoder.version(),
-                decoder.lease());
+                numbers.createRevision(),
+                numbers.modRevision(),
+                numbers.version(),
+                numbers.lease());
+    }
+
+    @Override
+    protected Reply toPut(Head head, Reply.Pair previous) {
+        return new Reply.Put(head.revision(), previous);
+    }
+
+    @Override
+    protected Reply toRange(Head head, List<Reply.Pair> pairs, long count, boolean more) {
+        return new Reply.Range(head.revision(), count, more, pairs);
+    }
+
+    @Override
+    protected Reply toDelete(Head head, long deleted, List<Reply.Pair> previous) {
+        return new Reply.DeleteRange(head.revision(), deleted, previous);
+    }
+
+    @Override
+    protected Reply toTxn(Head head, boolean succeeded, List<Reply> parts) {
+        return new Reply.Txn(head.revision(), succeeded, parts);
     }
 }

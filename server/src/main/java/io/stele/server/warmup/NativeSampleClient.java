@@ -3,21 +3,13 @@ package io.stele.server.warmup;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.stele.transport.ReplySplitter;
+import io.stele.transport.RequestEncoder;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.codec.ClientHelloEncoder;
-import io.stele.transport.codec.CompareEncoder;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.CompareTarget;
-import io.stele.transport.codec.DeleteRangeRequestEncoder;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.GoodbyeDecoder;
-import io.stele.transport.codec.LeaseGrantRequestEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.PutRequestEncoder;
-import io.stele.transport.codec.RangeRequestEncoder;
-import io.stele.transport.codec.SortOrder;
-import io.stele.transport.codec.SortTarget;
-import io.stele.transport.codec.TxnRequestEncoder;
 import io.stele.transport.codec.WatchCreateRequestEncoder;
 import io.stele.transport.frontend.SampleClient;
 import io.stele.transport.frontend.SampleRequests;
@@ -30,22 +22,26 @@ import java.nio.ByteOrder;
 import org.agrona.ExpandableArrayBuffer;
 
 /** A client of the native protocol for the warm-up. It looks only at the headers of replies. */
-final class NativeSampleClient implements SampleClient {
+final class NativeSampleClient extends RequestEncoder<NativeSampleClient> implements SampleClient {
     private static final int FRAME_LENGTH_MAX = 2 * 1024 * 1024;
     private static final long WATCH_ID = 1;
-    private static final byte[] NONE = {};
     private static final byte[] END = SampleRequests.END.getBytes(US_ASCII);
 
     private final SampleRequests requests;
     private final ExpandableArrayBuffer frames = new ExpandableArrayBuffer();
     private final ExpandableArrayBuffer reply = new ExpandableArrayBuffer();
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private DataInputStream in;
     private OutputStream out;
     private long correlationId = WATCH_ID;
 
     NativeSampleClient(long seed) {
+        super(new ExpandableArrayBuffer());
         requests = new SampleRequests(seed);
+    }
+
+    @Override
+    protected NativeSampleClient request() {
+        return this;
     }
 
     @Override
@@ -63,7 +59,9 @@ final class NativeSampleClient implements SampleClient {
                 0,
                 endFrame(
                         at,
-                        hello.clientName("warm-up").putCredentials(NONE, 0, 0).limit()));
+                        hello.clientName("warm-up")
+                                .putCredentials(NO_BYTES, 0, 0)
+                                .limit()));
         readFrame();
 
         WatchCreateRequestEncoder watch = new WatchCreateRequestEncoder()
@@ -83,7 +81,9 @@ final class NativeSampleClient implements SampleClient {
         int at = 0;
         for (int i = 0; i < count; i++) {
             correlationId++;
-            at = endFrame(at, nextRequest(at + FrameDescriptor.LENGTH_LENGTH));
+            encodeNext();
+            frames.putBytes(at + FrameDescriptor.LENGTH_LENGTH, buffer, 0, limit);
+            at = endFrame(at, at + FrameDescriptor.LENGTH_LENGTH + limit);
         }
         out.write(frames.byteArray(), 0, at);
 
@@ -112,78 +112,37 @@ final class NativeSampleClient implements SampleClient {
         return limit;
     }
 
-    // Each of these encodes at an offset, and returns the offset of its end.
-
-    private int nextRequest(int at) {
+    private void encodeNext() {
         byte[] key = requests.nextKey();
-        return switch (requests.nextKind()) {
-            case PUT -> put(at, key);
-            case GET -> range(at, key, NONE, 0);
-            case LIST -> range(at, key, END, SampleRequests.LIST_LIMIT);
-            case TXN -> range(put(txn(at, key), key), key, NONE, 0);
-            case DELETE -> delete(at, key);
-            case LEASE_GRANT ->
-                new LeaseGrantRequestEncoder()
-                        .wrapAndApplyHeader(frames, at, header)
-                        .correlationId(correlationId)
-                        .sessionId(0)
-                        .sequence(0)
-                        .leaseId(0)
-                        .ttl(SampleRequests.LEASE_TTL)
-                        .limit();
-        };
+        limit = 0;
+        switch (requests.nextKind()) {
+            case PUT -> put(key);
+            case GET -> range(key, NO_BYTES, 0);
+            case LIST -> range(key, END, SampleRequests.LIST_LIMIT);
+            case TXN -> {
+                appendTxn(1, 1, 1);
+                appendCompare(CompareTarget.MOD, CompareResult.EQUAL, 0);
+                append(key, NO_BYTES);
+                append(NO_BYTES, 0, 0);
+                put(key);
+                range(key, NO_BYTES, 0);
+            }
+            case DELETE -> {
+                appendDelete(false);
+                append(key, NO_BYTES);
+            }
+            case LEASE_GRANT -> leaseGrant(0, SampleRequests.LEASE_TTL);
+        }
+        setCorrelationId(0, correlationId);
     }
 
-    private int put(int at, byte[] key) {
-        PutRequestEncoder put = new PutRequestEncoder().wrapAndApplyHeader(frames, at, header);
-        put.correlationId(correlationId)
-                .sessionId(0)
-                .sequence(0)
-                .lease(0)
-                .flags()
-                .clear();
-        byte[] value = requests.nextValue();
-        return put.putKey(key, 0, key.length).putValue(value, 0, value.length).limit();
+    private void put(byte[] key) {
+        appendPut(0, false, false, false);
+        append(key, requests.nextValue());
     }
 
-    private int range(int at, byte[] key, byte[] end, int limit) {
-        RangeRequestEncoder range = new RangeRequestEncoder().wrapAndApplyHeader(frames, at, header);
-        range.correlationId(correlationId)
-                .revision(0)
-                .pairLimit(limit)
-                .minModRevision(0)
-                .maxModRevision(0)
-                .minCreateRevision(0)
-                .maxCreateRevision(0)
-                .sortOrder(SortOrder.NONE)
-                .sortTarget(SortTarget.KEY)
-                .flags()
-                .clear();
-        return range.putKey(key, 0, key.length).putRangeEnd(end, 0, end.length).limit();
-    }
-
-    private int delete(int at, byte[] key) {
-        DeleteRangeRequestEncoder delete = new DeleteRangeRequestEncoder().wrapAndApplyHeader(frames, at, header);
-        delete.correlationId(correlationId).sessionId(0).sequence(0).flags().clear();
-        return delete.putKey(key, 0, key.length).putRangeEnd(NONE, 0, 0).limit();
-    }
-
-    /** The head and the comparison; one operation for each branch follows. */
-    private int txn(int at, byte[] key) {
-        TxnRequestEncoder txn = new TxnRequestEncoder().wrapAndApplyHeader(frames, at, header);
-        txn.correlationId(correlationId)
-                .sessionId(0)
-                .sequence(0)
-                .compareCount(1)
-                .successCount(1)
-                .failureCount(1)
-                .flags()
-                .clear();
-        CompareEncoder compare = new CompareEncoder().wrapAndApplyHeader(frames, txn.limit(), header);
-        compare.number(0).result(CompareResult.EQUAL).target(CompareTarget.MOD);
-        return compare.putKey(key, 0, key.length)
-                .putRangeEnd(NONE, 0, 0)
-                .putValue(NONE, 0, 0)
-                .limit();
+    private void range(byte[] key, byte[] end, int pairLimit) {
+        appendRange(0, pairLimit, false, false, false);
+        append(key, end);
     }
 }

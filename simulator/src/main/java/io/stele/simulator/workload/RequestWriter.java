@@ -1,29 +1,12 @@
 package io.stele.simulator.workload;
 
-import static java.nio.ByteOrder.LITTLE_ENDIAN;
-
-import io.stele.transport.codec.CloseSessionRequestEncoder;
-import io.stele.transport.codec.CompactRequestEncoder;
-import io.stele.transport.codec.CompareEncoder;
+import io.stele.transport.RequestEncoder;
 import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.CompareTarget;
-import io.stele.transport.codec.DeleteRangeRequestEncoder;
-import io.stele.transport.codec.LeaseGrantRequestEncoder;
-import io.stele.transport.codec.LeaseKeepAliveRequestEncoder;
-import io.stele.transport.codec.LeaseLeasesRequestEncoder;
-import io.stele.transport.codec.LeaseRevokeRequestEncoder;
-import io.stele.transport.codec.LeaseTimeToLiveRequestEncoder;
-import io.stele.transport.codec.MessageHeaderEncoder;
-import io.stele.transport.codec.NoOperationEncoder;
-import io.stele.transport.codec.OpenSessionRequestEncoder;
-import io.stele.transport.codec.PutRequestEncoder;
-import io.stele.transport.codec.RangeRequestEncoder;
-import io.stele.transport.codec.StatusRequestEncoder;
-import io.stele.transport.codec.TxnRequestEncoder;
 import org.agrona.ExpandableArrayBuffer;
 
 /** Encodes requests as a sequence of native protocol messages. */
-public final class RequestWriter {
+public final class RequestWriter extends RequestEncoder<RequestWriter> {
     static final byte[] NO_BYTES = new byte[0];
 
     /** Bits of a put's options, in the order of the schema. */
@@ -38,58 +21,46 @@ public final class RequestWriter {
     static final int COUNT_ONLY = 2;
     static final int SERIALIZABLE = 4;
 
-    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1024);
-    private final MessageHeaderEncoder header = new MessageHeaderEncoder();
-    private final PutRequestEncoder put = new PutRequestEncoder();
-    private final RangeRequestEncoder range = new RangeRequestEncoder();
-    private final DeleteRangeRequestEncoder delete = new DeleteRangeRequestEncoder();
-    private final TxnRequestEncoder txn = new TxnRequestEncoder();
-    private final CompareEncoder compare = new CompareEncoder();
-    private int length;
+    public RequestWriter() {
+        super(new ExpandableArrayBuffer(1024));
+    }
+
+    @Override
+    protected RequestWriter request() {
+        return this;
+    }
 
     /** Returns the encoded bytes and resets the writer. */
     public byte[] take() {
-        byte[] bytes = new byte[length];
-        buffer.getBytes(0, bytes);
-        length = 0;
+        byte[] bytes = copy();
+        limit = 0;
         return bytes;
     }
 
     public RequestWriter put(long correlationId, byte[] key, byte[] value, long lease, int options) {
-        put.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .sessionId(0)
-                .sequence(0)
-                .lease(lease);
-        put.flags()
-                .clear()
-                .previous((options & PREVIOUS) != 0)
-                .ignoreValue((options & IGNORE_VALUE) != 0)
-                .ignoreLease((options & IGNORE_LEASE) != 0);
-        put.putKey(key, 0, key.length).putValue(value, 0, value.length);
-        length = put.limit();
-        return this;
+        int at = limit;
+        appendPut(lease, (options & PREVIOUS) != 0, (options & IGNORE_VALUE) != 0, (options & IGNORE_LEASE) != 0);
+        append(key, value);
+        return identified(at, correlationId);
     }
 
     RequestWriter range(long correlationId, byte[] key, byte[] end, RangeShape shape) {
-        range.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .revision(shape.revision)
-                .pairLimit(shape.pairLimit)
+        int at = limit;
+        int bits = shape.options;
+        appendRange(
+                        shape.revision,
+                        shape.pairLimit,
+                        (bits & KEYS_ONLY) != 0,
+                        (bits & COUNT_ONLY) != 0,
+                        (bits & SERIALIZABLE) != 0)
                 .minModRevision(shape.minModRevision)
                 .maxModRevision(shape.maxModRevision)
                 .minCreateRevision(shape.minCreateRevision)
                 .maxCreateRevision(shape.maxCreateRevision)
                 .sortOrder(shape.order)
                 .sortTarget(shape.target);
-        range.flags()
-                .clear()
-                .keysOnly((shape.options & KEYS_ONLY) != 0)
-                .countOnly((shape.options & COUNT_ONLY) != 0)
-                .serializable((shape.options & SERIALIZABLE) != 0);
-        range.putKey(key, 0, key.length).putRangeEnd(end, 0, end.length);
-        length = range.limit();
-        return this;
+        append(key, end);
+        return identified(at, correlationId);
     }
 
     /** All keys, as they were at a revision; 0: now. */
@@ -111,28 +82,17 @@ public final class RequestWriter {
     }
 
     public RequestWriter delete(long correlationId, byte[] key, byte[] end, boolean previous) {
-        delete.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .sessionId(0)
-                .sequence(0);
-        delete.flags().clear().previous(previous);
-        delete.putKey(key, 0, key.length).putRangeEnd(end, 0, end.length);
-        length = delete.limit();
-        return this;
+        int at = limit;
+        appendDelete(previous);
+        append(key, end);
+        return identified(at, correlationId);
     }
 
     /** Begins a transaction. Its comparisons and operations follow. */
     public RequestWriter txn(long correlationId, int compareCount, int successCount, int failureCount) {
-        txn.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .sessionId(0)
-                .sequence(0)
-                .compareCount(compareCount)
-                .successCount(successCount)
-                .failureCount(failureCount);
-        txn.flags().clear();
-        length = txn.limit();
-        return this;
+        int at = limit;
+        appendTxn(compareCount, successCount, failureCount);
+        return identified(at, correlationId);
     }
 
     public RequestWriter compare(byte[] key, byte[] end, CompareTarget target, CompareResult result, long number) {
@@ -141,113 +101,61 @@ public final class RequestWriter {
 
     public RequestWriter compare(
             byte[] key, byte[] end, CompareTarget target, CompareResult result, long number, byte[] value) {
-        compare.wrapAndApplyHeader(buffer, length, header)
-                .number(number)
-                .result(result)
-                .target(target);
-        compare.putKey(key, 0, key.length).putRangeEnd(end, 0, end.length).putValue(value, 0, value.length);
-        length = compare.limit();
+        appendCompare(target, result, number);
+        append(key, end);
+        append(value, 0, value.length);
         return this;
     }
 
     public RequestWriter compact(long correlationId, long revision, boolean physical) {
-        CompactRequestEncoder compact = new CompactRequestEncoder();
-        compact.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .sessionId(0)
-                .sequence(0)
-                .revision(revision);
-        compact.flags().clear().physical(physical);
-        length = compact.limit();
-        return this;
+        return compact(revision, physical).identified(0, correlationId);
     }
 
     public RequestWriter grant(long correlationId, long leaseId, long ttl) {
-        LeaseGrantRequestEncoder grant = new LeaseGrantRequestEncoder();
-        grant.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .sessionId(0)
-                .sequence(0)
-                .leaseId(leaseId)
-                .ttl(ttl);
-        length = grant.limit();
-        return this;
+        return leaseGrant(leaseId, ttl).identified(0, correlationId);
     }
 
     public RequestWriter revoke(long correlationId, long leaseId) {
-        LeaseRevokeRequestEncoder revoke = new LeaseRevokeRequestEncoder();
-        revoke.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .sessionId(0)
-                .sequence(0)
-                .leaseId(leaseId);
-        length = revoke.limit();
-        return this;
+        return leaseRevoke(leaseId).identified(0, correlationId);
     }
 
     public RequestWriter timeToLive(long correlationId, long leaseId, boolean keys) {
-        LeaseTimeToLiveRequestEncoder query = new LeaseTimeToLiveRequestEncoder();
-        query.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .leaseId(leaseId);
-        query.flags().clear().keys(keys);
-        length = query.limit();
-        return this;
+        return leaseTimeToLive(leaseId, keys).identified(0, correlationId);
     }
 
     public RequestWriter keepAlive(long correlationId, long leaseId) {
-        LeaseKeepAliveRequestEncoder renewal = new LeaseKeepAliveRequestEncoder();
-        renewal.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .leaseId(leaseId);
-        length = renewal.limit();
-        return this;
+        return leaseKeepAlive(leaseId).identified(0, correlationId);
     }
 
     public RequestWriter leases(long correlationId) {
-        LeaseLeasesRequestEncoder query = new LeaseLeasesRequestEncoder();
-        query.wrapAndApplyHeader(buffer, length, header).correlationId(correlationId);
-        length = query.limit();
-        return this;
+        return leases().identified(0, correlationId);
     }
 
     public RequestWriter status(long correlationId) {
-        StatusRequestEncoder query = new StatusRequestEncoder();
-        query.wrapAndApplyHeader(buffer, length, header).correlationId(correlationId);
-        length = query.limit();
-        return this;
+        return status().identified(0, correlationId);
     }
 
     public RequestWriter openSession(long correlationId, long nonce) {
-        OpenSessionRequestEncoder open = new OpenSessionRequestEncoder();
-        open.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .nonce(nonce);
-        length = open.limit();
-        return this;
+        return openSession(nonce).identified(0, correlationId);
     }
 
     public RequestWriter closeSession(long correlationId, long sessionId) {
-        CloseSessionRequestEncoder close = new CloseSessionRequestEncoder();
-        close.wrapAndApplyHeader(buffer, length, header)
-                .correlationId(correlationId)
-                .closedSessionId(sessionId);
-        length = close.limit();
-        return this;
+        return closeSession(sessionId).identified(0, correlationId);
     }
 
-    /** Sets the session and sequence number of the first message. All writes have them at the same offset. */
+    /** Sets the session and sequence number of the first message.  */
     RequestWriter numbered(long sessionId, long sequence) {
-        int body = MessageHeaderEncoder.ENCODED_LENGTH;
-        buffer.putLong(body + PutRequestEncoder.sessionIdEncodingOffset(), sessionId, LITTLE_ENDIAN);
-        buffer.putLong(body + PutRequestEncoder.sequenceEncodingOffset(), sequence, LITTLE_ENDIAN);
+        setSequence(sessionId, sequence);
         return this;
     }
 
     public RequestWriter noOperation() {
-        NoOperationEncoder none = new NoOperationEncoder();
-        none.wrapAndApplyHeader(buffer, length, header).correlationId(0);
-        length = none.limit();
+        appendNoOperation();
+        return this;
+    }
+
+    private RequestWriter identified(int offset, long correlationId) {
+        setCorrelationId(offset, correlationId);
         return this;
     }
 }
