@@ -21,6 +21,10 @@
       <artifactId>stele-server</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-machine</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
@@ -33,6 +37,12 @@
       <groupId>io.stele</groupId>
       <artifactId>stele-transport</artifactId>
       <classifier>sim</classifier>
+    </dependency>
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-machine</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

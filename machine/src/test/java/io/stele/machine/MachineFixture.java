@@ -125,7 +125,7 @@ public final class MachineFixture implements AutoCloseable {
         return this;
     }
 
-    void applyUnheard(Request request) {
+    public void applyUnheard(Request request) {
         int length = requests.encode(request, ++correlationId);
         machine.apply(machine.appliedIndex() + 1, TERM, StateMachine.COMMAND, requests.buffer(), 0, length, null);
     }

@@ -138,6 +138,11 @@ public final class ReferenceModel implements Reference {
     }
 
     private byte[] answer(byte[] request) {
+        return CanonicalReply.canonical(List.of(exactAnswer(request)));
+    }
+
+    /** Executes a valid request. Unlike the canonical form, the reply has the revisions of nested replies. */
+    byte[] exactAnswer(byte[] request) {
         long correlationId = ReplySplitter.correlationId(new UnsafeBuffer(request), 0);
         Op op = reader.read(request);
         next = keys.revision + 1;
@@ -148,7 +153,7 @@ public final class ReferenceModel implements Reference {
         } else {
             reply.error(correlationId, error);
         }
-        return CanonicalReply.canonical(List.of(reply.take()));
+        return reply.take();
     }
 
     @Override
@@ -215,8 +220,12 @@ public final class ReferenceModel implements Reference {
 
     @Override
     public byte[] refusal(byte[] request) {
+        return refusal(request, TXN_OPERATIONS_MAX);
+    }
+
+    byte[] refusal(byte[] request, int operationsMax) {
         Op op = reader.read(request);
-        ApiError error = illFormed(op, TXN_OPERATIONS_MAX);
+        ApiError error = illFormed(op, operationsMax);
         if (error == null && op instanceof Op.Txn txn) {
             boolean isClear = DuplicateKeyRule.of(txn.success()) != null && DuplicateKeyRule.of(txn.failure()) != null;
             error = isClear ? null : ApiError.DUPLICATE_KEY;
@@ -441,6 +450,10 @@ public final class ReferenceModel implements Reference {
         changed = true;
     }
 
+    KeyModel keys() {
+        return keys;
+    }
+
     @Override
     public boolean hasLease(long leaseId) {
         return keys.hasLease(leaseId);
@@ -494,7 +507,7 @@ public final class ReferenceModel implements Reference {
         if (range.countOnly()) {
             rows = List.of();
         }
-        reply.range(correlationId, keys.revision, more, rows.size(), found.size());
+        reply.range(correlationId, changed ? next : keys.revision, more, rows.size(), found.size());
         for (Map.Entry<byte[], Version> row : rows) {
             boolean keepsLease = range.target() == TARGET_VALUE;
             reply.pair(row.getKey(), range.keysOnly() ? row.getValue().withoutValue(keepsLease) : row.getValue());

@@ -1,4 +1,4 @@
-package io.stele.machine;
+package io.stele.simulator.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -8,20 +8,21 @@ import io.stele.index.HeapKeyIndex;
 import io.stele.index.IndexContext;
 import io.stele.index.KeyIndex;
 import io.stele.index.KeyRecord;
-import io.stele.machine.model.ModelCheck;
-import io.stele.machine.model.ReferenceModel;
+import io.stele.machine.MachineFixture;
 import io.stele.machine.model.Reply;
+import io.stele.machine.model.ReplyCodec;
 import io.stele.machine.model.Request;
+import io.stele.machine.model.RequestCodec;
 import io.stele.machine.model.RequestGenerator;
 import io.stele.machine.record.MachineLimits;
 import io.stele.machine.record.TombstoneDescriptor;
 import io.stele.machine.record.TreeIds;
 import io.stele.storage.page.Cursor;
-import io.stele.transport.ApiError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -90,10 +91,15 @@ class DifferentialTest {
     }
 
     private static Reply expect(ReferenceModel model, Request request) {
-        ApiError error = ModelCheck.check(request, OPERATIONS_MAX);
-        return error == null
-                ? model.apply(request)
-                : new Reply.Refusal(error.code().value(), error.text(), model.revision());
+        RequestCodec codec = new RequestCodec();
+        byte[] bytes = new byte[codec.encode(request, 1)];
+        codec.buffer().getBytes(0, bytes);
+        byte[] refusal = model.refusal(bytes, OPERATIONS_MAX);
+        byte[] answer = refusal == null ? model.exactAnswer(bytes) : refusal;
+        Reply reply = new ReplyCodec().decode(new UnsafeBuffer(answer), 0, answer.length);
+        return reply instanceof Reply.Refusal error
+                ? new Reply.Refusal(error.code(), error.text(), model.revision())
+                : reply;
     }
 
     private static void disturb(Random random, MachineFixture fixture, List<Request> sinceCheckpoint) {
@@ -124,11 +130,11 @@ class DifferentialTest {
 
     private static void compareStates(long seed, ReferenceModel model, MachineFixture fixture) {
         Reply.Range all = (Reply.Range) fixture.ask(Request.range("\0", "\0"));
-        assertEquals(model.liveKeys(), all.pairs(), "seed " + seed);
-        assertEquals(model.leases().size(), fixture.machine().leases().count(), "seed " + seed);
-        model.leases()
-                .forEach((id, ttl) ->
-                        assertEquals(ttl, fixture.machine().leases().ttl(id)));
+        assertEquals(expect(model, Request.range("\0", "\0")), all, "seed " + seed);
+        assertEquals(model.keys().leaseIds().size(), fixture.machine().leases().count(), "seed " + seed);
+        for (long id : model.keys().leaseIds()) {
+            assertEquals(model.keys().ttl(id), fixture.machine().leases().ttl(id));
+        }
         fixture.check();
         fixture.settle();
         fixture.check();
@@ -136,7 +142,7 @@ class DifferentialTest {
         // Once all history is compacted, only the live keys and the deletions at the compact revision remain.
         if (model.revision() > model.compactRevision()) {
             Request compact = new Request.Compact(model.revision());
-            assertEquals(model.apply(compact), fixture.ask(compact));
+            assertEquals(expect(model, compact), fixture.ask(compact));
             fixture.settle();
             fixture.check();
         }
