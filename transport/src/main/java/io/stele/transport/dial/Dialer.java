@@ -19,6 +19,8 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -35,6 +37,11 @@ public final class Dialer implements AutoCloseable {
 
     private final NetworkThreads threads;
     private final DialerContext context;
+
+    /** The open channels. An event loop that is told to stop while it runs a task does not close them. */
+    private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isClosed;
 
     /** Creates the TLS handler of each new connection. */
     public static final class Security {
@@ -110,6 +117,7 @@ public final class Dialer implements AutoCloseable {
                             channel.pipeline().addLast(ssl);
                         }
                         channel.pipeline().addLast(connection.inbound());
+                        track(channel);
                     }
                 });
         if (target instanceof UnixDomainSocketAddress) {
@@ -121,6 +129,14 @@ public final class Dialer implements AutoCloseable {
             connect(bootstrap, connection, new InetSocketAddress(host, port));
         } else {
             resolve(host, port, bootstrap.disableResolver(), connection, handler);
+        }
+    }
+
+    private void track(Channel channel) {
+        channels.add(channel);
+        channel.closeFuture().addListener(closed -> channels.remove(channel));
+        if (isClosed) {
+            channel.close();
         }
     }
 
@@ -206,12 +222,15 @@ public final class Dialer implements AutoCloseable {
     /** Closes all connections and stops the threads. Queued requests are sent if the sockets accept them at once. */
     @Override
     public void close() {
-        // A stopping event loop closes its channels before it runs its last tasks.
+        // Lets the tasks that send requests run first.
         for (EventExecutor executor : threads.group()) {
             if (!executor.isShuttingDown()) {
                 executor.submit(() -> {}).awaitUninterruptibly(FAREWELL_MS);
             }
         }
+        isClosed = true;
+        channels.forEach(Channel::close);
         threads.close();
+        channels.forEach(channel -> channel.unsafe().closeForcibly()); // TLS may still wait to send its close_notify
     }
 }
