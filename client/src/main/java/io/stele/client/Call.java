@@ -182,7 +182,7 @@ abstract class Call<T> implements ReplyHandler {
         if (again) {
             return;
         }
-        if (client.isClosed() && code == ErrorCode.UNAVAILABLE) {
+        if (client.dispatcher.isClosed && code == ErrorCode.UNAVAILABLE) {
             fail(ErrorCode.CANCELLED, outcome, SteleClient.CLOSED);
         } else {
             fail(code, outcome, text);

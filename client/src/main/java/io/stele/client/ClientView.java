@@ -1,5 +1,7 @@
 package io.stele.client;
 
+import java.util.concurrent.CompletableFuture;
+
 /** Access to the whole key space or to a namespace of it. Recipes accept either. */
 public interface ClientView {
     KvClient kv();
@@ -31,7 +33,16 @@ public interface ClientView {
         return lease().owner().restoreCount();
     }
 
-    /** Returns whether the client was closed. */
+    /**
+     * For recipes that must delete their keys before the connections close. If {@link SteleClient#close} is called
+     * before {@code finished} completes, it runs {@code stop} on a background thread, perhaps more than once, and
+     * serves requests for up to two more seconds while it waits for {@code finished}.
+     */
+    default void beforeClose(Runnable stop, CompletableFuture<?> finished) {
+        lease().owner().releases.add(stop, finished);
+    }
+
+    /** Returns whether the client was closed, or is closing. */
     default boolean isClosed() {
         return lease().owner().isClosed();
     }

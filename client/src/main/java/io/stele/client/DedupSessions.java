@@ -206,7 +206,7 @@ final class DedupSessions {
             while (!waiting.isEmpty() && (isUnsupported || take(waiting.peek()))) {
                 ready.add(waiting.poll());
             }
-            mustOpen = !waiting.isEmpty() && !client.isClosed() && mustOpen();
+            mustOpen = !waiting.isEmpty() && !client.dispatcher.isClosed && mustOpen();
         }
         ready.forEach(client.dispatcher::submit);
         if (mustOpen && failure == null) {

@@ -1,6 +1,7 @@
 package io.stele.client;
 
 import io.stele.client.internal.Background;
+import io.stele.client.internal.Unblocked;
 import io.stele.transport.ApiError;
 import io.stele.transport.HeapBuffer;
 import io.stele.transport.SendResult;
@@ -55,7 +56,7 @@ final class Dispatcher {
         if (queue.isBacklogged()
                 && !isClosed
                 && !call.hasPriority
-                && (context.failFast || (client.mayBlock() && !queue.awaitBacklog(call.deadlineNs)))) {
+                && (context.failFast || (mayBlock() && !queue.awaitBacklog(call.deadlineNs)))) {
             call.fail(ErrorCode.RESOURCE_EXHAUSTED, Outcome.NOT_APPLIED, "too many requests wait for their callbacks");
             return;
         }
@@ -67,9 +68,14 @@ final class Dispatcher {
             return;
         }
         CountDownLatch left = enqueue(call, true);
-        if (client.mayBlock()) {
+        if (mayBlock()) {
             Backlog.await(left);
         }
+    }
+
+    /** Back pressure blocks application threads only. */
+    private boolean mayBlock() {
+        return client.mayBlock() && !Unblocked.isInside();
     }
 
     /** Numbers a write if necessary and sends the request. Returns false if there is no capacity. */

@@ -49,6 +49,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
     private final CompletableFuture<Void> firstOpen = new CompletableFuture<>();
     private final Endpoints endpoints;
     final Dispatcher dispatcher;
+    final Releases releases = new Releases();
     private final History history;
     private final LeaderMonitor leaderMonitor;
     private final ThreadLocal<RequestWriter> writers = ThreadLocal.withInitial(RequestWriter::new);
@@ -233,11 +234,27 @@ public final class SteleClient implements ClientView, AutoCloseable {
     }
 
     /**
-     * Fails pending requests, ends watches and keep-alives, and closes the connections. Waits up to three seconds for
-     * running callbacks and listeners, or not at all on one of the client's own threads.
+     * Withdraws latches, registrations and pending waits, fails pending requests, ends watches and keep-alives, and
+     * closes the connections. Sessions and held locks that were not closed first last until their TTL ends.
+     *
+     * <p>Waits up to three seconds for the cluster and for running callbacks and listeners, even if interrupted, or not
+     * at all on one of the client's own threads.
      */
     @Override
     public void close() {
+        boolean wasInterrupted = Thread.interrupted();
+        try {
+            close(mayBlock() && !watch.inWatchThread() && (streams == null || streams.mayBlock()));
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void close(boolean mayWait) {
+        long deadlineNs = System.nanoTime() + Shutdown.WAIT_NS;
+        releases.close(() -> mayWait && !dispatcher.isClosed && dispatcher.isConnected());
         dispatcher.closeSessions();
         synchronized (streamsLock) {
             dispatcher.isClosed = true;
@@ -245,14 +262,13 @@ public final class SteleClient implements ClientView, AutoCloseable {
         onConnectionChange();
         lease.close();
         callbacks.queue().openBacklogGate();
-        long deadlineNs = System.nanoTime() + Shutdown.WAIT_NS;
         shutdown.start();
         watch.beginClose();
         if (streams != null) {
             streams.dispatcher.isClosed = true;
             streams.shutdown.start();
         }
-        if (mayBlock() && !watch.inWatchThread() && (streams == null || streams.mayBlock())) {
+        if (mayWait) {
             shutdown.await(deadlineNs);
             watch.awaitClosed(deadlineNs);
             if (streams != null) {
@@ -293,7 +309,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
 
     @Override
     public boolean isClosed() {
-        return dispatcher.isClosed;
+        return releases.isClosing() || dispatcher.isClosed;
     }
 
     private void end() {
@@ -377,7 +393,7 @@ public final class SteleClient implements ClientView, AutoCloseable {
         }
     }
 
-    /** Back pressure blocks application threads only. */
+    /** Whether the caller is an application thread. */
     boolean mayBlock() {
         return !callbacks.inCallback() && !dialer.inNetworkThread();
     }

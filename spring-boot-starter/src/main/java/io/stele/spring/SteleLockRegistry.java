@@ -84,9 +84,10 @@ public final class SteleLockRegistry implements LockRegistry {
         @Override
         public void unlock() {
             DistributedLock lock = current();
-            boolean wasHeld = lock.isValid();
+            var unused = lock.held(); // throws unless this thread holds the lock
+            boolean wasHeld;
             try {
-                lock.unlock();
+                wasHeld = lock.release();
             } finally {
                 leave();
             }

@@ -9,7 +9,7 @@ import java.net.URI;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A loopback TCP proxy that a test can cut, or point at another server. */
+/** A loopback TCP proxy that a test can cut, pause, or point at another server. */
 final class Proxy implements AutoCloseable {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
@@ -18,6 +18,9 @@ final class Proxy implements AutoCloseable {
 
     /** 0 while connections are refused. */
     private int targetPort;
+
+    /** How many more writes of clients pass. Later ones wait, as in the socket of a stopped process. */
+    private long writesLeft = Long.MAX_VALUE;
 
     Proxy(String target) throws IOException {
         forwardTo(target);
@@ -38,9 +41,26 @@ final class Proxy implements AutoCloseable {
         sockets.forEach(this::close);
     }
 
+    synchronized void pauseAfter(long writes) {
+        writesLeft = writes;
+        notifyAll();
+    }
+
+    void resume() {
+        pauseAfter(Long.MAX_VALUE);
+    }
+
+    private synchronized void awaitTurn() throws InterruptedException {
+        while (writesLeft == 0) {
+            wait();
+        }
+        writesLeft--;
+    }
+
     @Override
     public void close() throws IOException {
         listener.close();
+        resume();
         cut();
     }
 
@@ -64,18 +84,24 @@ final class Proxy implements AutoCloseable {
             }
         }
         if (server != null) {
-            pump(client, server);
-            pump(server, client);
+            pump(client, server, true);
+            pump(server, client, false);
         }
     }
 
-    private void pump(Socket from, Socket to) {
+    private void pump(Socket from, Socket to, boolean mayPause) {
         sockets.add(from);
         start(() -> {
             try {
                 to.setTcpNoDelay(true);
-                from.getInputStream().transferTo(to.getOutputStream());
-            } catch (IOException e) {
+                byte[] buffer = new byte[8192];
+                for (int length; (length = from.getInputStream().read(buffer)) >= 0; ) {
+                    if (mayPause) {
+                        awaitTurn();
+                    }
+                    to.getOutputStream().write(buffer, 0, length);
+                }
+            } catch (IOException | InterruptedException e) {
                 // Either end has gone, which the other one sees next.
             }
             close(from);

@@ -2,7 +2,6 @@ package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
-import io.stele.client.internal.Background;
 import io.stele.client.internal.Signal;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,12 +24,11 @@ import java.util.function.Supplier;
  * <p>The lock is lost when the session's lease expires, possibly while the holder is paused and cannot notice. Guard
  * writes with the fencing token or the condition from {@link #held}.
  *
- * <p>Acquiring throws {@link RecipeException} if the session has expired, and {@link io.stele.client.SteleException} if
- * a request fails.
+ * <p>Acquiring waits through an outage. It throws {@link RecipeException} if the session has expired, and {@link
+ * io.stele.client.SteleException} if the cluster refuses a request or the client is closed. The {@code tryLock} methods
+ * return in time even if the cluster does not answer: see {@link Mutex#tryLock(Duration)}.
  */
 public final class DistributedLock implements Lock {
-    private static final long RELEASE_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
-
     private final String name;
     private final Function<Duration, CompletableFuture<Optional<Hold>>> acquirer;
 
@@ -39,7 +37,7 @@ public final class DistributedLock implements Lock {
 
     private Hold hold;
 
-    private record Hold(Mutex.Held held, BooleanSupplier isValid, Supplier<CompletableFuture<Void>> release) {}
+    private record Hold(Mutex.Held held, BooleanSupplier isValid, Supplier<CompletableFuture<Boolean>> release) {}
 
     private interface Wait<E extends Exception> {
         Optional<Hold> on(CompletableFuture<Optional<Hold>> attempt) throws E;
@@ -59,20 +57,21 @@ public final class DistributedLock implements Lock {
         this.name = name;
         DistributedSemaphore semaphore = new DistributedSemaphore(client, name, 1, ttl);
         acquirer = timeout -> holding(
-                semaphore.tryAcquire(timeout), permit -> new Hold(permit.held(), permit::isValid, permit::release));
+                semaphore.tryAcquire(timeout),
+                permit -> new Hold(permit.held(), permit::isValid, permit::releaseIfHeld));
     }
 
     @Override
     @SuppressWarnings("LockNotBeforeTry") // acquire unlocks on failure
     public void lock() {
         local.lock();
-        acquire(WaitQueue.FOREVER, DistributedLock::join);
+        acquire(TimedWait.FOREVER, DistributedLock::join);
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
         local.lockInterruptibly();
-        acquire(WaitQueue.FOREVER, DistributedLock::get);
+        acquire(TimedWait.FOREVER, DistributedLock::get);
     }
 
     @Override
@@ -85,26 +84,34 @@ public final class DistributedLock implements Lock {
         long startNs = System.nanoTime();
         return local.tryLock(time, unit)
                 && acquire(
-                        Duration.ofNanos(unit.toNanos(time)).minusNanos(System.nanoTime() - startNs),
+                        Duration.ofNanos(Math.max(0, unit.toNanos(time))).minusNanos(System.nanoTime() - startNs),
                         DistributedLock::get);
     }
 
-    /** Waits up to the timeout for other holders. See {@link Mutex#tryLock(Duration)}. */
+    /** Waits up to the timeout. See {@link Mutex#tryLock(Duration)}. */
     public boolean tryLock(Duration timeout) throws InterruptedException {
         return tryLock(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
     }
 
     /**
-     * Releases the lock. If the cluster cannot be reached this throws, and the release is retried in the background
-     * until it succeeds or the session ends. A lock without a session is freed after its TTL.
+     * Releases the lock. If the cluster cannot be reached this throws after the request timeout, and the release is
+     * retried in the background. A lock that is known to be lost is released without waiting.
      */
     @Override
     public void unlock() {
+        var unused = release();
+    }
+
+    /** Like {@link #unlock}, but returns false if the lock had been lost, so that another process may have held it. */
+    public boolean release() {
         requireOwner();
         try {
-            if (local.getHoldCount() == 1) {
-                join(hold.release.get());
+            boolean wasValid = hold.isValid.getAsBoolean();
+            if (local.getHoldCount() > 1) {
+                return wasValid;
             }
+            CompletableFuture<Boolean> released = hold.release.get();
+            return wasValid && join(released);
         } finally {
             local.unlock();
         }
@@ -175,20 +182,16 @@ public final class DistributedLock implements Lock {
     /** Each acquisition has its own key, so a delayed release can never delete a later one's. */
     private static CompletableFuture<Optional<Hold>> tryOn(LeaseSession session, String name, Duration timeout) {
         Mutex mutex = new Mutex(session, Bytes.of(name), "-" + UUID.randomUUID());
-        CompletableFuture<Optional<Mutex.Held>> attempt = mutex.tryLock(timeout);
-        var unused = attempt.exceptionallyCompose( // a put of unknown outcome may have left the key
-                failure -> release(session, mutex).thenApply(released -> Optional.empty()));
-        return holding(attempt, held -> new Hold(held, session::isLive, () -> release(session, mutex)));
+        return holding(mutex.tryLock(timeout), held -> new Hold(held, session::isLive, () -> delete(session, held)));
     }
 
-    private static CompletableFuture<Void> release(LeaseSession session, Mutex acquired) {
-        return acquired.abandon().whenComplete((done, failure) -> {
-            if (failure != null && session.isLive()) {
-                Background.after(RELEASE_RETRY_NS, () -> {
-                    var unused = release(session, acquired);
-                });
-            }
-        });
+    private static CompletableFuture<Boolean> delete(LeaseSession session, Mutex.Held held) {
+        ClientView client = session.client();
+        return new Cleanup<>(
+                        client,
+                        () -> client.kv().delete(held.key()).thenApply(result -> result.deleted() > 0),
+                        failure -> session.isLive())
+                .first;
     }
 
     private static <T> T join(CompletableFuture<T> future) {

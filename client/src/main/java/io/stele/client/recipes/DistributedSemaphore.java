@@ -2,11 +2,10 @@ package io.stele.client.recipes;
 
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
-import io.stele.client.internal.Background;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A fair counting semaphore for threads and processes. All users of a name must give the same number of permits.
@@ -15,8 +14,6 @@ import java.util.concurrent.TimeUnit;
  * loses its lease or its connection queues again by itself.
  */
 public final class DistributedSemaphore {
-    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(200);
-
     private final ClientView client;
     private final Bytes prefix;
     private final int permits;
@@ -47,11 +44,17 @@ public final class DistributedSemaphore {
             return session.lost();
         }
 
-        /** Releases the permit, if it is still held. If this fails, the permit is freed after the TTL. */
+        /** Releases the permit if it is still held. In an outage this fails, and is retried in the background. */
         public CompletableFuture<Void> release() {
+            return releaseIfHeld().thenAccept(wasHeld -> {});
+        }
+
+        /** Returns false if the lease had ended. */
+        CompletableFuture<Boolean> releaseIfHeld() {
             return session.revoke()
+                    .thenApply(revoked -> true)
                     .exceptionallyCompose(failure -> WaitQueue.isLeaseGone(failure)
-                            ? CompletableFuture.completedFuture(null)
+                            ? CompletableFuture.completedFuture(false)
                             : CompletableFuture.failedFuture(failure));
         }
 
@@ -76,7 +79,7 @@ public final class DistributedSemaphore {
     /** Completes when a permit is acquired, also after outages. Cancel the future to stop waiting. */
     public CompletableFuture<Permit> acquire() {
         CompletableFuture<Permit> result = new CompletableFuture<>();
-        CompletableFuture<Optional<Permit>> attempt = tryAcquire(WaitQueue.FOREVER);
+        CompletableFuture<Optional<Permit>> attempt = tryAcquire(TimedWait.FOREVER);
         var unusedEnd = result.whenComplete((permit, failure) -> attempt.cancel(false));
         var unused = attempt.thenApply(Optional::orElseThrow).whenComplete((permit, failure) -> {
             if (failure != null) {
@@ -88,74 +91,33 @@ public final class DistributedSemaphore {
         return result;
     }
 
-    /**
-     * Waits up to the timeout for other holders, and then returns empty. A free permit is acquired even with a zero
-     * timeout. Requests keep their own timeout, and one that fails after this timeout fails the future.
-     */
+    /** Waits up to the timeout for other holders and for the cluster, like {@link Mutex#tryLock(Duration)}. */
     public CompletableFuture<Optional<Permit>> tryAcquire(Duration timeout) {
-        Acquisition acquisition = new Acquisition(timeout);
-        acquisition.attempt();
-        return acquisition.result;
+        return new TimedWait<Permit>(client, this::attempt, Failures::isTransient).start(timeout);
     }
 
-    private final class Acquisition {
-        final CompletableFuture<Optional<Permit>> result = new CompletableFuture<>();
-        private volatile boolean isLate;
-        private volatile WaitQueue queue;
-        private volatile LeaseSession unrevoked;
+    private CompletableFuture<?> attempt(TimedWait<Permit> wait) {
+        WaitQueue queue = new WaitQueue(client, prefix, permits);
+        wait.onExpiry(queue::stopWaiting);
+        return LeaseSession.open(client, ttl)
+                .thenCompose(session -> session.whileLive(queue, turn(session, queue, wait))
+                        .thenAccept(permit -> {
+                            if (!wait.result.complete(Optional.of(permit))) {
+                                throw new CancellationException();
+                            }
+                        })
+                        .exceptionallyCompose(failure -> session.revoke()
+                                .handle((revoked, retriedLater) -> failure)
+                                .thenCompose(CompletableFuture::failedFuture)));
+    }
 
-        Acquisition(Duration timeout) {
-            WaitQueue.onTimeout(timeout, result, this::stopWaiting);
-            var unused = result.whenComplete((permit, failure) -> stopWaiting());
+    private CompletableFuture<Permit> turn(LeaseSession session, WaitQueue queue, TimedWait<Permit> wait) {
+        if (wait.result.isDone()) {
+            return CompletableFuture.failedFuture(new CancellationException());
         }
-
-        private void stopWaiting() {
-            isLate = true;
-            WaitQueue current = queue;
-            if (current != null) {
-                current.stopWaiting();
-            }
-        }
-
-        void attempt() {
-            if (result.isDone()) {
-                return;
-            }
-            var unused = LeaseSession.open(client, ttl).thenCompose(this::await).whenComplete((permit, failure) -> {
-                if (failure == null) {
-                    if (!result.complete(permit)) {
-                        permit.ifPresent(Permit::close);
-                    }
-                } else if (client.isClosed()) {
-                    result.completeExceptionally(Failures.clientClosed());
-                } else if (Failures.isTransient(failure) && !isLate) {
-                    Background.after(RETRY_NS, this::attempt);
-                } else {
-                    result.completeExceptionally(Failures.cause(failure));
-                }
-            });
-        }
-
-        private CompletableFuture<Optional<Permit>> await(LeaseSession session) {
-            if (unrevoked != null) { // its key would be ahead of the new one
-                unrevoked.close();
-                unrevoked = null;
-            }
-            WaitQueue own = new WaitQueue(client, prefix, permits);
-            queue = own;
-            if (isLate) {
-                own.stopWaiting();
-            }
-            CompletableFuture<Optional<Permit>> turn = own.enter(session, own.keyOf(session), Bytes.EMPTY)
-                    .thenCompose(place -> own.awaitTurn(place)
-                            .thenApply(reached -> Optional.of(
-                                    new Permit(session, new Mutex.Held(place.key(), place.revision(), client)))));
-            return session.whileLive(own, turn)
-                    .exceptionallyCompose(failure -> session.revoke()
-                            .handle((revoked, notRevoked) -> unrevoked = notRevoked == null ? null : session)
-                            .thenCompose(left -> Failures.isCancellation(failure)
-                                    ? CompletableFuture.completedFuture(Optional.<Permit>empty())
-                                    : CompletableFuture.failedFuture(failure)));
-        }
+        return queue.enter(session, queue.keyOf(session), Bytes.EMPTY)
+                .thenCompose(place -> queue.awaitTurn(place)
+                        .thenApply(
+                                reached -> new Permit(session, new Mutex.Held(place.key(), place.revision(), client))));
     }
 }

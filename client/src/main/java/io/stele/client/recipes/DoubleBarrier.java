@@ -49,9 +49,7 @@ public final class DoubleBarrier {
      */
     public CompletableFuture<Void> enter() {
         WaitQueue own = new WaitQueue(client, queue.prefix());
-        Bytes key = queue.keyOf(session);
-        CompletableFuture<WaitQueue.Place> entered = own.enter(session, key, Bytes.EMPTY);
-        return own.orLeave(session, key, entered, entered.thenCompose(place -> awaitAll(own, place)));
+        return own.contend(session, queue.keyOf(session), Bytes.EMPTY, place -> awaitAll(own, place));
     }
 
     private CompletableFuture<Void> awaitAll(WaitQueue own, WaitQueue.Place place) {

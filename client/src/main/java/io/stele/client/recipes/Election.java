@@ -74,16 +74,14 @@ public final class Election {
      */
     public CompletableFuture<Leadership> campaign(LeaseSession session, Bytes value) {
         WaitQueue queue = new WaitQueue(client, prefix);
-        Bytes key = queue.keyOf(session);
-        CompletableFuture<WaitQueue.Place> entered = queue.enter(session, key, value);
-        return queue.orLeave(session, key, entered, entered.thenCompose(place -> {
+        return queue.contend(session, queue.keyOf(session), value, place -> {
             Leadership leadership = new Leadership(session, place);
             boolean hasOtherValue =
                     place.before() != null && !place.before().value().equals(value);
             CompletableFuture<Void> proclaimed =
                     hasOtherValue ? leadership.proclaim(value) : CompletableFuture.completedFuture(null);
             return proclaimed.thenCompose(done -> queue.awaitTurn(place)).thenApply(turn -> leadership);
-        }));
+        });
     }
 
     /** Returns the leader's key and value. Fails with {@link RecipeException.Reason#NO_LEADER} if there is none. */

@@ -20,14 +20,22 @@ final class Failures {
 
     /** Whether a new attempt on a new session may succeed without anything being reconfigured. */
     static boolean isTransient(Throwable failure) {
-        Throwable cause = cause(failure);
-        if (cause instanceof SteleException e) {
-            return e.code() == ErrorCode.UNAVAILABLE
-                    || e.code() == ErrorCode.DEADLINE_EXCEEDED
-                    || e.code() == ErrorCode.ABORTED
-                    || (e.isTransient() && String.valueOf(e.getMessage()).contains("too many requests"));
-        }
-        return cause instanceof RecipeException e && e.reason() == RecipeException.Reason.SESSION_EXPIRED;
+        return isUnavailable(failure)
+                || (cause(failure) instanceof RecipeException e
+                        && e.reason() == RecipeException.Reason.SESSION_EXPIRED);
+    }
+
+    /** Whether a request failed because the cluster was unreachable, without a leader or overloaded. */
+    static boolean isUnavailable(Throwable failure) {
+        return cause(failure) instanceof SteleException e
+                && (e.code() == ErrorCode.UNAVAILABLE
+                        || e.code() == ErrorCode.DEADLINE_EXCEEDED
+                        || e.code() == ErrorCode.ABORTED
+                        || (e.isTransient() && String.valueOf(e.getMessage()).contains("too many requests")));
+    }
+
+    static boolean isOutcomeUnknown(Throwable failure) {
+        return cause(failure) instanceof SteleException e && e.isOutcomeUnknown();
     }
 
     static SteleException clientClosed() {

@@ -36,6 +36,7 @@ public final class LeaderLatch implements AutoCloseable {
         private final CompletableFuture<String> end;
         private final long marginNs;
         private volatile boolean isOver;
+        private volatile CompletableFuture<Void> tick = new CompletableFuture<>();
 
         private Term(
                 LeaseSession session, Election.Leadership leadership, CompletableFuture<String> end, long marginNs) {
@@ -69,7 +70,11 @@ public final class LeaderLatch implements AutoCloseable {
 
         private void endOnTime() {
             if (isValid()) {
-                Background.after(Math.min(leftNs(), marginNs), this::endOnTime);
+                tick = Background.delay(Math.min(leftNs(), marginNs));
+                var unused = tick.thenRun(this::endOnTime);
+                if (end.isDone()) {
+                    tick.cancel(false);
+                }
             } else {
                 end.complete(
                         session.lost().getNow(session.client().isClosed() ? "the client was closed" : NOT_RENEWED));
@@ -180,6 +185,7 @@ public final class LeaderLatch implements AutoCloseable {
         granted.endOnTime();
         watchKey(granted, granted.token() + 1);
         return granted.end.thenCompose(why -> {
+            granted.tick.cancel(false);
             granted.session.orphan(); // a listener that never returns must not keep the key
             return notifications.send(() -> listener.onRevoked(granted, why));
         });

@@ -5,6 +5,7 @@ import io.stele.client.ClientView;
 import io.stele.client.LeaseKeeping;
 import io.stele.client.internal.Background;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,7 +21,12 @@ public final class LeaseSession implements AutoCloseable {
     private final ClientView client;
     private final LeaseKeeping keeping;
 
-    private record Attempt(Bytes key, CompletableFuture<?> result, CompletableFuture<Void> over) {}
+    private record Attempt(Bytes key, CompletableFuture<?> result, CompletableFuture<Void> over) {
+        boolean isAbandoned() {
+            return result.isDone()
+                    && (result.isCompletedExceptionally() || Optional.empty().equals(result.join()));
+        }
+    }
 
     /** Pending acquisitions. A new one waits for an abandoned one on the same key, whose delete would remove it. */
     private final Set<Attempt> attempts = ConcurrentHashMap.newKeySet();
@@ -30,8 +36,8 @@ public final class LeaseSession implements AutoCloseable {
 
     private final long restoreCount;
 
-    /** Why the session has ended; null until then. */
-    private volatile String endReason;
+    /** Completes with the reason when the session has ended. */
+    private final CompletableFuture<String> ended = new CompletableFuture<>();
 
     private LeaseSession(ClientView client, LeaseKeeping keeping) {
         this.client = client;
@@ -42,9 +48,7 @@ public final class LeaseSession implements AutoCloseable {
 
     /** The waiters' keys go with the lease, and no event would wake them. */
     private void end(String why) {
-        if (endReason == null) {
-            endReason = why;
-        }
+        ended.complete(why);
         waits.forEach(Background.EXECUTOR::execute);
     }
 
@@ -52,10 +56,10 @@ public final class LeaseSession implements AutoCloseable {
         Runnable fail = () -> result.completeExceptionally(
                 client.isClosed()
                         ? Failures.clientClosed()
-                        : new RecipeException(RecipeException.Reason.SESSION_EXPIRED, endReason));
+                        : new RecipeException(RecipeException.Reason.SESSION_EXPIRED, ended.join()));
         waits.add(fail);
         var unused = result.whenComplete((value, failure) -> waits.remove(fail));
-        if (endReason != null) {
+        if (ended.isDone()) {
             fail.run();
         }
     }
@@ -82,19 +86,22 @@ public final class LeaseSession implements AutoCloseable {
     /** Grants a lease with a TTL in seconds and keeps it alive. Cancelling the future revokes the lease. */
     public static CompletableFuture<LeaseSession> open(ClientView client, long ttl) {
         CompletableFuture<LeaseSession> opened = new CompletableFuture<>();
-        var unused = client.lease().grantAndKeepAlive(ttl, why -> {}).whenComplete((kept, failure) -> {
-            if (failure != null) {
-                opened.completeExceptionally(
-                        Failures.cause(failure) instanceof IllegalStateException && client.isClosed()
-                                ? Failures.clientClosed()
-                                : failure);
-                return;
-            }
-            LeaseSession session = new LeaseSession(client, kept);
-            if (!opened.complete(session)) {
-                session.close();
-            }
-        });
+        CompletableFuture<?> handled = client.lease()
+                .grantAndKeepAlive(ttl, why -> {})
+                .whenComplete((kept, failure) -> {
+                    if (failure != null) {
+                        opened.completeExceptionally(
+                                Failures.cause(failure) instanceof IllegalStateException && client.isClosed()
+                                        ? Failures.clientClosed()
+                                        : failure);
+                        return;
+                    }
+                    LeaseSession session = new LeaseSession(client, kept);
+                    if (!opened.complete(session)) {
+                        session.close();
+                    }
+                });
+        client.beforeClose(() -> opened.completeExceptionally(Failures.clientClosed()), handled);
         return opened;
     }
 
@@ -114,20 +121,21 @@ public final class LeaseSession implements AutoCloseable {
     /**
      * Registers an acquisition.
      *
-     * @param result the caller's future; if it fails or is cancelled, the key is deleted
+     * @param result the caller's future; if it fails, is cancelled or becomes empty, the key is deleted
      * @param over completes when the acquisition has succeeded or its key was deleted
      */
     void attempts(Bytes key, CompletableFuture<?> result, CompletableFuture<Void> over) {
         Attempt attempt = new Attempt(key, result, over);
         attempts.add(attempt);
         failOnEnd(result);
+        client.beforeClose(() -> result.completeExceptionally(Failures.clientClosed()), over);
         var unused = over.whenComplete((done, failure) -> attempts.remove(attempt));
     }
 
     /** Completes when no abandoned acquisition can still delete this key. */
     CompletableFuture<Void> hasLeft(Bytes key) {
         CompletableFuture<?>[] leaving = attempts.stream()
-                .filter(attempt -> attempt.key.equals(key) && attempt.result.isCompletedExceptionally())
+                .filter(attempt -> attempt.key.equals(key) && attempt.isAbandoned())
                 .map(attempt -> attempt.over)
                 .toArray(CompletableFuture[]::new);
         return CompletableFuture.allOf(leaving).handle((done, failure) -> null);
@@ -146,25 +154,36 @@ public final class LeaseSession implements AutoCloseable {
     /** Stops renewing the lease and lets it expire. */
     public void orphan() {
         keeping.close();
-        Background.after(keeping.remaining().toNanos(), () -> end("the session was orphaned"));
+        Runnable expire = () -> end("the session was orphaned");
+        Background.unlessDone(ended, keeping.remaining().toNanos(), expire);
+        client.beforeClose(expire, ended);
     }
 
     /**
-     * Revokes the lease, which releases the session's locks and candidacies and fails its pending waits. After a
+     * Revokes the lease, which releases the session's locks and candidacies and fails its pending waits. If the
+     * cluster is unavailable, the result fails and the request is retried in the background. After a
      * restore nothing is sent, because the ID may belong to another client by now; a restored lease expires.
      */
     public CompletableFuture<Void> revoke() {
         keeping.close();
         end("the session was closed");
-        if (restoreCount != client.restoreCount()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return client.lease().revoke(leaseId()).thenAccept(revoked -> {});
+        return new Cleanup<>(client, this::sendRevoke, this::revokeAgain, Failures::isUnavailable).first;
+    }
+
+    private CompletableFuture<Void> sendRevoke() {
+        return restoreCount == client.restoreCount()
+                ? client.lease().revoke(leaseId()).thenAccept(revoked -> {})
+                : CompletableFuture.completedFuture(null);
+    }
+
+    /** Reads first, so that the client has reconnected and would know of a restore. */
+    private CompletableFuture<Void> revokeAgain() {
+        return client.lease().timeToLive(leaseId(), false).thenCompose(found -> sendRevoke());
     }
 
     /** Revokes the lease without waiting for the result. */
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // if this fails, the lease expires
+    @SuppressWarnings("FutureReturnValueIgnored") // a failure is retried
     public void close() {
         revoke();
     }

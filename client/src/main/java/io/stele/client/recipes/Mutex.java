@@ -3,7 +3,6 @@ package io.stele.client.recipes;
 import io.stele.client.Bytes;
 import io.stele.client.ClientView;
 import io.stele.client.Compare;
-import io.stele.client.KeyValue;
 import io.stele.transport.codec.CompareResult;
 import java.time.Duration;
 import java.util.Objects;
@@ -22,13 +21,13 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class Mutex {
     private final LeaseSession session;
-    private final WaitQueue queue;
+    private final Bytes prefix;
     private final Bytes key;
 
-    /** One for each pending {@link #lock}. */
+    /** The queue of each pending attempt. */
     private final Set<WaitQueue> waiting = ConcurrentHashMap.newKeySet();
 
-    private volatile CompletableFuture<WaitQueue.Place> entering = CompletableFuture.completedFuture(null);
+    private final Set<TimedWait<Held>> timed = ConcurrentHashMap.newKeySet();
 
     /** Creates this session's handle on the named lock. */
     public Mutex(LeaseSession session, String name) {
@@ -42,8 +41,8 @@ public final class Mutex {
     /** Mutexes of one session exclude each other if their key suffixes differ. */
     Mutex(LeaseSession session, Bytes name, String keySuffix) {
         this.session = session;
-        queue = new WaitQueue(session.client(), name.plus("/"));
-        key = queue.keyOf(session).plus(keySuffix);
+        prefix = name.plus("/");
+        key = newQueue().keyOf(session).plus(keySuffix);
     }
 
     /**
@@ -70,73 +69,92 @@ public final class Mutex {
      * queue.
      */
     public CompletableFuture<Held> lock() {
-        WaitQueue own = new WaitQueue(session.client(), queue.prefix());
-        waiting.add(own);
-        CompletableFuture<WaitQueue.Place> entered = enter();
-        CompletableFuture<Held> locked = own.orLeave(
-                session,
-                key,
-                entered,
-                entered.thenCompose(place -> own.awaitTurn(place).thenApply(turn -> held(place))));
-        var unused = locked.whenComplete((held, failure) -> waiting.remove(own));
-        return locked;
-    }
-
-    /** Acquires the lock if it is free, and otherwise returns empty. Cancelling the future undoes the attempt. */
-    public CompletableFuture<Optional<Held>> tryLock() {
-        WaitQueue own = new WaitQueue(session.client(), queue.prefix());
-        CompletableFuture<WaitQueue.Place> entered = enter();
-        CompletableFuture<Optional<Held>> tried = entered.thenCompose(place -> queue.first()
-                .thenCompose(first -> isOf(first, place)
-                        ? CompletableFuture.completedFuture(Optional.of(held(place)))
-                        : own.leave(place).thenApply(left -> Optional.empty())));
-        return own.orLeave(session, key, entered, tried);
+        WaitQueue own = newQueue();
+        return pending(own, own.contend(session, key, Bytes.EMPTY, place -> turn(own, place)));
     }
 
     /**
-     * Waits up to the timeout for other holders. Returns empty, having left the queue, if the lock was not acquired. A
-     * free lock is acquired even with a zero timeout; requests to the cluster keep their own timeout.
+     * Acquires the lock if it is free, and otherwise returns empty. Fails if a request does. Cancelling the future
+     * undoes the attempt.
      */
-    public CompletableFuture<Optional<Held>> tryLock(Duration timeout) {
-        Objects.requireNonNull(timeout);
-        WaitQueue own = new WaitQueue(session.client(), queue.prefix());
-        waiting.add(own);
-        CompletableFuture<WaitQueue.Place> entered = enter();
-        CompletableFuture<Optional<Held>> result =
-                own.orLeave(session, key, entered, entered.thenCompose(place -> turnOrEmpty(own, place)));
-        WaitQueue.onTimeout(timeout, result, own::stopWaiting);
-        var unused = result.whenComplete((held, failure) -> waiting.remove(own));
+    public CompletableFuture<Optional<Held>> tryLock() {
+        WaitQueue own = newQueue();
+        CompletableFuture<Optional<Held>> result = new CompletableFuture<>();
+        own.stopWaiting();
+        var unused = pending(
+                own,
+                own.contend(
+                        session,
+                        key,
+                        Bytes.EMPTY,
+                        place -> turn(own, place).thenApply(Optional::of),
+                        result,
+                        failure -> {
+                            if (Failures.isCancellation(failure)) {
+                                result.complete(Optional.empty());
+                            } else {
+                                result.completeExceptionally(failure);
+                            }
+                        }));
         return result;
     }
 
-    private CompletableFuture<Optional<Held>> turnOrEmpty(WaitQueue own, WaitQueue.Place place) {
-        return own.awaitTurn(place)
-                .thenApply(turn -> Optional.of(held(place)))
-                .exceptionallyCompose(failure -> Failures.isCancellation(failure)
-                        ? own.leave(place).thenApply(left -> Optional.empty())
-                        : CompletableFuture.failedFuture(failure));
+    /**
+     * Waits up to the timeout for other holders and for the cluster, and then leaves the queue and returns empty. If
+     * the cluster does not answer, the result comes 250 ms after the timeout but no sooner than a second after the
+     * call, so a free lock is acquired even with a zero timeout. The queue is then left in the background.
+     */
+    public CompletableFuture<Optional<Held>> tryLock(Duration timeout) {
+        Objects.requireNonNull(timeout);
+        TimedWait<Held> wait = new TimedWait<>(session.client(), this::attempt, Failures::isUnavailable);
+        timed.add(wait);
+        var unused = wait.result.whenComplete((held, failure) -> timed.remove(wait));
+        return wait.start(timeout);
     }
 
-    private CompletableFuture<WaitQueue.Place> enter() {
-        CompletableFuture<WaitQueue.Place> entered = queue.enter(session, key, Bytes.EMPTY);
-        entering = entered;
-        return entered;
+    private CompletableFuture<?> attempt(TimedWait<Held> wait) {
+        WaitQueue own = newQueue();
+        wait.onExpiry(own::stopWaiting);
+        return pending(
+                own,
+                own.contend(
+                        session,
+                        key,
+                        Bytes.EMPTY,
+                        place -> turn(own, place).thenApply(Optional::of),
+                        wait.result,
+                        failure -> {
+                            if (!Failures.isCancellation(failure) && !Failures.isUnavailable(failure)) {
+                                wait.result.completeExceptionally(failure);
+                            }
+                        }));
     }
 
-    private static boolean isOf(KeyValue first, WaitQueue.Place place) {
-        return first != null && first.createRevision() == place.revision();
+    private WaitQueue newQueue() {
+        return new WaitQueue(session.client(), prefix);
+    }
+
+    private CompletableFuture<Held> turn(WaitQueue own, WaitQueue.Place place) {
+        return own.awaitTurn(place).thenApply(reached -> new Held(key, place.revision(), session.client()));
+    }
+
+    private <T> CompletableFuture<T> pending(WaitQueue own, CompletableFuture<T> attempt) {
+        waiting.add(own);
+        var unused = attempt.whenComplete((value, failure) -> waiting.remove(own));
+        return attempt;
     }
 
     /** Releases the lock or leaves its queue. A pending {@link #lock} fails. */
     public CompletableFuture<Void> abandon() {
+        timed.forEach(TimedWait::expire);
+        // A put that is still in flight would follow the delete.
+        CompletableFuture<?>[] puts =
+                waiting.stream().map(WaitQueue::putSettled).toArray(CompletableFuture<?>[]::new);
         waiting.forEach(WaitQueue::stopWaiting);
-        // Wait for the outcome of the put first: it may still be in flight, and would then follow the delete.
-        return entering.handle((place, failure) -> place)
-                .thenCompose(known -> session.client().kv().delete(key))
-                .thenAccept(deleted -> {});
-    }
-
-    private Held held(WaitQueue.Place place) {
-        return new Held(place.key(), place.revision(), session.client());
+        CompletableFuture<Void> deleted = CompletableFuture.allOf(puts)
+                .thenCompose(settled -> session.client().kv().delete(key))
+                .thenAccept(result -> {});
+        session.client().beforeClose(() -> {}, deleted);
+        return deleted;
     }
 }

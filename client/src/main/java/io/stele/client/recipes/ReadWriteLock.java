@@ -29,12 +29,11 @@ public final class ReadWriteLock {
     private CompletableFuture<Mutex.Held> lock(Bytes own, Bytes awaited) {
         WaitQueue queue = new WaitQueue(session.client(), awaited);
         Bytes key = own.plus(Long.toHexString(session.leaseId()));
-        CompletableFuture<WaitQueue.Place> entered = queue.enter(session, key, Bytes.EMPTY);
-        return queue.orLeave(
+        return queue.contend(
                 session,
                 key,
-                entered,
-                entered.thenCompose(place -> queue.awaitTurn(place)
-                        .thenApply(turn -> new Mutex.Held(key, place.revision(), session.client()))));
+                Bytes.EMPTY,
+                place -> queue.awaitTurn(place)
+                        .thenApply(turn -> new Mutex.Held(key, place.revision(), session.client())));
     }
 }

@@ -4,18 +4,17 @@ import io.stele.client.ClientView;
 import io.stele.client.internal.Background;
 import io.stele.client.internal.Signal;
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Runs a recipe on one session after another, until it is stopped or the client is closed. */
 final class SessionLoop {
     private static final long PAUSE_MIN_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long PAUSE_MAX_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long WARNING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(30);
-    private static final long STOP_WAIT_SECONDS = 3;
+    private static final long STOP_WAIT_NS = TimeUnit.SECONDS.toNanos(3);
     private static final System.Logger LOG = System.getLogger(SessionLoop.class.getName());
 
     /** What a recipe does during one session. */
@@ -36,8 +35,10 @@ final class SessionLoop {
     private volatile CompletableFuture<String> end = CompletableFuture.completedFuture("not started");
     private volatile boolean isStopped;
 
+    /** The grant or the pause between rounds, which {@link #stop} cuts short. */
+    private volatile CompletableFuture<?> step = finished.copy();
+
     // Each step of the loop starts the next, so these need no lock.
-    private LeaseSession unrevoked;
     private int failureCount;
     private long nextWarningNs = System.nanoTime();
 
@@ -49,6 +50,7 @@ final class SessionLoop {
     }
 
     void start() {
+        client.beforeClose(this::stop, finished);
         Background.EXECUTOR.execute(this::open);
     }
 
@@ -59,16 +61,16 @@ final class SessionLoop {
 
     void stop() {
         isStopped = true;
-        Background.complete(end, "closed");
+        Background.complete(end, client.isClosed() ? "the client was closed" : "closed");
+        Background.fail(step, new CancellationException());
     }
 
-    /** Waits briefly, so that the lease is revoked even if the caller closes the client next. */
+    /** Waits briefly, even if interrupted, so that the key is gone when the recipe's {@code close} returns. */
     void awaitFinished() {
-        try {
-            Signal.of(finished).get(STOP_WAIT_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
+        Signal<Void> signal = Signal.of(finished);
+        Background.unlessDone(signal, STOP_WAIT_NS, () -> signal.complete(null));
+        signal.join();
+        if (!finished.isDone()) {
             LOG.log(System.Logger.Level.WARNING, "{0} is still closing; its key may stay until its TTL ends", subject);
         }
     }
@@ -82,17 +84,21 @@ final class SessionLoop {
             finished.complete(null);
             return;
         }
-        var unused = LeaseSession.open(client, ttl)
+        var unused = stoppable(LeaseSession.open(client, ttl))
                 .thenComposeAsync(this::run, Background.EXECUTOR)
                 .exceptionally(failure -> String.valueOf(Failures.cause(failure).getMessage()))
                 .thenAcceptAsync(this::again, Background.EXECUTOR);
     }
 
-    private CompletableFuture<String> run(LeaseSession session) {
-        if (unrevoked != null) { // a new leader has renewed the old lease, whose key would block the next round
-            unrevoked.close();
-            unrevoked = null;
+    private <T> CompletableFuture<T> stoppable(CompletableFuture<T> next) {
+        step = next;
+        if (isStopped) {
+            next.cancel(false);
         }
+        return next;
+    }
+
+    private CompletableFuture<String> run(LeaseSession session) {
         long startNs = System.nanoTime();
         CompletableFuture<String> own = new CompletableFuture<>();
         end = own;
@@ -111,10 +117,7 @@ final class SessionLoop {
                     return null;
                 })
                 .thenCompose(done -> session.revoke())
-                .handle((revoked, failure) -> {
-                    unrevoked = failure == null ? null : session;
-                    return own.getNow("ended");
-                });
+                .handle((revoked, retriedLater) -> own.getNow("ended"));
     }
 
     private void again(String why) {
@@ -128,6 +131,7 @@ final class SessionLoop {
             LOG.log(System.Logger.Level.WARNING, "{0} is retrying with a new lease: {1}", subject, why);
         }
         long ceilingNs = Math.min(PAUSE_MAX_NS, PAUSE_MIN_NS << Math.min(failureCount++, 10));
-        Background.after(ThreadLocalRandom.current().nextLong(ceilingNs / 2, ceilingNs), this::open);
+        var unused = stoppable(Background.delay(ThreadLocalRandom.current().nextLong(ceilingNs / 2, ceilingNs)))
+                .whenComplete((passed, stopped) -> open());
     }
 }

@@ -19,13 +19,13 @@ import io.stele.transport.codec.CompareResult;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The queue behind locks and elections. Each contender puts a key under a prefix, attached to its lease, and the keys'
@@ -35,10 +35,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * still exists, because its lease may have expired during the wait.
  */
 final class WaitQueue {
-    static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
-
-    private static final long LEAVE_AGAIN_NS = TimeUnit.SECONDS.toNanos(1);
-
     private final ClientView client;
     private final Bytes prefix;
 
@@ -51,6 +47,7 @@ final class WaitQueue {
     private final AtomicLong waitCount = new AtomicLong();
 
     private volatile boolean isStopped;
+    private volatile CompletableFuture<Place> entered = CompletableFuture.completedFuture(null);
 
     WaitQueue(ClientView client, Bytes prefix) {
         this(client, prefix, 1);
@@ -73,13 +70,12 @@ final class WaitQueue {
 
     /** Puts the key if it is absent. Its create revision is its position in the queue. */
     CompletableFuture<Place> enter(LeaseSession session, Bytes key, Bytes value) {
-        return session.hasLeft(key)
-                .thenCompose(gone -> client.kv()
-                        .txn()
-                        .when(Compare.createRevision(key, CompareResult.EQUAL, 0))
-                        .then(Op.put(key, value, PutOptions.DEFAULT.withLease(session.leaseId())))
-                        .otherwise(Op.get(key))
-                        .commit())
+        return client.kv()
+                .txn()
+                .when(Compare.createRevision(key, CompareResult.EQUAL, 0))
+                .then(Op.put(key, value, PutOptions.DEFAULT.withLease(session.leaseId())))
+                .otherwise(Op.get(key))
+                .commit()
                 .thenApply(result -> {
                     KeyValue existing = result.succeeded()
                             ? null
@@ -118,47 +114,102 @@ final class WaitQueue {
         waits.values().forEach(wait -> wait.cancel(false));
     }
 
-    /**
-     * Wraps the wait of this object's only waiter. If the result is cancelled or fails, the waiter's key is deleted, or
-     * it would reach the front and block all others. A failure is reported only after that, so that the next attempt
-     * does not find the key.
-     */
-    <T> CompletableFuture<T> orLeave(
-            LeaseSession session, Bytes key, CompletableFuture<Place> entered, CompletableFuture<T> turn) {
+    /** Like the other form, for a call without a timeout. */
+    <T> CompletableFuture<T> contend(
+            LeaseSession session, Bytes key, Bytes value, Function<Place, CompletableFuture<T>> turn) {
         CompletableFuture<T> result = new CompletableFuture<>();
-        CompletableFuture<Void> over = turn.thenAccept(value -> {
-                    if (!result.complete(value)) {
-                        throw new CancellationException();
-                    }
-                })
-                .exceptionallyCompose(failure -> entered.thenCompose(this::leave)
-                        .whenComplete((left, unknown) -> result.completeExceptionally(failure))
-                        .exceptionallyCompose(notLeft -> leaveLater(session, entered, notLeft)));
-        session.attempts(key, result, over);
-        var unusedEnd = result.whenComplete((value, failure) -> stopWaiting());
+        var unused = contend(session, key, value, turn, result, result::completeExceptionally);
         return result;
     }
 
-    /** Retries the deletion for as long as the lease, and with it the key, lives. */
-    private CompletableFuture<Void> leaveLater(
-            LeaseSession session, CompletableFuture<Place> entered, Throwable notLeft) {
-        if (entered.isCompletedExceptionally() || !session.isLive()) {
-            return CompletableFuture.failedFuture(notLeft);
-        }
-        return Background.delay(LEAVE_AGAIN_NS)
-                .thenCompose(now -> entered.thenCompose(this::leave))
-                .exceptionallyCompose(again -> leaveLater(session, entered, again));
+    /**
+     * Enters this object's only waiter, and completes the result with the value of its turn. If that fails or the
+     * caller has given up, the key is deleted, or it would reach the front and block all others.
+     *
+     * @param onFailure called once the key is deleted, or at once if the cluster is unavailable
+     * @return completes when the result was delivered, or fails when the waiter has withdrawn
+     */
+    <T> CompletableFuture<Void> contend(
+            LeaseSession session,
+            Bytes key,
+            Bytes value,
+            Function<Place, CompletableFuture<T>> turn,
+            CompletableFuture<T> result,
+            Consumer<Throwable> onFailure) {
+        // The read tells whether a key that exists after a put of unknown outcome is this attempt's.
+        entered = session.hasLeft(key).thenCompose(gone -> client.kv().get(key)).thenCompose(found -> {
+            KeyValue existing = found.first();
+            if (result.isDone()) {
+                throw new CancellationException();
+            }
+            return existing == null
+                    ? enter(session, key, value)
+                    : CompletableFuture.completedFuture(new Place(key, existing.createRevision(), existing));
+        });
+        CompletableFuture<Void> over = entered.thenCompose(turn)
+                .thenAccept(reached -> {
+                    if (!result.complete(reached)) {
+                        throw new CancellationException();
+                    }
+                })
+                .exceptionallyCompose(failure -> {
+                    Cleanup<Void> leaving = new Cleanup<>(client, () -> withdraw(key), notLeft -> session.isLive());
+                    if (Failures.isUnavailable(failure)) {
+                        onFailure.accept(failure);
+                    }
+                    return leaving.first
+                            .handle((left, notLeft) -> failure)
+                            .thenAccept(onFailure)
+                            .thenCompose(reported -> leaving.over)
+                            .thenCompose(left -> CompletableFuture.failedFuture(failure));
+                });
+        session.attempts(key, result, over);
+        var unusedEnd = result.whenComplete((reached, failure) -> stopWaiting());
+        return over;
     }
 
-    /** Deletes the key unless it existed before this attempt, so a leader that campaigns again stays the leader. */
-    CompletableFuture<Void> leave(Place place) {
-        return place.before() == null
-                ? leave(client, place.key(), place.revision())
-                : CompletableFuture.completedFuture(null);
+    /** Completes when the put of {@link #contend} is no longer in flight. */
+    CompletableFuture<?> putSettled() {
+        return entered.handle((place, failure) -> place);
+    }
+
+    /** Keeps a key that existed before this attempt, so a leader that campaigns again stays the leader. */
+    private CompletableFuture<Void> withdraw(Bytes key) {
+        return entered.exceptionallyCompose(failure ->
+                        Failures.isOutcomeUnknown(failure) ? find(key) : CompletableFuture.completedFuture(null))
+                .thenCompose(place -> place != null && place.before() == null
+                        ? deleteIfCreated(client, key, place.revision())
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    /** The key's place, or null. The delete changes nothing, but orders this behind a put that is not yet applied. */
+    private CompletableFuture<Place> find(Bytes key) {
+        return client.kv()
+                .txn()
+                .when(Compare.createRevision(key, CompareResult.EQUAL, 0))
+                .then(Op.delete(key))
+                .otherwise(Op.get(key))
+                .commit()
+                .thenApply(result -> result.succeeded()
+                        ? null
+                        : new Place(
+                                key,
+                                ((GetResult) result.results().get(0)).first().createRevision(),
+                                null));
+    }
+
+    /** Gives up an acquisition. If the result fails because the cluster is unavailable, this is retried. */
+    static CompletableFuture<Void> leave(ClientView client, Bytes key, long revision) {
+        long restoreCount = client.restoreCount();
+        return new Cleanup<>(
+                        client,
+                        () -> deleteIfCreated(client, key, revision),
+                        failure -> Failures.isUnavailable(failure) && restoreCount == client.restoreCount())
+                .first;
     }
 
     /** Deletes the key only if it has this create revision, because a session uses the same key for each attempt. */
-    static CompletableFuture<Void> leave(ClientView client, Bytes key, long revision) {
+    private static CompletableFuture<Void> deleteIfCreated(ClientView client, Bytes key, long revision) {
         return client.kv()
                 .txn()
                 .when(Compare.createRevision(key, CompareResult.EQUAL, revision))
@@ -242,10 +293,5 @@ final class WaitQueue {
             happened.completeExceptionally(client.isClosed() ? Failures.clientClosed() : e);
         }
         return happened;
-    }
-
-    /** Runs the action after the timeout, unless the result is complete by then. */
-    static void onTimeout(Duration timeout, CompletableFuture<?> result, Runnable action) {
-        Background.unlessDone(result, TimeUnit.NANOSECONDS.convert(timeout), action);
     }
 }

@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * A queue for many producers and consumers, ordered by priority and then by age. Taking an item deletes it, so each
@@ -32,6 +32,7 @@ public final class WorkQueue {
             .withPrefix()
             .withSort(SortTarget.CREATE, SortOrder.ASCEND)
             .withLimit(1);
+    private static final System.Logger LOG = System.getLogger(WorkQueue.class.getName());
 
     private final ClientView client;
     private final Bytes prefix;
@@ -66,70 +67,50 @@ public final class WorkQueue {
      * #poll}: after a timed-out {@code get}, the pending call still consumes an item.
      */
     public CompletableFuture<Bytes> take() {
-        Taker<Bytes> taker = new Taker<>(item -> item);
-        var unused = serve(taker).whenComplete((onServed, failure) -> {
-            if (failure != null) {
-                taker.item.completeExceptionally(failure);
-            }
-        });
-        return taker.item;
+        CompletableFuture<Bytes> result = new CompletableFuture<>();
+        WaitQueue waits = new WaitQueue(client, prefix);
+        var unusedEnd = result.whenComplete((item, failure) -> waits.stopWaiting());
+        client.beforeClose(
+                waits::stopWaiting,
+                serve(new Taker(waits, result, result::complete)).exceptionally(failure -> {
+                    result.completeExceptionally(Failures.isCancellation(failure) ? Failures.clientClosed() : failure);
+                    return null;
+                }));
+        return result;
     }
 
     /**
-     * Removes and returns the next item, or returns empty if the queue stays empty for the timeout. Nothing is taken
-     * after an empty result. Requests to the cluster keep their own timeout.
+     * Removes and returns the next item, or returns empty in time, like {@link Mutex#tryLock(Duration)}. An item whose
+     * removal is confirmed only after that is put back. Fails with {@link io.stele.client.UnknownOutcomeException} if
+     * the reply to a removal is lost; after an empty result, that is logged with the item's key.
      */
     public CompletableFuture<Optional<Bytes>> poll(Duration timeout) {
-        Taker<Optional<Bytes>> taker = new Taker<>(Optional::of);
-        WaitQueue.onTimeout(timeout, taker.item, taker::stopWaiting);
-        var unused = serve(taker).whenComplete((onServed, failure) -> {
-            if (Failures.isCancellation(failure)) {
-                taker.item.complete(Optional.empty());
-            } else if (failure != null) {
-                taker.item.completeExceptionally(failure);
-            }
-        });
-        return taker.item;
+        return new TimedWait<Bytes>(client, this::attempt, WorkQueue::mayRetry).start(timeout);
     }
 
-    /** One pending {@link #take} or {@link #poll}. */
-    private static final class Taker<T> {
-        final CompletableFuture<T> item = new CompletableFuture<>();
-        private final Function<Bytes, T> wrap;
-        private volatile boolean isStopped;
-        private volatile CompletableFuture<Void> put = CompletableFuture.completedFuture(null);
-
-        Taker(Function<Bytes, T> wrap) {
-            this.wrap = wrap;
-            var unused = item.whenComplete((taken, failure) -> stopWaiting());
-        }
-
-        void stopWaiting() {
-            isStopped = true;
-            put.cancel(false);
-        }
-
-        boolean accept(Bytes value) {
-            return item.complete(wrap.apply(value));
-        }
-
-        CompletableFuture<Void> awaits(CompletableFuture<Void> nextPut) {
-            put = nextPut;
-            if (isStopped) {
-                nextPut.cancel(false);
-            }
-            return nextPut;
-        }
+    private static boolean mayRetry(Throwable failure) {
+        return Failures.isUnavailable(failure) && !Failures.isOutcomeUnknown(failure);
     }
 
-    private CompletableFuture<Void> serve(Taker<?> taker) {
-        if (taker.item.isDone()) {
+    private CompletableFuture<?> attempt(TimedWait<Bytes> wait) {
+        WaitQueue waits = new WaitQueue(client, prefix);
+        wait.onExpiry(waits::stopWaiting);
+        return serve(new Taker(waits, wait.result, item -> wait.result.complete(Optional.of(item))));
+    }
+
+    /** One pending {@link #take} or {@link #poll}. {@code accept} returns false if the caller has given up. */
+    private record Taker(WaitQueue waits, CompletableFuture<?> result, Predicate<Bytes> accept) {}
+
+    private CompletableFuture<Void> serve(Taker taker) {
+        if (taker.result.isDone()) {
             return CompletableFuture.completedFuture(null);
         }
         return client.kv()
                 .get(prefix, MOST_URGENT)
                 .thenCompose(found -> found.first() == null
-                        ? taker.awaits(nextPut(found.header().revision() + 1)).thenCompose(put -> serve(taker))
+                        ? taker.waits
+                                .untilStopped(nextPut(found.header().revision() + 1))
+                                .thenCompose(put -> serve(taker))
                         : serveOldest(taker, found.first().key()));
     }
 
@@ -139,11 +120,11 @@ public final class WorkQueue {
     }
 
     /** Takes the oldest item that has the same priority as this key. */
-    private CompletableFuture<Void> serveOldest(Taker<?> taker, Bytes key) {
+    private CompletableFuture<Void> serveOldest(Taker taker, Bytes key) {
         Bytes priority = Bytes.of(key.utf8().substring(0, key.utf8().lastIndexOf('/') + 1));
         return client.kv().get(priority, OLDEST).thenCompose(found -> {
             KeyValue item = found.first();
-            if (item == null || taker.item.isDone()) {
+            if (item == null || taker.result.isDone()) {
                 return serve(taker);
             }
             return client.kv()
@@ -151,14 +132,36 @@ public final class WorkQueue {
                     .when(Compare.modRevision(item.key(), CompareResult.EQUAL, item.modRevision()))
                     .then(Op.delete(item.key()))
                     .commit()
+                    .whenComplete((result, failure) -> {
+                        if (Failures.isOutcomeUnknown(failure) && taker.result.isDone()) {
+                            warnOfLoss(item, failure);
+                        }
+                    })
                     .thenCompose(result -> result.succeeded() ? handOver(taker, item) : serve(taker));
         });
     }
 
     /** If the taker gave up while the item was being removed, the item is put back, last within its priority. */
-    private CompletableFuture<Void> handOver(Taker<?> taker, KeyValue item) {
-        return taker.accept(item.value())
-                ? CompletableFuture.completedFuture(null)
-                : client.kv().put(item.key(), item.value()).thenAccept(back -> {});
+    private CompletableFuture<Void> handOver(Taker taker, KeyValue item) {
+        if (taker.accept.test(item.value())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Predicate<Throwable> retryOrWarn = failure -> {
+            boolean again = mayRetry(failure) && !client.isClosed(); // a second put could deliver the item twice
+            if (!again) {
+                warnOfLoss(item, failure);
+            }
+            return again;
+        };
+        return new Cleanup<>(client, () -> client.kv().put(item.key(), item.value()), retryOrWarn).over;
+    }
+
+    private static void warnOfLoss(KeyValue item, Throwable failure) {
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "the queue item {0} of revision {1} may have been removed for a consumer that had given up: {2}",
+                item.key(),
+                Long.toString(item.modRevision()),
+                Failures.cause(failure).getMessage());
     }
 }

@@ -1,0 +1,43 @@
+package io.stele.client;
+
+import io.stele.client.internal.Background;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** The work that a closing client stops, and then lets delete its keys. See {@link ClientView#beforeClose}. */
+final class Releases {
+    private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long POLL_NS = TimeUnit.MICROSECONDS.toNanos(200);
+
+    private record Work(Runnable stop, CompletableFuture<?> finished) {}
+
+    private final Set<Work> pending = ConcurrentHashMap.newKeySet();
+    private volatile boolean isClosing;
+
+    void add(Runnable stop, CompletableFuture<?> finished) {
+        Work work = new Work(stop, finished);
+        pending.add(work);
+        var unused = finished.whenComplete((value, failure) -> pending.remove(work));
+        if (isClosing) {
+            Background.EXECUTOR.execute(stop);
+        }
+    }
+
+    boolean isClosing() {
+        return isClosing;
+    }
+
+    /** Stops all work, and waits for it and for the work that it adds while that is worthwhile. */
+    void close(BooleanSupplier isWorthWaiting) {
+        isClosing = true;
+        pending.forEach(work -> Background.EXECUTOR.execute(work.stop));
+        long deadlineNs = System.nanoTime() + WAIT_NS;
+        while (!pending.isEmpty() && deadlineNs - System.nanoTime() > 0 && isWorthWaiting.getAsBoolean()) {
+            LockSupport.parkNanos(POLL_NS);
+        }
+    }
+}
