@@ -1,6 +1,8 @@
 package io.stele.server.watch;
 
+import io.stele.machine.MachineView;
 import io.stele.machine.kv.HistoryReader;
+import io.stele.transport.client.SharedPool;
 import java.util.ArrayList;
 
 /**
@@ -15,6 +17,9 @@ final class Dispatcher implements MatchHandler {
     /** Parsing this many bytes for selector watches counts as one match. */
     private static final int PARSED_BYTES_PER_MATCH = 64;
 
+    /** What a match costs, in bytes examined. */
+    private static final int BYTES_PER_MATCH = 32;
+
     private static final int KEY_FIRST_LENGTH = 256;
 
     private final EventLog log;
@@ -23,6 +28,7 @@ final class Dispatcher implements MatchHandler {
     private final FrameWriter writer;
     private final WatchCatchUp catchUp;
     private final EventBatch batch;
+    private final int sharedReceiversMin;
     private final SelectorMatch selectors = new SelectorMatch();
     private final ArrayList<WatchSession> touched = new ArrayList<>();
     private final ArrayList<Watcher> leftBehind = new ArrayList<>();
@@ -38,27 +44,38 @@ final class Dispatcher implements MatchHandler {
     private int sub;
     private boolean isDeletion;
 
-    Dispatcher(EventLog log, HistorySlices slices, WatchLimits limits, WatchOutput output, WatchCatchUp catchUp) {
+    Dispatcher(
+            EventLog log,
+            HistorySlices slices,
+            WatchLimits limits,
+            WatchOutput output,
+            SharedPool pool,
+            WatchCatchUp catchUp) {
         this.log = log;
         this.slices = slices;
         batch = new EventBatch(limits.batchEvents, limits.batchBytes);
+        sharedReceiversMin = limits.sharedReceiversMin;
         this.output = output;
         this.catchUp = catchUp;
-        writer = new FrameWriter(output, limits.frameBytes);
+        writer = new FrameWriter(output, pool, limits.frameBytes);
     }
 
     /** Sets the history in which previous values are looked up. */
-    void history(HistoryReader history) {
-        batch.history(history);
+    void source(MachineView machine, HistoryReader history) {
+        batch.source(machine, history);
+    }
+
+    /** Whether a step could send the session something. */
+    boolean canServe(WatchSession session) {
+        return output.hasCapacity(session.connectionId) && !writer.mustWait(session);
     }
 
     /**
-     * Delivers about {@code bytesMax} of the events from the group's position up to {@code (untilMain, untilSub)},
-     * which must be ahead of it. Returns the bytes examined.
+     * Delivers one batch of the events from the group's position up to {@code (untilMain, untilSub)}, which must be
+     * ahead of it. Returns its cost, in bytes examined.
      */
-    int step(WatcherGroup group, long untilMain, int untilSub, int bytesMax, long cycleNs) {
+    int step(WatcherGroup group, long untilMain, int untilSub, long cycleNs) {
         assert group.isBefore(untilMain, untilSub);
-        batch.bytesMax(bytesMax);
         nowNs = cycleNs;
         parsedBytes = 0;
         if (log.has(group.main)) {
@@ -69,11 +86,13 @@ final class Dispatcher implements MatchHandler {
         if (batch.count() == 0) {
             throw new IllegalStateException("no event at " + group.main + "." + group.sub);
         }
+        int count = 0;
+        long matchBytes;
         try {
-            int count = 0;
             while (count < batch.count() && matchCount < MATCHES_MAX) {
                 match(group, count++);
             }
+            matchBytes = (long) BYTES_PER_MATCH * matchCount;
             flush(group, count);
         } finally {
             forgetMatches();
@@ -83,7 +102,7 @@ final class Dispatcher implements MatchHandler {
             }
             leftBehind.clear();
         }
-        return (int) Math.min(Integer.MAX_VALUE / 2, batch.bytes() + parsedBytes);
+        return (int) Math.min(Integer.MAX_VALUE / 2, Math.max(batch.bytes() + parsedBytes, matchBytes));
     }
 
     /** Whether the last step had something to send, and all of it was refused. */
@@ -155,6 +174,7 @@ final class Dispatcher implements MatchHandler {
     private void flush(WatcherGroup group, int endEvent) {
         servedCount += touched.size();
         isRefused = !touched.isEmpty();
+        writer.hasManyReceivers(touched.size() + catchUp.sessionCount() >= sharedReceiversMin);
         for (int i = 0; i < touched.size(); i++) {
             WatchSession session = touched.get(i);
             boolean hasCapacity = output.hasCapacity(session.connectionId);

@@ -1,5 +1,6 @@
 package io.stele.server.watch;
 
+import io.stele.machine.MachineView;
 import io.stele.machine.kv.HistoryReader;
 import io.stele.machine.record.RevisionView;
 import io.stele.transport.LongBuffer;
@@ -16,7 +17,7 @@ import org.agrona.MutableDirectBuffer;
  */
 final class EventBatch {
     private static final int NOT_READ = -1;
-    private static final int KEPT_LENGTH = 1024 * 1024;
+    private static final int KEPT_LENGTH = LongBuffer.HEAP_LENGTH_MAX;
     private static final int PAIR_OVERHEAD =
             MessageHeaderEncoder.ENCODED_LENGTH + KeyValueEncoder.BLOCK_LENGTH + 2 * Integer.BYTES;
 
@@ -24,7 +25,7 @@ final class EventBatch {
     private static final int PREVIOUS_BYTES_MAX = 8 * 1024 * 1024;
 
     private final int eventsMax;
-    private final int bytesLimit;
+    private final int bytesMax;
     private final int[] offsets;
     private final int[] previousOffsets;
     private final int[] previousLengths;
@@ -32,29 +33,29 @@ final class EventBatch {
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final KeyValueEncoder keyValue = new KeyValueEncoder();
     private HistoryReader history;
+    private MachineView machine;
     private DirectBuffer buffer;
     private MutableDirectBuffer previousBuffer = new ExpandableDirectByteBuffer(4096);
     private int previousEnd;
-    private int bytesMax;
     private int count;
     private int bytes;
 
     EventBatch(int eventsMax, int bytesMax) {
         this.eventsMax = eventsMax;
-        bytesLimit = bytesMax;
         this.bytesMax = bytesMax;
         offsets = new int[eventsMax];
         previousOffsets = new int[eventsMax];
         previousLengths = new int[eventsMax];
     }
 
-    void history(HistoryReader value) {
-        history = value;
+    void source(MachineView value, HistoryReader reader) {
+        machine = value;
+        history = reader;
     }
 
-    /** How much the next batches hold, at most. */
-    void bytesMax(int value) {
-        bytesMax = Math.min(value, bytesLimit);
+    /** Events up to this revision have no previous values. */
+    long compactRevision() {
+        return machine.compactRevision();
     }
 
     /** Empties the batch; the next events are in this buffer. */
@@ -71,7 +72,7 @@ final class EventBatch {
     /** Adds the record at this offset, unless the batch is full; the first one always fits. */
     boolean add(int offset) {
         int length = EventRecordDescriptor.length(buffer, offset);
-        if (count == eventsMax || (count > 0 && bytes + length > bytesMax)) {
+        if (count == eventsMax || (count > 0 && (bytes + length > bytesMax || isBoundary(offset)))) {
             return false;
         }
         offsets[count] = offset;
@@ -79,6 +80,12 @@ final class EventBatch {
         count++;
         bytes += length;
         return true;
+    }
+
+    /** Connections at different positions end their batches at the same events, and can share frames from there on. */
+    private boolean isBoundary(int offset) {
+        int sub = EventRecordDescriptor.sub(buffer, offset);
+        return (sub == 0 ? EventRecordDescriptor.main(buffer, offset) : sub) % eventsMax == 0;
     }
 
     int count() {

@@ -25,6 +25,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class EventLog implements ChangeListener {
     private static final Cleaner MEMORY = Cleaner.create();
 
+    /** Within a revision, every so many events are marked, so that a reader need not scan from its start. */
+    private static final int MARK_INTERVAL = 64;
+
     private final int capacity;
     private final int mask;
     /** Where each revision in the log begins, by revision. */
@@ -32,6 +35,10 @@ final class EventLog implements ChangeListener {
 
     private final int positionMask;
     private final EventRecordDescriptor.Encoders encoders = new EventRecordDescriptor.Encoders();
+    /** The positions of the newest marked events: a ring with a place for each that the log can hold. */
+    private final long[] marks;
+
+    private long markCount;
     private UnsafeBuffer buffer;
     private long head;
     private long tail;
@@ -51,6 +58,7 @@ final class EventLog implements ChangeListener {
         mask = capacity - 1;
         positions = new long[revisionsMax];
         positionMask = revisionsMax - 1;
+        marks = new long[1 + capacity / (MARK_INTERVAL * EventRecordDescriptor.HEADER_LENGTH)];
     }
 
     /** Keeps events from this revision on, forgetting others. */
@@ -116,6 +124,8 @@ final class EventLog implements ChangeListener {
                 dropFirst();
             }
             positions[(int) main & positionMask] = head;
+        } else if (sub % MARK_INTERVAL == 0) {
+            marks[(int) (markCount++ % marks.length)] = head;
         }
         EventRecordDescriptor.encode(buffer, offset, main, sub, change, encoders);
         lastOffset = offset;
@@ -160,10 +170,34 @@ final class EventLog implements ChangeListener {
         return begin >= tail && begin < head ? begin : head;
     }
 
+    /** The position of the event, or of one shortly before it in its revision. */
+    private long seek(long main, int sub) {
+        long found = positions[(int) main & positionMask];
+        long low = Math.max(0, markCount - marks.length);
+        long high = sub < MARK_INTERVAL ? low : markCount;
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            long mark = marks[(int) (middle % marks.length)];
+            if (mark > found && isAfter(mark, main, sub)) {
+                high = middle;
+            } else {
+                found = Math.max(found, mark);
+                low = middle + 1;
+            }
+        }
+        return found;
+    }
+
+    private boolean isAfter(long position, long main, int sub) {
+        int offset = (int) position & mask;
+        return Position.isBefore(
+                main, sub, EventRecordDescriptor.main(buffer, offset), EventRecordDescriptor.sub(buffer, offset));
+    }
+
     /** Adds the events from one position up to another to a batch, until the batch is full. */
     void fill(EventBatch batch, long main, int sub, long untilMain, int untilSub) {
         assert has(main);
-        long position = positions[(int) main & positionMask];
+        long position = seek(main, sub);
         batch.begin(buffer);
         while (position < head) {
             int offset = (int) position & mask;

@@ -1,6 +1,8 @@
 package io.stele.server.watch;
 
 import io.stele.transport.LongBuffer;
+import io.stele.transport.client.SharedBytes;
+import io.stele.transport.client.SharedPool;
 import io.stele.transport.codec.EventFlagsEncoder;
 import io.stele.transport.codec.MessageHeaderEncoder;
 import io.stele.transport.codec.ReplyFlagsEncoder;
@@ -20,6 +22,9 @@ import org.agrona.MutableDirectBuffer;
  * <p>A frame is flagged as a fragment if one of its watchers has further events in its last revision. That revision
  * stays open for its watchers until they get an unflagged frame or a later revision. A frame that starts with the rest
  * of a revision ends with that revision; otherwise every frame could be a fragment.
+ *
+ * <p>Events that are long, or that many connections may need, go into the {@link SharedPool} under their first event.
+ * A later frame that starts with the same events takes them from there, and ends where they end.
  */
 final class FrameWriter {
     /** Every event of the match list was sent. */
@@ -29,10 +34,17 @@ final class FrameWriter {
     private static final int TARGETS_MAX = 4096;
 
     private static final int FIRST_LENGTH = 128 * 1024;
-    private static final int KEPT_LENGTH = 512 * 1024;
+    private static final int KEPT_LENGTH = 2 * LongBuffer.HEAP_LENGTH_MAX;
     private static final long NONE = -1;
 
+    /** Events that fill less than this part of a frame are cheaper to copy than to share. */
+    private static final int SHARED_FRACTION = 32;
+
+    /** {@link SharedBytes#contents}: the index of {@link #previousAfter}, which two numbers per event follow. */
+    private static final int PREVIOUS_AFTER = 0;
+
     private final WatchOutput output;
+    private final SharedPool pool;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private final WatchEventsEncoder events = new WatchEventsEncoder();
     /** A frame is sent when the next event would make it longer; an event is never cut. */
@@ -40,6 +52,7 @@ final class FrameWriter {
 
     private MutableDirectBuffer frame = new ExpandableDirectByteBuffer(FIRST_LENGTH);
     private int length;
+    private int headLength;
 
     private WatcherGroup group;
     private MatchList matches;
@@ -54,11 +67,28 @@ final class FrameWriter {
     /** The revision of which a watcher of the run has a part already; else {@link #NONE}. */
     private long runRestOf;
 
-    private int lastEvent;
+    /** The run's events if the pool has them already; else null, and they are in {@link #frame}. */
+    private SharedBytes runShared;
 
-    FrameWriter(WatchOutput output, int frameBytes) {
+    private int lastEvent;
+    private boolean hasManyReceivers;
+
+    FrameWriter(WatchOutput output, SharedPool pool, int frameBytes) {
         this.output = output;
+        this.pool = pool;
         this.frameBytes = frameBytes;
+    }
+
+    /** Sets whether many connections may need the events of the next calls. */
+    void hasManyReceivers(boolean value) {
+        hasManyReceivers = value;
+    }
+
+    /** Whether the session's next frame would be refused for the same reason as its last. */
+    boolean mustWait(WatchSession session) {
+        session.awaitsPacing = session.awaitsPacing && output.isPacing(session.connectionId);
+        session.awaitsMemory = session.awaitsMemory && !pool.hasCapacity();
+        return session.awaitsPacing || session.awaitsMemory;
     }
 
     /**
@@ -86,6 +116,10 @@ final class FrameWriter {
             }
             if (runEvents == 0) {
                 beginRun(i, next);
+                if (runShared == null && mustWaitForMemory(lengthOf(event))) {
+                    session.awaitsMemory = true;
+                    return runFrom;
+                }
             }
             append(event, i, next);
             i = next;
@@ -117,9 +151,19 @@ final class FrameWriter {
     }
 
     private boolean goesOn(int from, int to, int event) {
-        return length + lengthOf(event) <= frameBytes
-                && (runRestOf == NONE || runRestOf == batch.main(event))
-                && matches.isSame(runFrom, runTo, from, to);
+        if (runShared != null) {
+            return runEvents < eventCount(runShared);
+        }
+        return mayJoin(from, to, event) && length + lengthOf(event) <= frameBytes;
+    }
+
+    private boolean mayJoin(int from, int to, int event) {
+        return (runRestOf == NONE || runRestOf == batch.main(event)) && matches.isSame(runFrom, runTo, from, to);
+    }
+
+    /** The rest of a revision does not wait, because the streams that hold the memory may be waiting for its end. */
+    private boolean mustWaitForMemory(int eventLength) {
+        return eventLength > frameBytes && runRestOf == NONE && !pool.hasCapacity();
     }
 
     private int lengthOf(int event) {
@@ -138,9 +182,79 @@ final class FrameWriter {
                 runRestOf = main;
             }
         }
+        SharedBytes candidate = pool.find(sharedKey());
+        runShared = candidate != null && startsRun(candidate) ? candidate : null;
+    }
+
+    private long sharedKey() {
+        return 31 * (31 * (batch.main(matches.event(runFrom)) << Short.SIZE) + subAndFlags(runFrom)) + previousAfter();
+    }
+
+    /** The run's events after this revision have previous values; {@link #NONE} if none was requested. */
+    private long previousAfter() {
+        return withPrevious ? Math.max(batch.compactRevision(), batch.main(matches.event(runFrom)) - 1) : NONE;
+    }
+
+    private long subAndFlags(int match) {
+        return (long) batch.sub(matches.event(match)) << Byte.SIZE | Byte.toUnsignedLong(matches.flags(match));
+    }
+
+    private static int eventCount(SharedBytes shared) {
+        return shared.contents().length / 2;
+    }
+
+    /** Whether the run could start with exactly these events. */
+    private boolean startsRun(SharedBytes shared) {
+        long[] contents = shared.contents();
+        int from = runFrom;
+        for (int at = PREVIOUS_AFTER + 1; at < contents.length; at += 2) {
+            if (from == matches.count()) {
+                return false;
+            }
+            int event = matches.event(from);
+            int to = Math.min(matches.endOfEvent(from), from + TARGETS_MAX);
+            if (contents[at] != batch.main(event)
+                    || contents[at + 1] != subAndFlags(from)
+                    || !mayJoin(from, to, event)) {
+                return false;
+            }
+            from = to;
+        }
+        return contents[PREVIOUS_AFTER] == previousAfter();
+    }
+
+    /** Moves the run's events to the pool if that is worthwhile and possible; else returns null. */
+    private SharedBytes share() {
+        int eventsLength = length - headLength;
+        boolean isWorthwhile =
+                eventsLength > frameBytes || (hasManyReceivers && eventsLength >= frameBytes / SHARED_FRACTION);
+        if (!isWorthwhile || !pool.hasCapacity()) {
+            return null;
+        }
+        long[] contents = new long[1 + 2 * runEvents];
+        contents[PREVIOUS_AFTER] = previousAfter();
+        for (int i = 0; i < runEvents; i++) {
+            int match = runFrom + i * (runTo - runFrom);
+            contents[1 + 2 * i] = batch.main(matches.event(match));
+            contents[2 + 2 * i] = subAndFlags(match);
+        }
+        return pool.add(sharedKey(), contents, frame, headLength, eventsLength);
     }
 
     private void append(int event, int from, int to) {
+        if (runShared == null) {
+            encode(event, from);
+        }
+        if (!batch.isOnly(event)) {
+            for (int i = from; i < to; i++) {
+                matches.watcher(i).pendingCount--;
+            }
+        }
+        lastEvent = event;
+        runEvents++;
+    }
+
+    private void encode(int event, int from) {
         int previousLength = withPrevious ? batch.previousLength(event) : 0;
         frame = LongBuffer.expanded(frame, length, batch.wireLength(event) + previousLength);
         frame.putBytes(length, batch.buffer(), batch.wireOffset(event), batch.wireLength(event));
@@ -154,20 +268,22 @@ final class FrameWriter {
             frame.putBytes(length, batch.previousBuffer(), batch.previousOffset(event), previousLength);
             length += previousLength;
         }
-        if (!batch.isOnly(event)) {
-            for (int i = from; i < to; i++) {
-                matches.watcher(i).pendingCount--;
-            }
+    }
+
+    private boolean send(WatchSession session) {
+        SharedBytes shared = runShared == null ? share() : runShared;
+        if (shared == null) {
+            return output.send(session.connectionId, frame, 0, length);
         }
-        lastEvent = event;
-        runEvents++;
+        session.awaitsPacing = !output.send(session.connectionId, frame, headLength, shared);
+        return !session.awaitsPacing;
     }
 
     private boolean endRun(WatchSession session, long nowNs) {
         long main = batch.main(lastEvent);
         boolean isFragment = main == incompleteMain || (!batch.isOnly(lastEvent) && isAnyPending());
         finish(main, runEvents, isFragment);
-        if (!output.send(session.connectionId, frame, 0, length)) {
+        if (!send(session)) {
             return false;
         }
         runEvents = 0;
@@ -202,7 +318,8 @@ final class FrameWriter {
         events.wrapAndApplyHeader(frame, 0, header);
         int idsAt = events.limit() + WatchEventsEncoder.watchIdsHeaderLength();
         frame.putInt(events.limit(), idCount * Long.BYTES, ByteOrder.LITTLE_ENDIAN);
-        length = idsAt + idCount * Long.BYTES;
+        headLength = idsAt + idCount * Long.BYTES;
+        length = headLength;
     }
 
     private void putId(int i, long watchId) {

@@ -48,7 +48,7 @@ final class HistorySlice implements ChangeListener {
 
     /** Reads from this position on; there is at least one event there. */
     void load(HistoryReader history, long main, int sub) {
-        if (buffer == null || buffer.capacity() > 2 * bytesMax) {
+        if (buffer == null || buffer.capacity() > LongBuffer.HEAP_LENGTH_MAX) {
             buffer = new ExpandableDirectByteBuffer(bytesMax);
         }
         count = 0;

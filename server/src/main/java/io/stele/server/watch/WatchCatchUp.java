@@ -19,7 +19,6 @@ final class WatchCatchUp {
 
     private final ArrayList<WatchSession> sessions = new ArrayList<>();
     private final WatcherGroup live;
-    private final WatchOutput output;
     private final Consumer<WatcherGroup> beforeStep;
     private int next;
     private boolean hasServed;
@@ -28,9 +27,8 @@ final class WatchCatchUp {
     private int polledWithoutCapacity;
 
     /** {@code beforeStep} ends the watches of a group whose events are gone. */
-    WatchCatchUp(WatcherGroup live, WatchOutput output, Consumer<WatcherGroup> beforeStep) {
+    WatchCatchUp(WatcherGroup live, Consumer<WatcherGroup> beforeStep) {
         this.live = live;
-        this.output = output;
         this.beforeStep = beforeStep;
     }
 
@@ -64,13 +62,12 @@ final class WatchCatchUp {
         hasServed = false;
         int bytes = 0;
         int remaining = Math.min(sessions.size(), SESSIONS_PER_ROUND);
-        polledWithoutCapacity += remaining;
         for (; remaining > 0 && bytes < bytesMax; remaining--) {
+            polledWithoutCapacity++;
             next = next + 1 >= sessions.size() ? 0 : next + 1;
             WatchSession session = sessions.get(next);
-            for (int i = session.groups.size() - 1; i >= 0 && output.hasCapacity(session.connectionId); i--) {
-                int bytesLeft = Math.max(1, bytesMax - bytes);
-                bytes += serve(session, session.groups.get(i), dispatcher, bytesLeft, nowNs);
+            for (int i = session.groups.size() - 1; i >= 0 && dispatcher.canServe(session); i--) {
+                bytes += serve(session, session.groups.get(i), dispatcher, nowNs);
             }
             if (session.groups.isEmpty()) {
                 session.isCatchingUp = false;
@@ -88,7 +85,7 @@ final class WatchCatchUp {
         return mayOthers ? 1 : 0;
     }
 
-    private int serve(WatchSession session, WatcherGroup group, Dispatcher dispatcher, int bytesMax, long nowNs) {
+    private int serve(WatchSession session, WatcherGroup group, Dispatcher dispatcher, long nowNs) {
         beforeStep.accept(group);
         dispatcher.closeOpen(group);
         if (group.count() == 0) {
@@ -100,7 +97,7 @@ final class WatchCatchUp {
         int bytes = 1;
         boolean isRefused = false; // if other replies fill the connection, it wakes the node once it drains
         if (group.isBefore(goal.main, goal.sub)) {
-            bytes += dispatcher.step(group, goal.main, goal.sub, bytesMax, nowNs);
+            bytes += dispatcher.step(group, goal.main, goal.sub, nowNs);
             isRefused = dispatcher.isRefused();
         }
         hasServed |= !isRefused;

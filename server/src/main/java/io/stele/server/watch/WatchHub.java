@@ -7,6 +7,7 @@ import io.stele.machine.index.IndexCatalog;
 import io.stele.machine.index.Selection;
 import io.stele.machine.kv.HistoryReader;
 import io.stele.transport.ApiError;
+import io.stele.transport.client.SharedPool;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.WatchFlagsDecoder;
 import java.util.ArrayDeque;
@@ -38,8 +39,10 @@ public final class WatchHub {
 
     private static final byte[] FIRST_KEY = new byte[1];
 
-    /** Steps that the live group takes in one cycle; more events than that wait for the next one. */
-    private static final int LIVE_STEPS_MAX = 8;
+    /** The live group's work in one cycle, in steps and in their cost; further events wait for the next one. */
+    private static final int LIVE_STEPS_MAX = 32;
+
+    private static final int LIVE_BYTES_MAX = 512 * 1024;
 
     /** Watches whose progress is looked at in one cycle. */
     private static final int PROGRESS_STEPS_MAX = 512;
@@ -49,6 +52,7 @@ public final class WatchHub {
     private final long seed;
     private final EventLog log;
     private final HistorySlices slices;
+    private final SharedPool pool;
     private final WatcherGroup live;
     private final WatchCatchUp catchUp;
     private final Dispatcher dispatcher;
@@ -82,8 +86,9 @@ public final class WatchHub {
         log = new EventLog(limits.logBytes, limits.logRevisionsMax);
         slices = new HistorySlices(limits);
         live = new WatcherGroup(null, machine.revision() + 1, 0, seed);
-        catchUp = new WatchCatchUp(live, output, this::leaveCompacted);
-        dispatcher = new Dispatcher(log, slices, limits, output, catchUp);
+        catchUp = new WatchCatchUp(live, this::leaveCompacted);
+        pool = output.sharedPool();
+        dispatcher = new Dispatcher(log, slices, limits, output, pool, catchUp);
         replies = new WatchReplies(output);
         machine(machine);
     }
@@ -99,7 +104,8 @@ public final class WatchHub {
                 .historyHold(() -> live.count() == 0 || live.main > value.revision() ? Long.MAX_VALUE : oldestNeeded());
         history = machine.reads().history();
         slices.history(history);
-        dispatcher.history(history);
+        dispatcher.source(machine, history);
+        pool.clear();
         if (watchCount > 0) {
             log.begin(machine.revision() + 1);
         }
@@ -413,6 +419,9 @@ public final class WatchHub {
     public int deliver(long nowNs) {
         endUnauthorized();
         endUnindexed();
+        if (catchUp.sessionCount() == 0) {
+            pool.clear(); // every connection has been given its events
+        }
         long end = machine.revision() + 1;
         if (live.main == end && live.open.isEmpty() && awaitingProgress.isEmpty()) {
             return 0;
@@ -432,12 +441,13 @@ public final class WatchHub {
         long end = machine.revision() + 1;
         int steps = 0;
         dispatcher.takeServedCount(); // discard the count of unsynced watchers, which have their own budget
-        while (live.main < end && steps < LIVE_STEPS_MAX) {
+        int bytes = 0;
+        while (live.main < end && steps < LIVE_STEPS_MAX && bytes < LIVE_BYTES_MAX) {
             leaveCompacted(live);
             if (live.count() == 0) {
                 live.moveTo(end, 0);
             } else if (live.main < end) {
-                dispatcher.step(live, end, 0, Integer.MAX_VALUE, nowNs);
+                bytes += dispatcher.step(live, end, 0, nowNs);
             }
             steps++;
         }

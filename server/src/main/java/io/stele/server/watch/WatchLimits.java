@@ -2,7 +2,7 @@ package io.stele.server.watch;
 
 /** Limits on the memory of watches and on the work done for them in one step. */
 public final class WatchLimits {
-    /** Bytes of a history slice or of a batch, unless one event has more. */
+    /** Bytes of a history slice, unless one event has more. */
     private static final int STEP_BYTES = 256 * 1024;
 
     /** The heap bytes of a watch besides its key: measured as 255, and about 60 more on a gRPC stream. */
@@ -13,9 +13,12 @@ public final class WatchLimits {
     int sliceCount = 8;
     int sliceBytes = STEP_BYTES;
     int sliceEvents = 1024;
-    int batchBytes = STEP_BYTES;
+    int batchBytes = 64 * 1024;
     int batchEvents = 512;
     int frameBytes = 64 * 1024;
+    /** For fewer connections, events that fit a frame are cheaper to copy than to share. */
+    int sharedReceiversMin = 16;
+
     int watchesPerConnectionMax = 100_000;
     int watchesMax = 1_000_000;
     long heapBytesMax = 512L * 1024 * 1024;

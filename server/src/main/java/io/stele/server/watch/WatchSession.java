@@ -24,6 +24,11 @@ final class WatchSession {
     /** Whether the hub's round of sessions that catch up includes it. */
     boolean isCatchingUp;
 
+    /** Why its last frame was not sent: shared events were refused, or there was no memory for them. */
+    boolean awaitsPacing;
+
+    boolean awaitsMemory;
+
     /** The highest start revision of any of its watches, including ended ones. */
     private long startRevisionMax;
 

@@ -99,6 +99,7 @@ class SelectorWatchTest {
                 .logBytes(1024 << random.nextInt(8))
                 .slices(2, 512 << random.nextInt(4), 1 + random.nextInt(20))
                 .batch(512 << random.nextInt(5), 1 + random.nextInt(20), 256 << random.nextInt(5));
+        small.sharedReceiversMin = 1;
         LabelWorkload workload = new LabelWorkload(random);
         List<Opened> opened = new ArrayList<>();
         try (WatchFixture fixture = indexed(small);

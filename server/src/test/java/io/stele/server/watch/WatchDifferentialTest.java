@@ -64,6 +64,7 @@ class WatchDifferentialTest {
                 .slices(1 + random.nextInt(3), 200 + random.nextInt(2000), 1 + random.nextInt(20))
                 .batch(100 + random.nextInt(2000), 1 + random.nextInt(12), 100 + random.nextInt(1000))
                 .restNs(random.nextInt(3), 4);
+        limits.sharedReceiversMin = 1;
         try (WatchFixture fixture = new WatchFixture(limits)) {
             new Run(seed, random, fixture).run();
         } catch (RuntimeException | AssertionError e) {

@@ -15,9 +15,13 @@ import io.stele.storage.file.FileStore;
 import io.stele.storage.file.sim.SimDisk;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
+import io.stele.transport.client.SharedBytes;
+import io.stele.transport.client.SharedPool;
 import io.stele.transport.codec.WatchFlagsDecoder;
 import io.stele.transport.codec.WatchFlagsEncoder;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -34,7 +38,14 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
         BooleanSupplier takesFrame = () -> true;
     }
 
+    private static final int POOL_BYTES = 8 * 1024 * 1024;
+
     final Map<Long, Connection> connections = new TreeMap<>();
+    final SharedPool pool = SharedPool.onHeap(POOL_BYTES);
+    /** The distinct shared events that were sent. */
+    final Set<Object> sharedEvents = new HashSet<>();
+
+    boolean isPacing;
     StateMachine machine;
     WatchHub hub;
     long nowNs;
@@ -201,6 +212,22 @@ final class WatchFixture implements WatchOutput, AutoCloseable {
         }
         connection.received.onFrame(buffer, offset, length);
         return true;
+    }
+
+    @Override
+    public boolean send(long connectionId, DirectBuffer head, int length, SharedBytes events) {
+        sharedEvents.add(events.identity());
+        return !isPacing && WatchOutput.super.send(connectionId, head, length, events);
+    }
+
+    @Override
+    public SharedPool sharedPool() {
+        return pool;
+    }
+
+    @Override
+    public boolean isPacing(long connectionId) {
+        return isPacing;
     }
 
     @Override

@@ -563,12 +563,13 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cha
 
     /** {@link NetworkLoop} flushes after the batch. */
     @Override
-    public void write(ByteBuf buffer) {
+    public void write(ByteBuf buffer, SharedBytes tail) {
         if (writtenLengths.isEmpty()) {
             lastWriteNs = loop.nowNs(); // the stall timeout starts when there is something to send
         }
         writtenLengths.addInt(buffer.readableBytes());
-        channel.write(buffer).addListener(this);
+        ChannelFuture written = channel.write(buffer);
+        (tail == null ? written : SharedWrite.start(this, tail)).addListener(this);
         loop.touched(this);
     }
 

@@ -36,6 +36,25 @@ public interface ClientLink extends AutoCloseable {
      */
     int send(long connectionId, DirectBuffer buffer, int offset, int length);
 
+    /**
+     * Likewise for a frame that continues in an entry of {@link #sharedPool}. It is also refused while
+     * {@link #isPacing}, unless it is short.
+     */
+    default int send(long connectionId, DirectBuffer head, int offset, int length, SharedBytes tail) {
+        DirectBuffer frame = tail.joinedTo(head, offset, length);
+        return send(connectionId, frame, 0, frame.capacity());
+    }
+
+    /** The pool for bytes that many connections get. The node asks for it once. */
+    default SharedPool sharedPool() {
+        return SharedPool.onHeap(1024 * 1024);
+    }
+
+    /** Whether the connection's thread must first write the shared bytes that it has. It then wakes the node. */
+    default boolean isPacing(long connectionId) {
+        return false;
+    }
+
     /** While true, a client must authenticate before the link buffers a long request from it. */
     default void requireAuthentication(boolean value) {}
 

@@ -15,7 +15,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The node's end of one connection. The replies of a duty cycle are framed into one pooled off-heap buffer, which is
- * handed to the network thread as it is. A reply is thus copied once, and a batch costs one write.
+ * handed to the network thread as it is. A reply is thus copied once, and a batch costs one write. {@link SharedBytes}
+ * are not copied.
  *
  * <p>Used by the node thread, except where a field says otherwise.
  */
@@ -74,15 +75,20 @@ final class Egress {
         return isRefused.get() && isRefused.getAndSet(false);
     }
 
-    /** Appends one frame. The caller has checked the queue limits. */
-    int append(DirectBuffer reply, int offset, int length, UnsafeBuffer view) {
+    /** Appends one frame, which continues in {@code tail} unless that is null. The caller has checked the limits. */
+    int append(DirectBuffer reply, int offset, int length, SharedBytes tail, UnsafeBuffer view) {
+        Outbox outbox = connection.loop().outbox();
+        if (tail != null && !outbox.hasCapacity(2)) { // for a full buffer, and for the one that the tail follows
+            return SendResult.BACK_PRESSURED;
+        }
         int framed = FrameDescriptor.LENGTH_LENGTH + length;
+        int tailLength = tail == null ? 0 : tail.length();
         ByteBuf target = out;
         if (target != null && target.writableBytes() < framed) {
             int grown = BitUtil.findNextPositivePowerOfTwo(target.writerIndex() + framed);
             if (grown <= BUFFER_LENGTH_MAX) {
                 target.capacity(grown);
-            } else if (connection.loop().outbox().offer(connection, target)) {
+            } else if (outbox.offer(connection, target, null)) {
                 out = null; // the network thread owns it now, even if the next allocation fails
                 target = null;
             } else {
@@ -90,16 +96,22 @@ final class Egress {
             }
         }
         if (target == null) {
-            target = allocator.directBuffer(Math.max(framed, lastLength));
+            target = allocator.directBuffer(tail == null ? Math.max(framed, lastLength) : framed);
             acceptedBytes += BUFFER_COST;
         }
         out = target;
         int position = target.writerIndex();
         view.wrap(target.memoryAddress() + position, framed);
-        view.putInt(0, length, LITTLE_ENDIAN);
+        view.putInt(0, length + tailLength, LITTLE_ENDIAN);
         view.putBytes(FrameDescriptor.LENGTH_LENGTH, reply, offset, length);
         target.writerIndex(position + framed);
-        acceptedBytes += framed;
+        acceptedBytes += framed + tailLength;
+        if (tail != null) {
+            out = null;
+            connection.loop().onShared(tail);
+            boolean isOffered = outbox.offer(connection, target, tail.retain());
+            assert isOffered;
+        }
         if (!ReplySplitter.isPartial(reply, offset)) {
             replies.lazySet(replies.get() + 1);
             connection.loop().replied();
@@ -118,7 +130,7 @@ final class Egress {
     boolean handOver() {
         if (out != null) {
             int length = out.readableBytes();
-            if (!connection.loop().outbox().offer(connection, out)) {
+            if (!connection.loop().outbox().offer(connection, out, null)) {
                 return false;
             }
             lastLength = Math.min(

@@ -26,12 +26,17 @@ public final class LocalConnection implements Recipient {
     /** Replies that are not delivered yet, because delivery is paused or another one is in progress. */
     private final ArrayDeque<ByteBuf> received = new ArrayDeque<>();
 
+    private final ArrayDeque<Tail> tails = new ArrayDeque<>();
+
     private long id;
     private Caller lastCaller = Caller.ANONYMOUS;
     private boolean isPaused;
     private boolean isDelivering;
     private boolean isClosed;
     private Runnable onCapacity;
+
+    /** The rest of a received buffer's last frame. */
+    private record Tail(ByteBuf after, SharedBytes bytes) {}
 
     LocalConnection(NettyClientLink link, NetworkLoop loop, LocalHandler handler) {
         this.link = link;
@@ -86,7 +91,7 @@ public final class LocalConnection implements Recipient {
         loop.announceLater();
     }
 
-    /** Stops the delivery of replies, so that the node's queue for this connection fills. */
+    /** Stops the delivery of replies, so that the node's queue for this connection fills. The last one stays in it. */
     public void pause() {
         isPaused = true;
     }
@@ -110,13 +115,21 @@ public final class LocalConnection implements Recipient {
         }
     }
 
+    /** Whether its queue holds shared bytes while the node waits for their memory. */
+    public boolean blocksOthers() {
+        return !tails.isEmpty() && link.sharedPool().isExhausted();
+    }
+
     public boolean isClosed() {
         return isClosed;
     }
 
     @Override
-    public void write(ByteBuf buffer) {
+    public void write(ByteBuf buffer, SharedBytes tail) {
         received.add(buffer);
+        if (tail != null) {
+            tails.add(new Tail(buffer, tail));
+        }
         if (isClosed) {
             if (!isDelivering) {
                 discard();
@@ -154,10 +167,15 @@ public final class LocalConnection implements Recipient {
         while (!isPaused && !isClosed && !received.isEmpty()) {
             ByteBuf buffer = received.peek();
             if (buffer.isReadable()) {
-                int length = buffer.readIntLE();
+                int frameLength = buffer.readIntLE();
+                int length = Math.min(frameLength, buffer.readableBytes());
                 view.wrap(buffer.memoryAddress() + buffer.readerIndex(), length);
                 buffer.skipBytes(length);
-                handler.onReply(view, 0, length);
+                if (length == frameLength) {
+                    handler.onReply(view, 0, length);
+                } else {
+                    handler.onReply(view, 0, length, tails.peek().bytes);
+                }
             } else {
                 received.poll();
                 flushed(buffer);
@@ -165,7 +183,11 @@ public final class LocalConnection implements Recipient {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // buffers are equal by content
     private void flushed(ByteBuf buffer) {
+        if (!tails.isEmpty() && tails.peek().after == buffer) {
+            loop.flushed(egress, tails.poll().bytes);
+        }
         int length = buffer.writerIndex() + Egress.BUFFER_COST;
         buffer.release();
         loop.flushed(egress, length);

@@ -57,6 +57,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     private final ClientLinkContext context;
     private final ConnectionTable table;
     private final Ingress ingress;
+    private final SharedPool sharedPool;
     private final NetworkThreads threads;
     private final ManualIoEventLoop drivenLoop;
     /** The link's own loops, then those of in-process clients. */
@@ -88,6 +89,10 @@ public final class NettyClientLink implements ClientLink, LocalLink {
     public NettyClientLink(ClientLinkContext context) {
         context.conclude();
         this.context = context;
+        sharedPool = new SharedPool(
+                context.queueBytesMax,
+                length -> context.localAllocator.directBuffer(length, length).writerIndex(length),
+                context.localWakeup);
         int peersMax = ClientLinkContext.PEER_CONNECTIONS_MAX;
         int metricsMax = ClientLinkContext.METRICS_CONNECTIONS_MAX;
         int peerPorts = listenerCount(PortUse.MEMBERS);
@@ -339,9 +344,28 @@ public final class NettyClientLink implements ClientLink, LocalLink {
 
     @Override
     public int send(long connectionId, DirectBuffer buffer, int offset, int length) {
+        return send(connectionId, buffer, offset, length, null);
+    }
+
+    @Override
+    public SharedPool sharedPool() {
+        return sharedPool;
+    }
+
+    @Override
+    public boolean isPacing(long connectionId) {
+        Recipient connection = table.find(connectionId);
+        return connection != null && connection.loop().isPacing();
+    }
+
+    @Override
+    public int send(long connectionId, DirectBuffer buffer, int offset, int length, SharedBytes tail) {
         Recipient connection = table.find(connectionId);
         if (connection == null) {
             return SendResult.CLOSED;
+        }
+        if (NetworkLoop.pacedLength(tail) > 0 && connection.loop().isPacing()) {
+            return SendResult.BACK_PRESSURED;
         }
         Egress egress = connection.egress();
         int framed = length + FrameDescriptor.LENGTH_LENGTH;
@@ -356,9 +380,9 @@ public final class NettyClientLink implements ClientLink, LocalLink {
             }
         }
         long before = egress.acceptedBytes();
-        int result = egress.append(buffer, offset, length, view);
+        int result = egress.append(buffer, offset, length, tail, view);
         if (result == SendResult.QUEUED) {
-            acceptedBytes += egress.acceptedBytes() - before;
+            acceptedBytes += egress.acceptedBytes() - before - (tail == null ? 0 : tail.length());
             if (egress.markDirty()) {
                 dirty.add(connection);
             }
@@ -498,6 +522,7 @@ public final class NettyClientLink implements ClientLink, LocalLink {
             loop.outbox().release();
         }
         dirty.forEach(connection -> connection.egress().release());
+        sharedPool.clear();
         ingress.free();
     }
 

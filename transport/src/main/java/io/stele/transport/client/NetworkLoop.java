@@ -23,6 +23,12 @@ final class NetworkLoop implements Runnable {
     private static final int OUTBOX_CAPACITY = 8 * 1024;
     private static final long SWEEP_INTERVAL_MAX_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    /** The long shared bytes that the thread is given to write before it turns to its sockets again. */
+    private static final int PACED_BYTES_MAX = 1024 * 1024;
+
+    /** Shorter shared bytes are not paced, because deferring them would cost as much as writing them. */
+    private static final int PACED_LENGTH_MIN = 16 * 1024;
+
     private final NettyClientLink link;
     private final EventLoop eventLoop;
     private final Runnable nodeWakeup;
@@ -41,6 +47,12 @@ final class NetworkLoop implements Runnable {
     private final AtomicLong flushedBytes = new AtomicLong();
     /** Written by the node's thread. */
     private final AtomicLong replies = new AtomicLong();
+
+    /** Totals of {@link #pacedLength}: given by the node's thread, drained, and offered to the sockets. */
+    private long pacedBytesGiven;
+
+    private long pacedBytesDrained;
+    private volatile long pacedBytesWritten;
 
     private final ArrayList<ClientConnection> connections = new ArrayList<>();
     private final ArrayList<LocalConnection> locals = new ArrayList<>();
@@ -106,6 +118,19 @@ final class NetworkLoop implements Runnable {
         }
     }
 
+    static int pacedLength(SharedBytes bytes) {
+        return bytes == null || bytes.length() < PACED_LENGTH_MIN ? 0 : bytes.length();
+    }
+
+    void onShared(SharedBytes bytes) {
+        pacedBytesGiven += pacedLength(bytes);
+    }
+
+    /** Whether the thread has enough long shared bytes to write. It wakes the node when it has written them. */
+    boolean isPacing() {
+        return pacedBytesGiven - pacedBytesWritten >= PACED_BYTES_MAX;
+    }
+
     void replied() {
         replies.lazySet(replies.get() + 1);
     }
@@ -152,12 +177,27 @@ final class NetworkLoop implements Runnable {
             connection.resume();
         }
         touched.clear();
+        endPacingLater();
         if (isOutboxBlocked.get() && isOutboxBlocked.getAndSet(false)) {
             nodeWakeup.run();
         }
         if (isIngressBlocked.get()) {
             retryIngress();
         }
+    }
+
+    /** A scheduled task runs after the pending flushes, and after the loop has read its sockets. */
+    private void endPacingLater() {
+        long drained = outbox.drainedPacedBytes();
+        if (drained != pacedBytesDrained && !eventLoop.isShuttingDown()) {
+            pacedBytesDrained = drained;
+            eventLoop.schedule(() -> endPacing(drained), 0, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void endPacing(long written) {
+        pacedBytesWritten = written;
+        nodeWakeup.run();
     }
 
     private void retryIngress() {
@@ -196,6 +236,13 @@ final class NetworkLoop implements Runnable {
         if (egress.takeRefused() || link.takeSharedLimitReached()) {
             nodeWakeup.run();
         }
+    }
+
+    /** Likewise for shared bytes, which it releases. They count for their connection, but not for the link. */
+    void flushed(Egress egress, SharedBytes bytes) {
+        egress.flushed(bytes.length());
+        bytes.release();
+        flushed(egress, 0);
     }
 
     void enqueued() {

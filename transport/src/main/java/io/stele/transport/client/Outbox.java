@@ -11,26 +11,36 @@ import org.agrona.BitUtil;
 final class Outbox {
     private final Recipient[] connections;
     private final ByteBuf[] buffers;
+    private final SharedBytes[] tails;
     private final int mask;
     /** Next to write; advanced by the writer after the pair is in place. */
     private final AtomicLong tail = new AtomicLong();
     /** Next to read; advanced by the reader after it took the pair out. */
     private final AtomicLong head = new AtomicLong();
 
+    private long drainedPacedBytes;
+
     Outbox(int capacity) {
         assert BitUtil.isPowerOfTwo(capacity);
         connections = new Recipient[capacity];
         buffers = new ByteBuf[capacity];
+        tails = new SharedBytes[capacity];
         mask = capacity - 1;
     }
 
-    boolean offer(Recipient connection, ByteBuf buffer) {
+    boolean hasCapacity(int count) {
+        return tail.get() + count - head.get() <= buffers.length;
+    }
+
+    /** The buffer's last frame continues in {@code shared}, unless that is null. */
+    boolean offer(Recipient connection, ByteBuf buffer, SharedBytes shared) {
         long position = tail.get();
         if (position - head.get() > mask) {
             return false;
         }
         connections[(int) position & mask] = connection;
         buffers[(int) position & mask] = buffer;
+        tails[(int) position & mask] = shared;
         tail.lazySet(position + 1);
         return true;
     }
@@ -42,11 +52,19 @@ final class Outbox {
             int index = (int) position & mask;
             Recipient connection = connections[index];
             ByteBuf buffer = buffers[index];
+            SharedBytes shared = tails[index];
+            tails[index] = null;
             connections[index] = null;
             buffers[index] = null;
             head.lazySet(position + 1);
-            connection.write(buffer);
+            drainedPacedBytes += NetworkLoop.pacedLength(shared);
+            connection.write(buffer, shared);
         }
+    }
+
+    /** The total {@link NetworkLoop#pacedLength} of what was drained, for the network thread. */
+    long drainedPacedBytes() {
+        return drainedPacedBytes;
     }
 
     /** Frees the remaining buffers, after the consumer has stopped. */
@@ -54,6 +72,9 @@ final class Outbox {
         long end = tail.get();
         for (long position = head.get(); position < end; position++) {
             buffers[(int) position & mask].release();
+            if (tails[(int) position & mask] != null) {
+                tails[(int) position & mask].release();
+            }
         }
         head.set(end);
     }

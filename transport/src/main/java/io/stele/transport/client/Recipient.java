@@ -18,8 +18,11 @@ interface Recipient {
     /** The longest frame that this client accepts. */
     int clientFrameLengthMax();
 
-    /** Takes a filled buffer from the node, on the network thread. */
-    void write(ByteBuf buffer);
+    /**
+     * Takes a filled buffer from the node, on the network thread. Its last frame continues in {@code tail}, unless that
+     * is null.
+     */
+    void write(ByteBuf buffer, SharedBytes tail);
 
     /** Continues deferred work. Called when replies were sent or the ingress ring has capacity. */
     void resume();

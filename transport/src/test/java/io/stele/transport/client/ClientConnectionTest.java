@@ -55,10 +55,10 @@ class ClientConnectionTest {
         channel.writeInbound(bytes(SocketPeer.hello(1 << 20)));
         // As if the connection had been idle for the whole stall timeout just before its first reply is checked.
         long writtenNs = System.nanoTime();
-        connection.write(bytes(new byte[100]));
+        connection.write(bytes(new byte[100]), null);
         connection.sweep(writtenNs + STALL_NS);
         assertTrue(channel.isOpen(), "silence before a reply is not the reader's");
-        connection.write(bytes(new byte[100]));
+        connection.write(bytes(new byte[100]), null);
         connection.sweep(System.nanoTime() + STALL_NS + 1);
         assertFalse(channel.isOpen(), "it reads nothing");
         assertEquals(1, link.goodbyeCount(GoodbyeReason.SLOW_READER));
@@ -116,9 +116,9 @@ class ClientConnectionTest {
     @Test
     void shouldForgetCompletedWritesEvenIfTheQueueNeverEmpties() {
         FullSocket socket = open();
-        connection.write(bytes(new byte[10]));
+        connection.write(bytes(new byte[10]), null);
         for (int i = 0; i < 1000; i++) {
-            connection.write(bytes(new byte[10]));
+            connection.write(bytes(new byte[10]), null);
             socket.takeOne();
         }
         assertEquals(1, connection.writtenLengths.size());

@@ -29,12 +29,14 @@ final class TlsFixture implements ClientHandler, AutoCloseable {
     final List<String> log = new CopyOnWriteArrayList<>();
     final List<Caller> callers = new ArrayList<>();
     final List<Integer> lengths = new ArrayList<>();
+    final List<Long> connectionIds = new ArrayList<>();
     final NettyClientLink link;
     final Dialer dialer;
 
     /** One connection, as the client sees it. */
     final class Client implements ServerHandler {
         volatile ServerConnection connection;
+        final List<byte[]> frames = new CopyOnWriteArrayList<>();
         volatile String closed;
         volatile boolean isTlsFailure;
         private final AtomicInteger replyCount = new AtomicInteger();
@@ -62,6 +64,9 @@ final class TlsFixture implements ClientHandler, AutoCloseable {
 
         @Override
         public void onReply(DirectBuffer buffer, int offset, int length) {
+            byte[] frame = new byte[length];
+            buffer.getBytes(offset, frame);
+            frames.add(frame);
             replyCount.incrementAndGet();
         }
 
@@ -134,7 +139,9 @@ final class TlsFixture implements ClientHandler, AutoCloseable {
     }
 
     @Override
-    public void onConnected(long connectionId) {}
+    public void onConnected(long connectionId) {
+        connectionIds.add(connectionId);
+    }
 
     @Override
     public void onDisconnected(long connectionId) {}

@@ -6,6 +6,8 @@ import io.stele.transport.ReplySplitter;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientHandler;
 import io.stele.transport.client.ClientLink;
+import io.stele.transport.client.SharedBytes;
+import io.stele.transport.client.SharedPool;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.codec.ForwardedReplyEncoder;
 import io.stele.transport.peer.codec.MessageHeaderEncoder;
@@ -110,6 +112,23 @@ public final class PeerConnections implements ClientLink {
             return clients.send(connectionId, source, offset, length);
         }
         return sendToPeer(connectionId, REPLIED, ReplySplitter.isPartial(source, offset), source, offset, length);
+    }
+
+    @Override
+    public int send(long connectionId, DirectBuffer head, int offset, int length, SharedBytes tail) {
+        return connectionId == INTERNAL || isPeer(connectionId)
+                ? ClientLink.super.send(connectionId, head, offset, length, tail)
+                : clients.send(connectionId, head, offset, length, tail);
+    }
+
+    @Override
+    public SharedPool sharedPool() {
+        return clients.sharedPool();
+    }
+
+    @Override
+    public boolean isPacing(long connectionId) {
+        return !isPeer(connectionId) && clients.isPacing(connectionId);
     }
 
     /** Returns a forwarded request that had no effect to the member that forwarded it; returns a SendResult. */

@@ -9,6 +9,8 @@ import io.stele.transport.ReplySplitter;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.SendResult;
 import io.stele.transport.client.ClientLink;
+import io.stele.transport.client.SharedBytes;
+import io.stele.transport.client.SharedPool;
 import io.stele.transport.codec.ErrorCode;
 import io.stele.transport.codec.ErrorReplyDecoder;
 import io.stele.transport.codec.MessageHeaderDecoder;
@@ -162,6 +164,22 @@ public final class Responder {
     public boolean trySend(long connectionId, DirectBuffer frame, int offset, int length) {
         return !replies.isBackPressured(connectionId)
                 && link.send(connectionId, frame, offset, length) != SendResult.BACK_PRESSURED;
+    }
+
+    /** Likewise for a frame that continues in an entry of {@link #sharedPool}. */
+    public boolean trySend(long connectionId, DirectBuffer head, int length, SharedBytes tail) {
+        return !replies.isBackPressured(connectionId)
+                && link.send(connectionId, head, 0, length, tail) != SendResult.BACK_PRESSURED;
+    }
+
+    /** See {@link ClientLink#sharedPool}. */
+    public SharedPool sharedPool() {
+        return link.sharedPool();
+    }
+
+    /** See {@link ClientLink#isPacing}. */
+    public boolean isPacing(long connectionId) {
+        return link.isPacing(connectionId);
     }
 
     /** Starts a stream; returns the code of the error that it sent with {@link #sendError}, or OK. */

@@ -11,6 +11,8 @@ import io.stele.server.watch.WatchLimits;
 import io.stele.server.watch.WatchOutput;
 import io.stele.server.watch.WatchQuota;
 import io.stele.transport.ApiError;
+import io.stele.transport.client.SharedBytes;
+import io.stele.transport.client.SharedPool;
 import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.SelectWatchRequestDecoder;
 import io.stele.transport.codec.WatchCancelRequestDecoder;
@@ -174,6 +176,21 @@ final class WatchRequests implements WatchOutput {
     @Override
     public boolean send(long connectionId, DirectBuffer buffer, int offset, int length) {
         return responder.trySend(connectionId, buffer, offset, length);
+    }
+
+    @Override
+    public boolean send(long connectionId, DirectBuffer head, int length, SharedBytes events) {
+        return hasCapacity(connectionId) && responder.trySend(connectionId, head, length, events);
+    }
+
+    @Override
+    public SharedPool sharedPool() {
+        return responder.sharedPool();
+    }
+
+    @Override
+    public boolean isPacing(long connectionId) {
+        return responder.isPacing(connectionId);
     }
 
     @Override
