@@ -110,7 +110,7 @@ class BrowserTest {
 
     /** As over HTTP, printing the list would copy it several times on the heap. */
     @Test
-    void shouldRefuseAListThatIsTooLongForAWebSocket() throws Exception {
+    void shouldSendALongListOnAWebSocket() throws Exception {
         KVGrpc.KVBlockingStub store = KVGrpc.newBlockingStub(node.channel());
         for (int i = 0; i < LONG_VALUES; i++) {
             var unused = store.put(PutRequest.newBuilder()
@@ -125,10 +125,8 @@ class BrowserTest {
                 .join();
         socket.sendText("{\"key\":\"bG9uZw==\",\"range_end\":\"bG9uaA==\"}", true)
                 .join();
-        assertEquals(
-                "{\"code\":8,\"message\":\"stele: JSON response exceeds 8 MiB; page with a limit or use gRPC\","
-                        + "\"details\":[]}",
-                listener.next());
+        String list = listener.next();
+        assertTrue(list.length() > LONG_VALUES << 20 && list.endsWith("\"count\":\"" + LONG_VALUES + "\"}"));
         assertEquals("closed", listener.next());
     }
 

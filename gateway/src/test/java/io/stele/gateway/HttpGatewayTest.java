@@ -76,27 +76,38 @@ class HttpGatewayTest {
         assertTrue(refused.body().contains("exceeds 2621440 bytes; see --max-request-bytes"), refused.body());
     }
 
-    /** Printing the list would copy it several times on the heap, which could end the process. */
     @Test
-    void shouldRefuseAListThatIsTooLongForJson() throws Exception {
+    void shouldStreamLongResponses() throws Exception {
         String value = "AAAA".repeat(300_000);
         for (int i = 0; i < 10; i++) {
             String put = "{\"key\":\"" + base64("big" + i) + "\",\"value\":\"" + value + "\"}";
             assertEquals(200, post("/v3/kv/put", put).statusCode());
         }
         String list = "{\"key\":\"" + base64("big") + "\",\"range_end\":\"" + base64("bih") + "\"";
-        HttpResponse<String> refused = post("/v3/kv/range", list + "}");
-        assertEquals(429, refused.statusCode());
+        String range = post("/v3/kv/range", list + "}").body();
+        assertTrue(range.startsWith("{\"header\":{") && range.endsWith("\"}],\"count\":\"10\"}"));
+        assertEquals(10, count(range, value));
+        String txn = post("/v3/kv/txn", "{\"success\":[{\"request_range\":" + list + "}}]}")
+                .body();
+        assertTrue(txn.endsWith("\"count\":\"10\"}}]}"));
+        assertEquals(10, count(txn, value));
+        try (Socket old = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+            String request = "POST /v3/kv/range HTTP/1.0\r\nContent-Length: " + (list.length() + 1) + "\r\n\r\n";
+            old.getOutputStream().write((request + list + "}").getBytes(StandardCharsets.UTF_8));
+            String response = new String(old.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertTrue(response.endsWith("\r\n\r\n" + range), "HTTP/1.0 has no chunks");
+        }
         assertEquals(
-                "{\"code\":8,\"message\":\"stele: JSON response exceeds 8 MiB; page with a limit or use gRPC\","
-                        + "\"details\":[]}",
-                refused.body());
-        String some = post("/v3/kv/range", list + ",\"limit\":8}").body();
-        assertTrue(some.length() > 8 * value.length() && some.endsWith("\"count\":\"10\"}"));
+                10,
+                count(post("/v3/kv/deleterange", list + ",\"prev_kv\":true}").body(), value));
+    }
+
+    private static long count(String json, String value) {
+        return Stream.of(json.split("\"")).filter(value::equals).count();
     }
 
     @Test
-    void shouldSplitALongRevisionIntoSeveralLines() throws Exception {
+    void shouldSendALongRevisionAsOneLine() throws Exception {
         String value = "AAAA".repeat(300_000);
         for (int i = 0; i < LONG_EVENTS; i++) {
             String put = "{\"key\":\"" + base64("long" + i) + "\",\"value\":\"" + value + "\"}";
@@ -111,11 +122,9 @@ class HttpGatewayTest {
             Iterator<String> line = lines.iterator();
             assertTrue(line.next().contains("\"created\":true"));
             assertEquals(200, post("/v3/kv/deleterange", "{" + keys + "}").statusCode());
-            String first = line.next();
-            assertTrue(first.contains("\"fragment\":true"));
-            String second = line.next();
-            assertFalse(second.contains("\"fragment\""));
-            assertEquals(LONG_EVENTS, (first + second).split("\"type\":\"DELETE\"", -1).length - 1);
+            String events = line.next();
+            assertFalse(events.contains("\"fragment\""));
+            assertEquals(LONG_EVENTS, count(events, value));
         }
     }
 

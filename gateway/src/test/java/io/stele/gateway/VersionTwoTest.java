@@ -226,13 +226,17 @@ class VersionTwoTest {
     }
 
     @Test
-    void shouldRefuseAnOversizedListing() throws Exception {
+    void shouldStreamALongListing() throws Exception {
         begin();
         String value = "v".repeat(1_000_000);
-        for (int i = 0; i < 9; i++) {
+        for (int i = 1; i <= 24; i++) {
             assertEquals(201, send("PUT /t/" + i + " value=" + value).statusCode());
+            if (i == 9 || i == 24) { // the second is longer than a transaction's reply may be
+                String listed = send("GET /t").body();
+                assertEquals(i, listed.split("\"value\":\"v{1000000}\"", -1).length - 1);
+                assertTrue(listed.matches("(?s).*}],\"modifiedIndex\":\\d+,\"createdIndex\":\\d+}}\n"));
+            }
         }
-        expect("GET /t", 500, error(300, "Raft Internal Error", "directory is too long to be listed"));
     }
 
     @Test

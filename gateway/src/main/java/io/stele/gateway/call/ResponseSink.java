@@ -37,9 +37,9 @@ public interface ResponseSink<R> {
     /** The value of this request metadata key, or null. */
     String metadata(Metadata.Key<String> key);
 
-    /** Stream messages longer than this should be split, where possible. */
-    default int lengthMax() {
-        return Integer.MAX_VALUE;
+    /** Whether responses leave as JSON. Such a stream also takes responses that are JSON text already. */
+    default boolean isJson() {
+        return false;
     }
 
     /** Sends the only message and ends the call. */

@@ -177,7 +177,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
             if (wantsWebSocket(request.headers())) {
                 upgradeToWebSocket(channel, method, request);
             } else if (request.method().equals(HttpMethod.POST)) {
-                call(channel, method, request, keepAlive);
+                call(channel, method, request);
             } else {
                 Status unknown = Status.UNIMPLEMENTED.withDescription("Method Not Allowed");
                 HttpReplies.send(
@@ -219,14 +219,14 @@ final class HttpHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
         opened.start();
     }
 
-    private <Q, R> void call(Channel channel, Method<Q, R> method, FullHttpRequest request, boolean keepAlive) {
+    private <Q, R> void call(Channel channel, Method<Q, R> method, FullHttpRequest request) {
         HttpHeaders headers = request.headers();
         // One request at a time: whatever the client sends meanwhile stays in the socket.
         reading.busy();
         JsonSink<R> sink = new JsonSink<>(
                 channel,
                 method,
-                keepAlive,
+                request,
                 new JsonCall(channel, headers, methods.counts(method)),
                 reservation,
                 () -> done(channel));

@@ -10,6 +10,7 @@ import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 
@@ -58,6 +59,15 @@ public final class HttpReplies {
             response.headers().set("X-Content-Type-Options", "nosniff");
         }
         return response;
+    }
+
+    /** Marks a response whose length is unknown. Without chunks, the caller closes the connection after it. */
+    public static void openBody(HttpResponse response, boolean takesChunks) {
+        if (takesChunks) {
+            response.headers().set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
+        } else {
+            response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
+        }
     }
 
     /** Encodes the text into a buffer of exactly its length. */

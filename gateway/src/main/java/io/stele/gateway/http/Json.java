@@ -6,11 +6,10 @@ import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
 import io.stele.gateway.call.DecodedSize;
 import io.stele.gateway.call.Method;
+import io.stele.gateway.wire.JsonPrinter;
 import io.stele.gateway.wire.WireMessage;
-import io.stele.transport.LongBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,20 +20,8 @@ import java.util.regex.Pattern;
  * fields with default values.
  */
 final class Json {
-    /**
-     * Longer responses are refused, or split on a stream, because printing copies a response several times on the heap.
-     * gRPC clients are not affected.
-     */
-    static final int LENGTH_MAX = 8 * 1024 * 1024;
-
-    /** The longest value counts as no more than this, so that every key can be read. */
-    private static final int COUNTED_VALUE_LENGTH_MAX = LENGTH_MAX / 2;
-
     /** The longest text that goes through the parser: enough for a request of 8 MiB. */
     private static final int PARSED_LENGTH_MAX = 12 * 1024 * 1024;
-
-    static final Status TOO_LONG = Status.RESOURCE_EXHAUSTED.withDescription(
-            "stele: JSON response exceeds 8 MiB; page with a limit or use gRPC");
 
     private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
@@ -50,27 +37,27 @@ final class Json {
 
     private Json() {}
 
-    /** Whether a response that is not part of a stream is refused. */
-    static boolean isTooLong(Object response) {
-        int excess = WireMessage.lengthOf(response) - LENGTH_MAX;
-        if (excess <= 0) {
-            return false;
-        }
-        int longest = response instanceof WireMessage wire
-                ? wire.longestPieceLength()
-                : LongValues.longestIn((Message) response);
-        return excess > longest - COUNTED_VALUE_LENGTH_MAX;
+    /** Whether a response should be printed only as fast as the client reads it. */
+    static boolean isLong(Object response) {
+        return WireMessage.lengthOf(response) > PacedOutput.PIECE_LENGTH;
     }
 
-    /** Prints a response between two strings. Takes ownership of the response; the caller releases the result. */
-    static <R> ByteBuf bytes(Channel channel, String before, Method<?, R> method, R response, String after) {
-        boolean isLong = WireMessage.lengthOf(response) > LongBuffer.HEAP_LENGTH_MAX;
-        Message message = Prototypes.plain(method, response);
-        if (!isLong) {
-            return HttpReplies.bytes(channel, before + of(message) + after);
+    /** Takes ownership of the response. */
+    static <R> JsonPrinter printer(Method<?, R> method, R response) {
+        return response instanceof Message message
+                ? new JsonPrinter(message.getDescriptorForType(), WireMessage.offHeap(message))
+                : new JsonPrinter(Prototypes.response(method).getDescriptorForType(), (WireMessage) response);
+    }
+
+    /** Prints a whole response between two strings. Takes ownership of the response; the caller owns the result. */
+    static <R> WireMessage text(String before, Method<?, R> method, R response, String after) {
+        if (response instanceof Message message && !isLong(response)) {
+            return WireMessage.json(before + of(message) + after);
         }
-        LongValues values = new LongValues();
-        return values.putBack(before + of(values.takeOut(message)) + after, channel.alloc());
+        WireMessage text = response instanceof WireMessage wire && wire.isJson()
+                ? wire
+                : printer(method, response).all();
+        return WireMessage.json(before).append(text).append(WireMessage.json(after));
     }
 
     /** Like {@link #requests(Method, String)}, for a body of any length that the server accepts. */
@@ -147,19 +134,6 @@ final class Json {
     }
 
     static String quoted(String text) {
-        StringBuilder out = new StringBuilder(text.length() + 2).append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                out.append('\\').append(c);
-            } else if (c == '\n') {
-                out.append("\\n");
-            } else if (c < ' ') {
-                out.append(String.format("\\u%04x", (int) c));
-            } else {
-                out.append(c);
-            }
-        }
-        return out.append('"').toString();
+        return JsonPrinter.quoted(text);
     }
 }

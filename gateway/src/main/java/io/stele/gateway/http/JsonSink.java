@@ -5,13 +5,16 @@ import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.stele.gateway.call.Method;
 import io.stele.gateway.call.ResponseSink;
@@ -28,14 +31,19 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
     private final Channel channel;
     private final Method<?, R> method;
     private final boolean keepAlive;
+    /** False for HTTP/1.0, where a body of unknown length ends with its connection. */
+    private final boolean takesChunks;
+
     private final boolean isStream;
     private final JsonCall call;
     private final UnreadResponses.Reservation reservation;
     private final Runnable onDone;
+    private final PacedOutput output;
     private JsonRequests<?> requests;
     private Runnable releaseCharge = () -> {};
     private boolean keepsRequest = true;
     private boolean hasBegun;
+    private boolean hasOpenBody;
     private boolean isOver;
     private Runnable onReady;
     private Runnable onCancel = () -> {};
@@ -47,16 +55,18 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
     JsonSink(
             Channel channel,
             Method<?, R> method,
-            boolean keepAlive,
+            HttpRequest request,
             JsonCall call,
             UnreadResponses.Reservation reservation,
             Runnable onDone) {
         this.channel = channel;
         this.method = method;
-        this.keepAlive = keepAlive;
+        keepAlive = HttpUtil.isKeepAlive(request);
+        takesChunks = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
         this.call = call;
         this.reservation = reservation;
         this.onDone = onDone;
+        output = new PacedOutput(channel, this::ready);
         isStream = !method.descriptor().getType().serverSendsOneMessage();
     }
 
@@ -83,6 +93,7 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
 
     @Override
     public void cancel() {
+        output.clear();
         if (!isOver) {
             over(Status.Code.CANCELLED);
             onCancel.run();
@@ -91,7 +102,8 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
 
     @Override
     public void ready() {
-        if (onReady != null && !isOver) {
+        output.resume();
+        if (onReady != null && !isOver && isReady()) {
             onReady.run();
         }
         resume();
@@ -108,14 +120,15 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
         if (isOver) {
             WireMessage.release(message);
         } else if (isStream) {
-            line(Json.bytes(channel, "{\"result\":", method, message, "}\n"));
+            line(Json.text("{\"result\":", method, message, "}\n"));
             resume();
-        } else if (Json.isTooLong(message)) {
-            WireMessage.release(message);
-            fail(Json.TOO_LONG);
+        } else if (Json.isLong(message)) {
+            reservation.holdList();
+            openBody();
+            output.add(Json.printer(method, message), this::content);
         } else {
             hasBegun = true;
-            ByteBuf text = Json.bytes(channel, "", method, message, "");
+            ByteBuf text = Json.text("", method, message, "").toBuffer();
             HttpReplies.send(channel, keepAlive, HttpReplies.response(HttpResponseStatus.OK, HttpReplies.JSON, text));
         }
     }
@@ -134,20 +147,45 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
     }
 
     @Override
-    public int lengthMax() {
-        return Json.LENGTH_MAX;
+    public boolean isJson() {
+        return true;
     }
 
-    private void line(ByteBuf text) {
+    private void openBody() {
         if (!hasBegun) {
             hasBegun = true;
+            hasOpenBody = true;
             HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-            response.headers()
-                    .set(HttpHeaderNames.CONTENT_TYPE, HttpReplies.JSON)
-                    .set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
+            response.headers().set(HttpHeaderNames.CONTENT_TYPE, HttpReplies.JSON);
+            HttpReplies.openBody(response, takesChunks);
             channel.write(response);
         }
-        channel.writeAndFlush(new DefaultHttpContent(text));
+    }
+
+    private void content(ByteBuf piece, boolean isFirst, boolean isLast) {
+        channel.write(new DefaultHttpContent(piece));
+    }
+
+    /** Some clients parse each HTTP chunk on its own, so the pieces of a long line bypass the codec and form one. */
+    private void line(WireMessage text) {
+        openBody();
+        int length = text.length();
+        ChannelHandlerContext codec = length > PacedOutput.PIECE_LENGTH && takesChunks
+                ? channel.pipeline().context(HttpServerCodec.class)
+                : null;
+        if (codec == null) {
+            output.add(text, this::content);
+            return;
+        }
+        output.add(text, (piece, isFirst, isLast) -> {
+            if (isFirst) {
+                codec.write(HttpReplies.bytes(channel, Integer.toHexString(length) + "\r\n"));
+            }
+            codec.write(piece);
+            if (isLast) {
+                codec.write(HttpReplies.bytes(channel, "\r\n"));
+            }
+        });
     }
 
     @Override
@@ -158,17 +196,18 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
         over(Status.Code.OK);
         if (!hasBegun) {
             HttpReplies.send(channel, keepAlive, HttpResponseStatus.OK, HttpReplies.JSON, "");
-        } else if (isStream) {
-            last();
         }
-        onDone.run();
+        output.then(this::finish);
     }
 
-    private void last() {
-        var written = channel.writeAndFlush(new DefaultLastHttpContent());
-        if (!keepAlive) {
-            written.addListener(ChannelFutureListener.CLOSE);
+    private void finish() {
+        if (hasOpenBody) {
+            var written = channel.writeAndFlush(new DefaultLastHttpContent());
+            if (!keepAlive || !takesChunks) {
+                written.addListener(ChannelFutureListener.CLOSE);
+            }
         }
+        onDone.run();
     }
 
     @Override
@@ -181,11 +220,9 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
             HttpReplies.send(
                     channel, keepAlive, HttpReplies.status(status.getCode()), HttpReplies.JSON, call.failure(status));
         } else if (isStream) {
-            channel.write(
-                    new DefaultHttpContent(HttpReplies.bytes(channel, "{\"error\":" + call.failure(status) + "}\n")));
-            last();
+            line(WireMessage.json("{\"error\":" + call.failure(status) + "}\n"));
         }
-        onDone.run();
+        output.then(this::finish);
     }
 
     /** Applies the client's timeout. */
@@ -221,7 +258,7 @@ final class JsonSink<R> implements ResponseSink<R>, HttpExchange {
 
     @Override
     public boolean isReady() {
-        return channel.isWritable();
+        return output.isReady();
     }
 
     @Override

@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -18,8 +17,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * Takes the long values of one message past protobuf's JSON parser or printer, which would hold each on the heap about
- * five times. They see a short placeholder instead: a random marker and the value's number.
+ * Takes the long values of one request past protobuf's JSON parser, which would hold each on the heap about five times.
+ * It sees a short placeholder instead: a random marker and the value's number.
  */
 final class LongValues {
     /** Values from this length on are set aside. */
@@ -43,16 +42,6 @@ final class LongValues {
 
     LongValues() {
         RANDOM.nextBytes(marker);
-    }
-
-    /** The length of the longest bytes field in a message. */
-    static int longestIn(Message message) {
-        int[] longest = {0};
-        replace(message, value -> {
-            longest[0] = Math.max(longest[0], value.size());
-            return value;
-        });
-        return longest[0];
     }
 
     /** The JSON text with placeholders for its long {@code value} fields. Throws if more than the limit remains. */
@@ -83,38 +72,12 @@ final class LongValues {
         return rest.toString(UTF_8);
     }
 
-    /** The message with the values that {@link #takeOut(ByteBuf, int)} set aside. */
+    /** The message with the values that {@link #takeOut} set aside. */
     Message putBack(Message message) {
         return replace(message, value -> {
             boolean isPlaceholder = value.size() == PLACEHOLDER_LENGTH && value.startsWith(ByteString.copyFrom(marker));
             return isPlaceholder ? valueOf(value.toByteArray()) : value;
         });
-    }
-
-    /** The message with placeholders for its long bytes fields. */
-    Message takeOut(Message message) {
-        return replace(message, value -> value.size() < LENGTH_MIN ? value : setAside(value));
-    }
-
-    /** The JSON text with the values that {@link #takeOut(Message)} set aside. The caller releases it. */
-    ByteBuf putBack(String json, ByteBufAllocator allocator) {
-        int length = ByteBufUtil.utf8Bytes(json);
-        for (ByteString value : values) {
-            length += encodedLength(value.size());
-        }
-        ByteBuf out = allocator.buffer(length);
-        String markerText = Base64.getEncoder().encodeToString(marker);
-        int written = 0;
-        for (int at = json.indexOf(markerText); at >= 0; at = json.indexOf(markerText, written)) {
-            out.writeBytes(json.substring(written, at).getBytes(UTF_8));
-            written = at + encodedLength(PLACEHOLDER_LENGTH);
-            ByteString value = valueOf(Base64.getDecoder().decode(json.substring(at, written)));
-            for (int from = 0; from < value.size(); from += CHUNK_LENGTH) {
-                ByteString chunk = value.substring(from, Math.min(value.size(), from + CHUNK_LENGTH));
-                out.writeBytes(Base64.getEncoder().encode(chunk.toByteArray()));
-            }
-        }
-        return out.writeBytes(json.substring(written).getBytes(UTF_8));
     }
 
     private ByteString setAside(ByteString value) {

@@ -3,11 +3,13 @@ package io.stele.gateway.http;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
@@ -33,6 +35,7 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
     private final UnreadResponses.Reservation reservation;
     private final PartialRequests reading;
     private final boolean isStream;
+    private final PacedOutput output;
     private Requests<Q> requests;
     private boolean isOver;
     private Runnable onReady;
@@ -49,6 +52,7 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
         this.call = call;
         this.reservation = reservation;
         this.reading = reading;
+        output = new PacedOutput(channel, this::ready);
         isStream = !method.descriptor().getType().serverSendsOneMessage();
     }
 
@@ -59,7 +63,7 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
 
     /** Stops reading from a client that does not read its responses. */
     private void updateReading() {
-        if (requests.takesMore(channel.isWritable())) {
+        if (requests.takesMore(isReady())) {
             reading.idle();
         } else {
             reading.busy();
@@ -107,6 +111,7 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
 
     @Override
     public void cancel() {
+        output.clear();
         if (!isOver) {
             isOver = true;
             call.onEnd(Status.Code.CANCELLED);
@@ -116,7 +121,8 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
 
     @Override
     public void ready() {
-        if (onReady != null && !isOver) {
+        output.resume();
+        if (onReady != null && !isOver && isReady()) {
             onReady.run();
         }
         updateReading();
@@ -126,15 +132,32 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
 
     @Override
     public void send(R message) {
-        boolean isTooLong = !isStream && Json.isTooLong(message);
-        if (isOver || isTooLong) {
+        if (isOver) {
             WireMessage.release(message);
-            fail(Json.TOO_LONG);
             return;
         }
-        channel.writeAndFlush(new TextWebSocketFrame(
-                Json.bytes(channel, isStream ? "{\"result\":" : "", method, message, isStream ? "}" : "")));
+        if (isStream) {
+            output.add(Json.text("{\"result\":", method, message, "}"), this::frame);
+        } else if (Json.isLong(message)) {
+            reservation.holdList();
+            output.add(Json.printer(method, message), this::frame);
+        } else {
+            output.add(Json.text("", method, message, ""), this::frame);
+        }
         updateReading();
+    }
+
+    @Override
+    public void reply(R message) {
+        if (!isOver) {
+            reservation.hold(WireMessage.lengthOf(message));
+        }
+        ResponseSink.super.reply(message);
+    }
+
+    private void frame(ByteBuf piece, boolean isFirst, boolean isLast) {
+        channel.write(
+                isFirst ? new TextWebSocketFrame(isLast, 0, piece) : new ContinuationWebSocketFrame(isLast, 0, piece));
     }
 
     @Override
@@ -146,7 +169,8 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
         if (!isOver) {
             isOver = true;
             call.onEnd(code);
-            channel.writeAndFlush(new CloseWebSocketFrame()).addListener(ChannelFutureListener.CLOSE);
+            output.then(
+                    () -> channel.writeAndFlush(new CloseWebSocketFrame()).addListener(ChannelFutureListener.CLOSE));
         }
     }
 
@@ -154,7 +178,7 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
     public void fail(Status status) {
         if (!isOver) {
             String text = call.failure(status);
-            channel.write(new TextWebSocketFrame(isStream ? "{\"error\":" + text + '}' : text));
+            output.add(WireMessage.json(isStream ? "{\"error\":" + text + '}' : text), this::frame);
             close(status.getCode());
         }
     }
@@ -173,8 +197,8 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
     }
 
     @Override
-    public int lengthMax() {
-        return Json.LENGTH_MAX;
+    public boolean isJson() {
+        return true;
     }
 
     @Override
@@ -184,7 +208,7 @@ final class WebSocketSink<Q, R> extends SimpleChannelInboundHandler<WebSocketFra
 
     @Override
     public boolean isReady() {
-        return channel.isWritable();
+        return output.isReady();
     }
 
     @Override

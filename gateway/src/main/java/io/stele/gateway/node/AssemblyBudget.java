@@ -1,6 +1,10 @@
 package io.stele.gateway.node;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Limits the memory of long responses on one thread. A gRPC message starts with its length, so a response must be
@@ -13,6 +17,8 @@ import java.util.ArrayDeque;
  *
  * <p>A very slow client must not block the others forever: see {@link Share#stall}. A client that reads nothing is
  * disconnected before that.
+ *
+ * <p>Bytes that several responses hold count once: for the first of them, and after its end for the next.
  */
 public final class AssemblyBudget {
     /** Limits the total, in budgets, while responses are being sent. The oldest alone may exceed it. */
@@ -30,6 +36,7 @@ public final class AssemblyBudget {
     /** Held by responses that are being assembled or sent, without the stalled ones. */
     private long bytes;
 
+    private final Map<Object, Piece> pieces = new HashMap<>();
     private long sendingBytes;
     private long stalledBytes;
 
@@ -43,12 +50,26 @@ public final class AssemblyBudget {
         void giveUp();
     }
 
+    /** Bytes that several responses may hold. {@code heirs}: those that are not charged for them, oldest first. */
+    private static final class Piece {
+        final Object key;
+        final long length;
+        final ArrayDeque<Share> heirs = new ArrayDeque<>(1);
+
+        Piece(Object key, long length) {
+            this.key = key;
+            this.length = length;
+        }
+    }
+
     /** The memory that one response holds. */
     public final class Share {
         private final Assembly assembly;
+        private final List<Piece> chargedPieces = new ArrayList<>();
         private long held;
         private boolean isSending;
         private boolean isStalled;
+        private boolean hasGivenUp;
         private boolean isOver;
 
         private Share(Assembly assembly) {
@@ -65,6 +86,39 @@ public final class AssemblyBudget {
                 resume();
             } else if (!mayContinue(this)) {
                 assembly.pause(); // it was only allowed its first frame
+            }
+        }
+
+        /** Grows by {@code own}, and by {@code shared} unless another response holds the bytes with this key. */
+        public void grow(long own, Object key, long shared) {
+            Piece piece = pieces.get(key);
+            if (piece == null) {
+                piece = new Piece(key, shared);
+                pieces.put(key, piece);
+                chargedPieces.add(piece);
+                grow(own + shared);
+            } else {
+                piece.heirs.add(this);
+                grow(own);
+            }
+        }
+
+        private void passOn(Piece piece) {
+            Share heir = piece.heirs.poll();
+            while (heir != null && (heir.isOver || heir.hasGivenUp)) {
+                heir = piece.heirs.poll();
+            }
+            if (heir == null) {
+                pieces.remove(piece.key);
+                return;
+            }
+            heir.chargedPieces.add(piece);
+            heir.held += piece.length;
+            if (heir.isStalled) {
+                stalledBytes += piece.length;
+            } else {
+                bytes += piece.length;
+                sendingBytes += heir.isSending ? piece.length : 0;
             }
         }
 
@@ -92,6 +146,8 @@ public final class AssemblyBudget {
             assert !isOver;
             isOver = true;
             open.remove(this);
+            chargedPieces.forEach(this::passOn);
+            chargedPieces.clear();
             if (!isStalled) {
                 forget();
             } else if (stalled.remove(this)) {
@@ -139,6 +195,7 @@ public final class AssemblyBudget {
         while (stalled.size() > 1 && bytes + stalledBytes > STALLED_FACTOR * bytesMax) {
             Share last = stalled.removeLast();
             stalledBytes -= last.held;
+            last.hasGivenUp = true;
             last.assembly.giveUp();
         }
     }

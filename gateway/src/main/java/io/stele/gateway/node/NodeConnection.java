@@ -16,6 +16,7 @@ import io.stele.transport.client.Caller;
 import io.stele.transport.client.LocalConnection;
 import io.stele.transport.client.LocalHandler;
 import io.stele.transport.client.LocalLink;
+import io.stele.transport.client.SharedBytes;
 import io.stele.transport.codec.CancelRequestEncoder;
 import io.stele.transport.codec.ContinuationDecoder;
 import io.stele.transport.codec.ErrorReplyDecoder;
@@ -236,6 +237,11 @@ public final class NodeConnection implements LocalHandler {
         }
     }
 
+    /** See {@link LocalConnection#blocksOthers}. */
+    public boolean blocksOthers() {
+        return connection != null && connection.blocksOthers();
+    }
+
     public void close() {
         if (connection != null) {
             connection.close();
@@ -279,6 +285,12 @@ public final class NodeConnection implements LocalHandler {
             forget(correlationId, partial);
             fail(call, NOT_TAKEN);
         }
+    }
+
+    /** Only pushed events are shared. */
+    @Override
+    public void onReply(DirectBuffer head, int offset, int length, SharedBytes tail) {
+        pushes.onReply(head, offset, length, tail);
     }
 
     private void take(Pending call, int templateId, DirectBuffer buffer, int offset, int length, boolean partial) {

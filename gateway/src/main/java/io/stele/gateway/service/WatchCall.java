@@ -1,7 +1,7 @@
 package io.stele.gateway.service;
 
 import io.grpc.Status;
-import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBuf;
 import io.stele.gateway.call.Requests;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.WatchCreateRequest;
@@ -12,20 +12,23 @@ import io.stele.gateway.node.NodeConnection;
 import io.stele.gateway.node.ReplyHandler;
 import io.stele.gateway.node.RequestWriter;
 import io.stele.gateway.node.Statuses;
-import io.stele.gateway.wire.EventsWriter;
+import io.stele.gateway.wire.WatchWriter;
 import io.stele.gateway.wire.WireMessage;
 import io.stele.transport.ApiError;
 import io.stele.transport.MessageSequence;
 import io.stele.transport.RequestFrame;
 import io.stele.transport.client.DirectMemory;
 import io.stele.transport.client.LocalHandler;
+import io.stele.transport.client.SharedBytes;
+import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.WatchCanceledReplyDecoder;
 import io.stele.transport.codec.WatchCreatedReplyDecoder;
+import io.stele.transport.codec.WatchEventDecoder;
 import io.stele.transport.codec.WatchEventsDecoder;
 import io.stele.transport.codec.WatchProgressReplyDecoder;
 import io.stele.transport.metrics.GrpcCodes;
 import java.nio.ByteOrder;
-import java.util.ArrayDeque;
+import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.agrona.DirectBuffer;
@@ -37,8 +40,8 @@ import org.agrona.collections.Long2ObjectHashMap;
  *
  * <p>The node may split one revision's events into fragments, and interleave those of several watches. They are
  * buffered here until the revision is complete. A watch that requested fragments then gets them consecutively, because
- * etcd's client loses events if another response comes between them. Any other watch gets one response, unless that
- * exceeds its client's limit. {@link WatchFlow} charges the buffered fragments to a budget.
+ * etcd's client loses events if another response comes between them. Any other watch gets one response.
+ * {@link WatchFlow} charges the buffered fragments to a budget.
  */
 final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     /** The watch ID in responses for the whole stream, or for a watch that could not be created. */
@@ -48,6 +51,9 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     /** A longer revision ends the watch. Two of this length still leave memory for other calls. */
     private static final long REVISION_BYTES_MAX = DirectMemory.budget(192 * 1024 * 1024);
 
+    /** The heap that a buffered fragment takes until it is sent, besides its bytes. */
+    private static final int FRAGMENT_OVERHEAD = 1024;
+
     private static final String TOO_LONG = "stele: the events of one revision exceed " + (REVISION_BYTES_MAX >> 20)
             + " MiB; list the keys again and restart the watch";
 
@@ -56,7 +62,10 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     private final boolean requireLeader;
     private final NodeConnection dedicated;
     private final Long2ObjectHashMap<Watch> watches = new Long2ObjectHashMap<>();
-    private final EventsWriter writer = new EventsWriter(ByteBufAllocator.DEFAULT);
+    private final WatchWriter writer;
+    private final WatchEventsDecoder frame = new WatchEventsDecoder();
+    private final WatchEventDecoder firstEvent = new WatchEventDecoder();
+    private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageSequence sequence = new MessageSequence();
     private final WatchFlow flow;
 
@@ -73,10 +82,9 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         /** The store's revision at its creation. As in etcd, responses from history have that in their header. */
         long createdRevision;
         /** The fragments of an incomplete revision, or null. */
-        ArrayDeque<WireMessage> pending;
+        EventChain pending;
 
         long pendingRevision;
-        long pendingBytes;
         /** The watch is being cancelled because a revision was too long. */
         boolean isTooLong;
 
@@ -89,6 +97,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
         this.node = node;
         this.sink = sink;
         requireLeader = "true".equals(sink.metadata(LeaderGate.REQUIRE_LEADER));
+        writer = new WatchWriter(node.reader().header(0, 0), sink.isJson());
         dedicated = node.openDedicatedConnection(this);
         flow = new WatchFlow(node, sink, dedicated);
         sink.onReady(() -> {
@@ -276,103 +285,102 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     public void onReply(DirectBuffer buffer, int offset, int length) {
         sequence.wrap(buffer, offset, length).next();
         switch (RequestFrame.templateId(buffer, offset)) {
-            case WatchEventsDecoder.TEMPLATE_ID -> onEvents(length);
+            case WatchEventsDecoder.TEMPLATE_ID -> onEvents(length, null);
             case WatchProgressReplyDecoder.TEMPLATE_ID -> onProgress(sequence);
             case WatchCanceledReplyDecoder.TEMPLATE_ID -> onCanceled(sequence);
             default -> throw new IllegalStateException("message " + sequence.templateId() + " was pushed");
         }
     }
 
-    private void onEvents(int length) {
-        WatchEventsDecoder decoder = new WatchEventsDecoder()
-                .wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
-        long revision = decoder.revision();
-        long raftTerm = decoder.raftTerm();
-        boolean isFragment = decoder.fragment() != 0;
-        long eventCount = decoder.eventCount();
-        int idCount = decoder.watchIdsLength() / Long.BYTES;
-        int idsOffset = decoder.limit() + WatchEventsDecoder.watchIdsHeaderLength();
-        WireMessage events = writer.events(sequence, eventCount, length);
+    @Override
+    public void onReply(DirectBuffer head, int offset, int length, SharedBytes tail) {
+        sequence.wrap(head, offset, length).next(WatchEventsDecoder.TEMPLATE_ID);
+        onEvents(length, tail);
+    }
+
+    /** The events are in {@code shared}, or follow in the sequence if that is null. */
+    private void onEvents(int length, SharedBytes shared) {
+        frame.wrap(sequence.buffer(), sequence.bodyOffset(), sequence.blockLength(), sequence.version());
+        boolean isFragment = frame.fragment() != 0;
+        int idCount = frame.watchIdsLength() / Long.BYTES;
+        int idsOffset = frame.limit() + WatchEventsDecoder.watchIdsHeaderLength();
+        long firstRevision = firstRevision(shared);
+        ByteBuf events = shared == null
+                ? writer.events(sequence, frame.eventCount(), length)
+                : writer.events(shared, frame.eventCount());
+        int eventsLength = events.readableBytes();
+        int chainCount = 1;
+        EventChain chain = new EventChain(null, events);
         for (int i = 0; i < idCount; i++) {
             long watchId = sequence.buffer().getLong(idsOffset + i * Long.BYTES, ByteOrder.LITTLE_ENDIAN);
             Watch watch = watches.get(watchId);
-            if (watch != null && !watch.isTooLong) {
-                deliver(watchId, watch, events.share(), revision, raftTerm, isFragment);
+            if (watch == null || watch.isTooLong) {
+                continue;
+            }
+            if (watch.pending != null && firstRevision > watch.pendingRevision) {
+                sendEvents(watchId, watch, takePending(watch), watch.pendingRevision);
+            }
+            if (!chain.follows(watch.pending)) {
+                chainCount += i == 0 ? 0 : 1;
+                chain.release();
+                chain = new EventChain(watch.pending, events);
+            }
+            drop(watch);
+            if (isFragment) {
+                keep(watchId, watch, chain);
+            } else {
+                sendEvents(watchId, watch, chain.retain(), frame.revision());
             }
         }
+        chain.release();
+        events.release();
         if (isFragment && pendingBytes > 0) {
-            flow.keep(events.length());
+            Object key = shared == null ? null : List.of(shared.identity(), sink.isJson());
+            flow.keep(eventsLength, (long) FRAGMENT_OVERHEAD * chainCount, key);
         }
-        events.close();
         flow.settle(pendingBytes);
     }
 
-    private void deliver(
-            long watchId, Watch watch, WireMessage events, long revision, long raftTerm, boolean isFragment) {
-        if (watch.pending != null && writer.firstRevision() > watch.pendingRevision) {
-            sendPending(watchId, watch, raftTerm);
+    /** The revision of the frame's first event, or 0 if it has none. */
+    private long firstRevision(SharedBytes shared) {
+        if (frame.eventCount() == 0) {
+            return 0;
         }
-        if (isFragment) {
-            keep(watch, events, revision);
-            if (watch.pendingBytes > REVISION_BYTES_MAX) {
-                drop(watch);
-                watch.isTooLong = true;
-                cancel(watchId);
-            }
-        } else if (watch.pending == null) {
-            sendEvents(watchId, events, revision, raftTerm, false);
-        } else {
-            keep(watch, events, revision);
-            sendPending(watchId, watch, raftTerm);
+        return shared == null
+                ? firstEvent
+                        .wrapAndApplyHeader(sequence.buffer(), sequence.position(), header)
+                        .modRevision()
+                : firstEvent.wrapAndApplyHeader(shared.buffer(), 0, header).modRevision();
+    }
+
+    private void keep(long watchId, Watch watch, EventChain events) {
+        if (events.length() > REVISION_BYTES_MAX) {
+            watch.isTooLong = true;
+            cancel(watchId);
+        } else if (!sink.isOver()) {
+            watch.pending = events.retain();
+            watch.pendingRevision = frame.revision();
+            pendingBytes += events.length();
         }
     }
 
-    private void keep(Watch watch, WireMessage piece, long revision) {
-        if (watch.pending == null) {
-            watch.pending = new ArrayDeque<>();
-        }
-        watch.pending.add(piece);
-        watch.pendingRevision = revision;
-        watch.pendingBytes += piece.length();
-        pendingBytes += piece.length();
-    }
-
-    /** Removes the watch's buffered fragments. The caller owns them. */
-    private ArrayDeque<WireMessage> takePending(Watch watch) {
-        ArrayDeque<WireMessage> pieces = watch.pending;
+    /** Removes the watch's buffered fragments. The caller releases them. */
+    private EventChain takePending(Watch watch) {
+        EventChain events = watch.pending;
         watch.pending = null;
-        pendingBytes -= watch.pendingBytes;
-        watch.pendingBytes = 0;
-        return pieces;
+        pendingBytes -= events.length();
+        return events;
     }
 
     private void drop(Watch watch) {
         if (watch.pending != null) {
-            takePending(watch).forEach(WireMessage::close);
+            takePending(watch).release();
         }
     }
 
-    private void sendPending(long watchId, Watch watch, long raftTerm) {
-        long lengthMax = watch.fragment ? 0 : sink.lengthMax();
-        ArrayDeque<WireMessage> pieces = takePending(watch);
-        WireMessage next = pieces.poll();
-        while (!pieces.isEmpty()) {
-            WireMessage after = pieces.poll();
-            if (after.length() > 0 && next.length() + after.length() > lengthMax) {
-                sendEvents(watchId, next, watch.pendingRevision, raftTerm, true);
-                next = after;
-            } else {
-                next.append(after);
-            }
-        }
-        sendEvents(watchId, next, watch.pendingRevision, raftTerm, false);
-    }
-
-    private void sendEvents(long watchId, WireMessage events, long revision, long raftTerm, boolean isFragment) {
-        WatchResponse start = response(Math.max(revision, watches.get(watchId).createdRevision), raftTerm, watchId)
-                .setFragment(isFragment)
-                .build();
-        flow.send(WireMessage.of(start).append(events));
+    private void sendEvents(long watchId, Watch watch, EventChain events, long revision) {
+        long shownRevision = Math.max(revision, watch.createdRevision);
+        flow.send(new EventResponses(writer, events, watch.fragment, watchId, shownRevision, frame.raftTerm()));
     }
 
     private WatchResponse.Builder response(long revision, long raftTerm, long watchId) {
@@ -382,7 +390,7 @@ final class WatchCall implements Requests<WatchRequest>, LocalHandler {
     }
 
     private void send(WatchResponse.Builder response) {
-        flow.send(WireMessage.of(response.build()));
+        flow.send(response.build());
         endIfOver();
     }
 

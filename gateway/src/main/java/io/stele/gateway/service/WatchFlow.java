@@ -2,6 +2,7 @@ package io.stele.gateway.service;
 
 import io.netty.util.concurrent.ScheduledFuture;
 import io.stele.gateway.call.ResponseSink;
+import io.stele.gateway.etcdserverpb.WatchResponse;
 import io.stele.gateway.node.AssemblyBudget;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.NodeConnection;
@@ -15,16 +16,21 @@ import java.util.concurrent.TimeUnit;
  * <p>Fragmented revisions are charged to the {@link AssemblyBudget} from the first fragment until the client has read
  * them. One watch's revision can be sent while another's is incomplete. The second then continues once the first has
  * been read, with a new share of the budget.
+ *
+ * <p>Shared events stay charged to the node until the client has read them, because a paused connection keeps its last
+ * frame. If the node runs out of that memory, the clients that hold some and read nothing are disconnected.
  */
 final class WatchFlow implements AssemblyBudget.Assembly {
     /** Requests that a client may send while it is behind, beyond one for each response that it reads. */
     private static final int REQUESTS_AHEAD_MAX = 256;
 
+    private static final long BLOCKING_SECONDS_MAX = 5;
+
     private final NodeCalls node;
     private final ResponseSink<WireMessage> sink;
     private final NodeConnection dedicated;
     /** Responses that the client is not ready for. One frame from the node can serve thousands of watches. */
-    private final ArrayDeque<WireMessage> unsent = new ArrayDeque<>();
+    private final ArrayDeque<Responses> unsent = new ArrayDeque<>();
 
     /** Null unless a fragmented revision is buffered or being sent. */
     private AssemblyBudget.Share share;
@@ -34,6 +40,38 @@ final class WatchFlow implements AssemblyBudget.Assembly {
     private boolean isPausedByBudget;
     /** Marks the share as stalled if sending takes too long. Null unless the share is being sent. */
     private ScheduledFuture<?> stallTimer;
+
+    /** Null unless the client has been behind lately. */
+    private ScheduledFuture<?> blockingCheck;
+
+    private boolean hasSentSinceCheck;
+    private boolean isSending;
+
+    /** One or more consecutive responses. */
+    interface Responses {
+        /** The caller owns the result. */
+        WireMessage next();
+
+        /** Whether the last one has been taken. Called after {@link #next}. */
+        boolean isDone();
+
+        void release();
+    }
+
+    private record Single(WatchResponse response) implements Responses {
+        @Override
+        public WireMessage next() {
+            return WireMessage.of(response);
+        }
+
+        @Override
+        public boolean isDone() {
+            return true;
+        }
+
+        @Override
+        public void release() {}
+    }
 
     WatchFlow(NodeCalls node, ResponseSink<WireMessage> sink, NodeConnection dedicated) {
         this.node = node;
@@ -54,40 +92,69 @@ final class WatchFlow implements AssemblyBudget.Assembly {
         requestsAhead += isClientCaughtUp() ? 0 : 1;
     }
 
-    private void sendNow(WireMessage message) {
-        requestsAhead = Math.max(0, requestsAhead - 1);
-        sink.send(message);
-    }
-
     private boolean isClientCaughtUp() {
         return unsent.isEmpty() && sink.isReady();
     }
 
-    void send(WireMessage message) {
-        if (sink.isOver() || isClientCaughtUp()) {
-            sendNow(message);
-        } else {
-            unsent.add(message);
+    void send(WatchResponse response) {
+        send(new Single(response));
+    }
+
+    /** Takes ownership of the responses. */
+    void send(Responses responses) {
+        if (sink.isOver()) {
+            responses.release();
+            return;
+        }
+        unsent.add(responses);
+        sendUnsent();
+        if (!unsent.isEmpty()) {
             dedicated.pause();
+            checkBlockingLater();
         }
     }
 
     /** The client is ready for more. */
     void resume(long pendingBytes) {
-        while (!unsent.isEmpty() && sink.isReady()) {
-            sendNow(unsent.poll());
+        if (!isSending) {
+            sendUnsent();
+            settle(pendingBytes);
         }
-        settle(pendingBytes);
     }
 
-    /** Charges a fragment that is buffered until its revision is complete. */
-    void keep(long bytes) {
-        if (!sink.isOver()) {
-            if (share == null) {
-                share = node.budget().begin(this);
+    private void sendUnsent() {
+        isSending = true;
+        try {
+            while (!unsent.isEmpty() && sink.isReady()) {
+                WireMessage message = unsent.peek().next();
+                if (unsent.peek().isDone()) {
+                    unsent.poll().release();
+                }
+                requestsAhead = Math.max(0, requestsAhead - 1);
+                hasSentSinceCheck = true;
+                sink.send(message);
             }
-            keptBytes += bytes;
-            share.grow(bytes);
+        } finally {
+            isSending = false;
+        }
+    }
+
+    /**
+     * Charges a fragment that is buffered until its revision is complete. {@code key} identifies its bytes if other
+     * streams may hold them too, and is null otherwise.
+     */
+    void keep(long bytes, long overhead, Object key) {
+        if (sink.isOver()) {
+            return;
+        }
+        if (share == null) {
+            share = node.budget().begin(this);
+        }
+        keptBytes += bytes + overhead;
+        if (key == null) {
+            share.grow(bytes + overhead);
+        } else {
+            share.grow(overhead, key, bytes);
         }
     }
 
@@ -100,7 +167,7 @@ final class WatchFlow implements AssemblyBudget.Assembly {
             sink.reservation().end();
             releaseShare();
             if (rest > 0) {
-                keep(rest);
+                keep(rest, 0, null);
             }
         }
         updateBackPressure();
@@ -115,11 +182,28 @@ final class WatchFlow implements AssemblyBudget.Assembly {
     }
 
     private void updateBackPressure() {
-        if (isPausedByBudget || stallTimer != null || !unsent.isEmpty()) {
+        if (isPausedByBudget || stallTimer != null || !isClientCaughtUp()) {
             dedicated.pause();
+            checkBlockingLater();
         } else {
             dedicated.unpause();
         }
+    }
+
+    private void checkBlockingLater() {
+        if (blockingCheck == null && !sink.isOver() && !isClientCaughtUp()) {
+            hasSentSinceCheck = false;
+            blockingCheck = node.eventLoop().schedule(this::checkBlocking, BLOCKING_SECONDS_MAX, TimeUnit.SECONDS);
+        }
+    }
+
+    private void checkBlocking() {
+        blockingCheck = null;
+        if (!hasSentSinceCheck && !isClientCaughtUp() && dedicated.blocksOthers()) {
+            sink.reservation().holdList();
+            giveUp();
+        }
+        checkBlockingLater();
     }
 
     private void releaseShare() {
@@ -138,7 +222,10 @@ final class WatchFlow implements AssemblyBudget.Assembly {
 
     /** The stream has ended. */
     void end() {
-        unsent.forEach(WireMessage::close);
+        if (blockingCheck != null) {
+            blockingCheck.cancel(false);
+        }
+        unsent.forEach(Responses::release);
         unsent.clear();
         releaseShare();
     }

@@ -32,7 +32,10 @@ final class KeysCall implements HttpSite.Opened {
     private final long deadlineNs = System.nanoTime() + CHANGE_NS_MAX;
     private long lease;
     private long expiresMs;
-    private Listing listing;
+    private ListCall list;
+    /** How many children the first read asks for. */
+    private int firstPageNodes = Listing.PAGE_NODES;
+
     private KeyWait wait;
     private boolean hasBegun;
 
@@ -68,14 +71,34 @@ final class KeysCall implements HttpSite.Opened {
     public void cancel() {
         sink.cancel();
         requests.abandon();
+        if (list != null) {
+            list.close();
+        }
         if (wait != null) {
             endWait();
+        }
+    }
+
+    @Override
+    public void ready() {
+        if (list != null) {
+            list.resume();
         }
     }
 
     private void onFailure(Status status) {
         if (sink.isOver()) {
             return; // a lookup for a later event failed after the response was sent
+        }
+        if (list != null && list.fail()) {
+            stats.onDone(request.action(), false);
+            return;
+        }
+        boolean isFirstRead = request.action() == Action.GET && !request.awaits() && list == null;
+        if (isFirstRead && status.getCode() == Status.Code.RESOURCE_EXHAUSTED && firstPageNodes > 1) {
+            firstPageNodes = 1; // the page is too long for a transaction's reply
+            read();
+            return;
         }
         if (wait != null) {
             endWait();
@@ -107,7 +130,8 @@ final class KeysCall implements HttpSite.Opened {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         txn.addAllSuccess(State.reads(request.path()));
         txn.addSuccess(RequestOp.newBuilder()
-                .setRequestRange(Listing.page(request.path().below(), request.path())));
+                .setRequestRange(
+                        Listing.page(request.path().below(), request.path()).setLimit(firstPageNodes)));
         for (RequestOp.Builder read : txn.getSuccessBuilderList()) {
             read.getRequestRangeBuilder().setSerializable(!request.quorum());
         }
@@ -134,36 +158,16 @@ final class KeysCall implements HttpSite.Opened {
             send(200, KeysJson.event(Action.GET, top, null, System.currentTimeMillis()), revision);
             return;
         }
-        listing = new Listing(path, top, request.recursive(), System.currentTimeMillis());
-        onPage(response.getResponses(response.getResponsesCount() - 1).getResponseRange(), revision);
-    }
-
-    /** Adds part of a page to the listing. Returns false, after failing the request, if the listing gets too long. */
-    private boolean list(RangeResponse part, long revision) {
-        listing.add(part.getKvsList());
-        if (listing.isTooLong()) {
-            requests.abandon();
-            fail(new KeysException(KeysError.RAFT_INTERNAL, "directory is too long to be listed", revision));
-            return false;
-        }
-        return true;
-    }
-
-    private void onPage(RangeResponse page, long revision) {
-        if (!list(page, revision)) {
-            return;
-        }
-        if (page.getMore()) {
-            requests.range(
-                    listing.next().setRevision(revision).setSerializable(true).build(),
-                    part -> list(part, revision),
-                    next -> onPage(next, revision));
-        } else {
+        Listing listing = new Listing(path, top, request.recursive(), System.currentTimeMillis());
+        RangeResponse page =
+                response.getResponses(response.getResponsesCount() - 1).getResponseRange();
+        list = new ListCall(listing, revision, sink, node, caller, this::onFailure, () -> {
+            stats.onDone(request.action(), true);
             if (listing.leftover() != null) {
                 requests.execute(Change.sweep(listing.leftover()));
             }
-            send(200, listing.end(), revision);
-        }
+        });
+        requests.responseHeaders(version, member -> list.start(page, member));
     }
 
     // ---- writes

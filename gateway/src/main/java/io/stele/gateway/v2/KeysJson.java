@@ -98,6 +98,12 @@ final class KeysJson {
         return out.length();
     }
 
+    String take() {
+        String text = out.toString();
+        out.setLength(0);
+        return text;
+    }
+
     String end() {
         return out.append('}').toString();
     }

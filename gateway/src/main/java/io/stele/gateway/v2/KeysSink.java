@@ -24,12 +24,15 @@ final class KeysSink {
 
     private final Channel channel;
     private final boolean keepAlive;
+    private final boolean takesChunks;
     private final Runnable onDone;
+    private boolean endsWithConnection;
     private boolean isOver;
 
     KeysSink(HttpCall call) {
         channel = call.channel();
         keepAlive = call.keepAlive();
+        takesChunks = !call.request().protocolVersion().equals(HttpVersion.HTTP_1_0);
         onDone = call.onDone();
     }
 
@@ -97,17 +100,32 @@ final class KeysSink {
                 .set("X-Raft-Term", member.getRaftTerm());
     }
 
-    /** Sends the headers of a long poll, whose body follows later. */
+    /** Sends the headers of a long poll or a long listing, whose body follows later. */
     void begin(long index, StatusResponse member) {
         HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-        response.headers()
-                .set(HttpHeaderNames.CONTENT_TYPE, JSON)
-                .set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, JSON);
+        HttpReplies.openBody(response, takesChunks);
+        endsWithConnection = !takesChunks;
         indexes(response, index, member);
         channel.writeAndFlush(response);
     }
 
-    /** Ends a long poll with an event, or with an empty body. */
+    boolean isReady() {
+        return channel.isWritable();
+    }
+
+    /** Sends a part of the body. */
+    void part(String json) {
+        channel.writeAndFlush(new DefaultHttpContent(HttpReplies.bytes(channel, json)));
+    }
+
+    /** Closes the connection within the body, so that the client does not take a part for the whole. */
+    void cutOff() {
+        isOver = true;
+        channel.close();
+    }
+
+    /** Ends the body with this text, which may be empty. */
     void finish(String json) {
         if (!json.isEmpty()) {
             channel.write(new DefaultHttpContent(HttpReplies.bytes(channel, json + '\n')));
@@ -120,7 +138,7 @@ final class KeysSink {
             response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
         }
         var written = channel.writeAndFlush(last);
-        if (!keepAlive) {
+        if (!keepAlive || endsWithConnection) {
             written.addListener(ChannelFutureListener.CLOSE);
         }
         isOver = true;

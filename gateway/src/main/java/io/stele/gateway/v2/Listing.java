@@ -2,9 +2,7 @@ package io.stele.gateway.v2;
 
 import com.google.protobuf.ByteString;
 import io.stele.gateway.etcdserverpb.RangeRequest;
-import io.stele.gateway.mvccpb.KeyValue;
 import java.util.ArrayDeque;
-import java.util.List;
 
 /**
  * Builds a directory's JSON from pages of nodes in key order, in which each directory precedes its children. A
@@ -12,8 +10,6 @@ import java.util.List;
  */
 final class Listing {
     static final int PAGE_NODES = 1000;
-    /** Longer listings are refused, because the text is copied several times on the heap. */
-    static final int LENGTH_MAX = 8 * 1024 * 1024;
 
     private final KeysJson json;
     private final KeyPath root;
@@ -47,17 +43,14 @@ final class Listing {
         return RangeRequest.newBuilder().setKey(from).setRangeEnd(root.end()).setLimit(PAGE_NODES);
     }
 
-    void add(List<KeyValue> pairs) {
-        for (KeyValue pair : pairs) {
-            Node node = Node.decode(pair);
-            last = node.path();
-            if (!root.hides(last) && (recursive || last.depth() == root.depth() + 1)) {
-                add(node);
-            }
+    void add(Node node) {
+        last = node.path();
+        if (!root.hides(last) && (recursive || last.depth() == root.depth() + 1)) {
+            list(node);
         }
     }
 
-    private void add(Node node) {
+    private void list(Node node) {
         while (!open.peek().path().isAbove(node.path())) {
             close();
         }
@@ -93,8 +86,14 @@ final class Listing {
         return page(isDeep ? passed.end() : passed.key().concat(ByteString.copyFrom(new byte[1])), root);
     }
 
-    boolean isTooLong() {
-        return json.length() > LENGTH_MAX;
+    /** The length of the text that has not been taken. */
+    int length() {
+        return json.length();
+    }
+
+    /** Removes the text so far. */
+    String take() {
+        return json.take();
     }
 
     /** An expired directory whose children are still stored, or null. */
@@ -102,6 +101,7 @@ final class Listing {
         return leftover;
     }
 
+    /** The rest of the text. */
     String end() {
         while (open.size() > 1) {
             close();

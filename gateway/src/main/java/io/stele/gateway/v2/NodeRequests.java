@@ -38,8 +38,6 @@ final class NodeRequests {
     private final Caller caller;
     private final Consumer<Status> failure;
     private boolean isAbandoned;
-    /** The correlation ID of the last range request. */
-    private long range;
 
     NodeRequests(NodeCalls node, Caller caller, Consumer<Status> failure) {
         this.node = node;
@@ -49,7 +47,6 @@ final class NodeRequests {
 
     void abandon() {
         isAbandoned = true;
-        node.connection().forget(range, true);
     }
 
     void txn(TxnRequest request, Consumer<TxnResponse> then) {
@@ -58,11 +55,6 @@ final class NodeRequests {
 
     void key(RangeRequest request, Consumer<RangeResponse> then) {
         send(node.writer().range(request), node.reader()::range, then);
-    }
-
-    /** {@code onPart} receives the pairs of each frame but the last. */
-    void range(RangeRequest request, Consumer<RangeResponse> onPart, Consumer<RangeResponse> then) {
-        range = send(node.writer().range(request), node.reader()::range, onPart, then);
     }
 
     void grant(long seconds, Consumer<Long> then) {
@@ -109,36 +101,16 @@ final class NodeRequests {
     }
 
     private <R> void send(RequestWriter request, Function<MessageSequence, R> read, Consumer<R> then) {
-        var unused = send(
-                request,
-                read,
-                part -> {
-                    throw new IllegalStateException("no range was asked for");
-                },
-                then);
-    }
-
-    private <R> long send(
-            RequestWriter request, Function<MessageSequence, R> read, Consumer<R> onPart, Consumer<R> then) {
-        return node.connection().call(caller, request, new ReplyHandler() {
-            @Override
-            public void onRangePart(MessageSequence part) {
-                deliver(part, onPart);
-            }
-
+        var unused = node.connection().call(caller, request, new ReplyHandler() {
             @Override
             public void onReply(MessageSequence reply) {
-                deliver(reply, then);
-            }
-
-            private void deliver(MessageSequence reply, Consumer<R> consumer) {
                 if (isAbandoned) {
                     return;
                 }
                 try {
-                    consumer.accept(read.apply(reply));
+                    then.accept(read.apply(reply));
                 } catch (IllegalArgumentException e) { // a v3 client has written an invalid value under the v2 prefix
-                    isAbandoned = true; // drop the remaining frames
+                    isAbandoned = true;
                     failure.accept(Status.DATA_LOSS.withDescription(e.getMessage()));
                 }
             }

@@ -29,7 +29,6 @@ public final class EventsWriter {
     private final KeyValueDecoder previous = new KeyValueDecoder();
     private final PairWriter pair = new PairWriter();
     private final PairWriter previousPair = new PairWriter();
-    private long firstRevision;
 
     public EventsWriter(ByteBufAllocator allocator) {
         out = new WireBuffer(allocator);
@@ -42,16 +41,10 @@ public final class EventsWriter {
      */
     public WireMessage events(MessageSequence reply, long count, int length) {
         out.expect(length);
-        firstRevision = 0;
         for (long remaining = count; remaining > 0; remaining--) {
             event(reply);
         }
         return out.take();
-    }
-
-    /** The revision of the first event in the last result, or 0 if it had none. */
-    public long firstRevision() {
-        return firstRevision;
     }
 
     private void event(MessageSequence reply) {
@@ -61,9 +54,6 @@ public final class EventsWriter {
         boolean deleted = flags.deleted() || flags.left();
         int transition = flags.left() ? LEFT : flags.entered() ? ENTERED : 0;
         boolean hasPrevious = flags.previous();
-        if (firstRevision == 0) {
-            firstRevision = event.modRevision();
-        }
         pair.wrap(
                 reply.buffer(),
                 event.limit(),

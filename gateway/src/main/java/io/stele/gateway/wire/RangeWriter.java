@@ -1,6 +1,8 @@
 package io.stele.gateway.wire;
 
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
+import io.stele.gateway.etcdserverpb.RangeResponse;
 import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.transport.MessageSequence;
 
@@ -8,12 +10,11 @@ import io.stele.transport.MessageSequence;
  * Encodes a RangeResponse as its pairs arrive from the node.
  *
  * <pre>
- *   | 0x12 length KeyValue | 0x12 length KeyValue | ... | 0x0A length header | 0x18 more | 0x20 count |
+ *   | 0x0A length header | 0x12 length KeyValue | 0x12 length KeyValue | ... | 0x18 more | 0x20 count |
  * </pre>
  */
 public final class RangeWriter {
-    private static final int TAIL_LENGTH_MAX = 128;
-    private static final int TAG_HEADER = 0x0A;
+    private static final int TAIL_LENGTH_MAX = 16;
     private static final int TAG_MORE = 0x18;
     private static final int TAG_COUNT = 0x20;
 
@@ -39,10 +40,12 @@ public final class RangeWriter {
     /** Completes the message. The caller owns it. */
     public WireMessage end(ResponseHeader header, boolean more, long count) {
         out.reserve(TAIL_LENGTH_MAX);
-        out.message(TAG_HEADER, header.toByteArray());
         out.field(TAG_MORE, more ? 1 : 0);
         out.field(TAG_COUNT, count);
-        return out.take();
+        RangeResponse start = RangeResponse.newBuilder().setHeader(header).build();
+        WireMessage message = out.take();
+        message.addFirst(Unpooled.wrappedBuffer(start.toByteArray()));
+        return message;
     }
 
     /** Takes the pairs encoded so far, without a header. The caller owns them. */

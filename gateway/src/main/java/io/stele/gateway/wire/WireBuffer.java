@@ -71,12 +71,6 @@ final class WireBuffer {
         piece.writerIndex(position + length);
     }
 
-    void message(int tag, byte[] bytes) {
-        piece.writeByte(tag);
-        varint(bytes.length);
-        piece.writeBytes(bytes);
-    }
-
     void field(int tag, long value) {
         if (value != 0) {
             piece.writeByte(tag);

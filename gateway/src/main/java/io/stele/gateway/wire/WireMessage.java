@@ -8,6 +8,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.agrona.CloseHelper;
@@ -17,14 +18,27 @@ import org.agrona.CloseHelper;
  * release it.
  */
 public final class WireMessage extends InputStream {
-    private final ArrayDeque<ByteBuf> pieces = new ArrayDeque<>();
+    private static final int UNUSED_BYTES_MAX = 512;
+
+    private final ArrayDeque<ByteBuf> pieces = new ArrayDeque<>(2);
     private int remaining;
+    private boolean isJson;
 
     WireMessage() {}
 
     /** Appends a buffer and takes ownership of it. */
     void add(ByteBuf piece) {
-        pieces.add(piece);
+        if (piece.isReadable()) {
+            pieces.add(piece);
+            remaining += piece.readableBytes();
+        } else {
+            piece.release();
+        }
+    }
+
+    /** Prepends a buffer and takes ownership of it. */
+    void addFirst(ByteBuf piece) {
+        pieces.addFirst(piece);
         remaining += piece.readableBytes();
     }
 
@@ -38,8 +52,7 @@ public final class WireMessage extends InputStream {
             rest >>>= 7;
         }
         prefix.writeByte(rest);
-        remaining += prefix.readableBytes();
-        pieces.addFirst(prefix);
+        addFirst(prefix);
         return this;
     }
 
@@ -50,13 +63,64 @@ public final class WireMessage extends InputStream {
         return wire;
     }
 
-    /** A second reference to the same bytes, without a copy. */
-    public WireMessage share() {
-        WireMessage shared = new WireMessage();
-        for (ByteBuf piece : pieces) {
-            shared.add(piece.retainedDuplicate());
+    /** Likewise for a long message, which may wait for a slow client. */
+    public static WireMessage offHeap(MessageLite message) {
+        ByteBuf bytes = ByteBufAllocator.DEFAULT.directBuffer(message.getSerializedSize());
+        copy(message, bytes);
+        return new WireMessage().append(bytes);
+    }
+
+    /** A message that is JSON text, and not protobuf. */
+    public static WireMessage json(String text) {
+        WireMessage wire = new WireMessage();
+        wire.isJson = true;
+        return wire.append(Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    public boolean isJson() {
+        return isJson;
+    }
+
+    WireMessage append(ByteBuf piece) {
+        add(piece);
+        return this;
+    }
+
+    /** Removes up to this many bytes. Short pieces are joined, and long ones sliced. The caller releases the result. */
+    public ByteBuf take(int lengthMax) {
+        int length = Math.min(lengthMax, remaining);
+        if (length == 0 || pieces.peek().readableBytes() < length) {
+            return takeCopy(length);
         }
-        return shared;
+        ByteBuf taken = pieces.peek().readRetainedSlice(length);
+        onRead(length);
+        return taken;
+    }
+
+    /** Removes all bytes, as one buffer with little unused capacity. The caller releases it. */
+    public ByteBuf toBuffer() {
+        if (pieces.size() != 1 || pieces.peek().writableBytes() > remaining / 8 + UNUSED_BYTES_MAX) {
+            return takeCopy(remaining);
+        }
+        remaining = 0;
+        return pieces.poll();
+    }
+
+    private ByteBuf takeCopy(int length) {
+        ByteBuf copy = ByteBufAllocator.DEFAULT.directBuffer(length, length);
+        while (copy.isWritable()) {
+            int count = Math.min(copy.writableBytes(), pieces.peek().readableBytes());
+            copy.writeBytes(pieces.peek(), count);
+            onRead(count);
+        }
+        return copy;
+    }
+
+    private void onRead(int count) {
+        remaining -= count;
+        if (!pieces.peek().isReadable()) {
+            pieces.poll().release();
+        }
     }
 
     /** Appends the other message's bytes and takes ownership of them. */
@@ -112,11 +176,6 @@ public final class WireMessage extends InputStream {
         return remaining;
     }
 
-    /** A key-value pair is never split, so none is longer than this. */
-    public int longestPieceLength() {
-        return pieces.stream().mapToInt(ByteBuf::readableBytes).max().orElse(0);
-    }
-
     @Override
     public int available() {
         return remaining;
@@ -136,10 +195,7 @@ public final class WireMessage extends InputStream {
         ByteBuf piece = pieces.peek();
         int count = Math.min(length, piece.readableBytes());
         piece.readBytes(target, offset, count);
-        remaining -= count;
-        if (!piece.isReadable()) {
-            pieces.poll().release();
-        }
+        onRead(count);
         return count;
     }
 

@@ -9,7 +9,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RequestOp;
 import io.stele.gateway.etcdserverpb.TxnRequest;
@@ -21,17 +20,6 @@ class LongValuesTest {
     private static final int REST_LENGTH_MAX = 1000;
 
     private final TxnRequest txn = txn(3, 4097, 48 * 1024, 48 * 1024 + 1, 100_001);
-
-    @Test
-    void shouldPrintWhatTheLibraryPrints() {
-        LongValues values = new LongValues();
-        String shortened = Json.of(values.takeOut(txn));
-        assertTrue(shortened.length() < REST_LENGTH_MAX);
-        ByteBuf printed = values.putBack(shortened, UnpooledByteBufAllocator.DEFAULT);
-        assertEquals(Json.of(txn), printed.toString(UTF_8));
-        printed.release();
-        assertEquals(100_001, LongValues.longestIn(txn));
-    }
 
     @Test
     void shouldParseEverySpellingOfBase64() throws InvalidProtocolBufferException {

@@ -54,6 +54,21 @@ class AssemblyBudgetTest {
         assertFalse(first.isPaused);
     }
 
+    @Test
+    void shouldCountSharedBytesOnceUntilTheirLastHolderEnds() {
+        firstShare.grow(1, "revision", 90);
+        secondShare.grow(2, "revision", 90);
+        assertEquals(93, budget.bytes());
+        assertFalse(second.isPaused);
+        secondShare.complete();
+        firstShare.end();
+        assertEquals(92, budget.bytes());
+        secondShare.end();
+        assertEquals(0, budget.bytes());
+        budget.begin(third).grow(0, "revision", 90);
+        assertEquals(90, budget.bytes());
+    }
+
     /** Most responses end with their first frame. */
     @Test
     void shouldLetNewAssembliesStartBeyondTheBudget() {

@@ -1,0 +1,125 @@
+package io.stele.gateway.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.stele.gateway.wire.JsonPrinter;
+import io.stele.gateway.wire.WireMessage;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Writes one call's JSON texts in order, a piece at a time and only while the channel is writable. Neither the printer
+ * nor TLS then holds more than a piece for a slow client, and other connections get their turn between pieces.
+ */
+final class PacedOutput {
+    /** A text up to this length is one piece. */
+    static final int PIECE_LENGTH = 64 * 1024;
+
+    private static final int PIECES_PER_TURN = 8;
+
+    private final Channel channel;
+    private final Runnable onTurn;
+    private final ArrayDeque<Step> steps = new ArrayDeque<>();
+    private boolean isWriting;
+    private boolean isTurnDue;
+
+    /** Writes a piece to the channel, without a flush. */
+    interface Framing {
+        void write(ByteBuf piece, boolean isFirst, boolean isLast);
+    }
+
+    /** {@code write} returns true once the step is complete. */
+    private record Step(BooleanSupplier write, Runnable release) {}
+
+    /** {@code onTurn} must call {@link #resume}, as the owner also does when the channel becomes writable. */
+    PacedOutput(Channel channel, Runnable onTurn) {
+        this.channel = channel;
+        this.onTurn = onTurn;
+    }
+
+    /** Takes ownership of the text, which is not empty. */
+    void add(WireMessage text, Framing framing) {
+        add(() -> text.take(PIECE_LENGTH), () -> text.length() > 0, text::close, framing);
+    }
+
+    /** Takes ownership of the printer. */
+    void add(JsonPrinter printer, Framing framing) {
+        add(printer::next, printer::hasNext, printer::close, framing);
+    }
+
+    private void add(Supplier<ByteBuf> next, BooleanSupplier hasNext, Runnable release, Framing framing) {
+        boolean[] hasBegun = {false};
+        BooleanSupplier write = () -> {
+            ByteBuf piece = next.get();
+            boolean isFirst = !hasBegun[0];
+            boolean isLast = !hasNext.getAsBoolean();
+            hasBegun[0] = true;
+            framing.write(piece, isFirst, isLast);
+            return isLast;
+        };
+        steps.add(new Step(write, release));
+        resume();
+    }
+
+    /** Runs the task once all texts have been written, unless the connection closes first. */
+    void then(Runnable task) {
+        if (steps.isEmpty()) {
+            task.run();
+            return;
+        }
+        BooleanSupplier run = () -> {
+            task.run();
+            return true;
+        };
+        steps.add(new Step(run, () -> {}));
+    }
+
+    boolean isReady() {
+        return steps.isEmpty() && channel.isWritable();
+    }
+
+    void resume() {
+        if (isWriting || isTurnDue) {
+            return;
+        }
+        isWriting = true;
+        try {
+            for (int count = 0; !steps.isEmpty() && channel.isWritable() && !isTurnDue; count++) {
+                if (count == PIECES_PER_TURN) {
+                    isTurnDue = true;
+                    var unused = channel.eventLoop().schedule(this::takeTurn, 0, TimeUnit.NANOSECONDS);
+                } else {
+                    writeNext();
+                }
+            }
+        } catch (RuntimeException | Error e) { // the client must not take a part for the whole
+            clear();
+            var unused = channel.close();
+            throw e;
+        } finally {
+            isWriting = false;
+        }
+    }
+
+    private void writeNext() {
+        Step step = steps.peek();
+        if (step.write.getAsBoolean()) {
+            steps.poll();
+        }
+        channel.flush();
+    }
+
+    private void takeTurn() {
+        isTurnDue = false;
+        onTurn.run();
+    }
+
+    /** The connection has closed. */
+    void clear() {
+        while (!steps.isEmpty()) {
+            steps.poll().release.run();
+        }
+    }
+}
