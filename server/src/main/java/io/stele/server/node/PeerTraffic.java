@@ -100,9 +100,11 @@ final class PeerTraffic implements PeerHandler {
         nextUnknownPeerLogNs = time.nanoTime();
     }
 
-    /** Polls frames, then continues queued appends and snapshot transfers. */
+    /** Polls frames, then continues queued appends and snapshot transfers. Appends wait for a WAL segment. */
     int doWork(long nowNs) {
-        return peers.poll(this, FRAMES_PER_CYCLE) + sender.doWork() + snapshots.doWork(nowNs) + receiver.doWork(nowNs);
+        boolean defersAppends = !raft.isLeader() && log.awaitsSegment();
+        int workCount = defersAppends ? peers.pollUrgent(this, FRAMES_PER_CYCLE) : peers.poll(this, FRAMES_PER_CYCLE);
+        return workCount + sender.doWork() + snapshots.doWork(nowNs) + receiver.doWork(nowNs);
     }
 
     /** Polls heartbeats and votes only. Other urgent frames are dropped, and bulk frames stay queued. */

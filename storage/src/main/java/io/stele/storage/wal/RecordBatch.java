@@ -23,6 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class RecordBatch {
     private ByteBuffer bytes;
     private UnsafeBuffer records;
+    private final byte[] displaced = new byte[Wal.DISK_BLOCK_BYTES];
     private int begin;
     private int end;
     private int used;
@@ -32,7 +33,7 @@ final class RecordBatch {
     }
 
     private void allocate(int capacity) {
-        bytes = ByteBuffer.allocateDirect(capacity).order(ByteOrder.LITTLE_ENDIAN);
+        bytes = ByteBuffer.allocateDirect(capacity + Wal.DISK_BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         records = new UnsafeBuffer(bytes);
     }
 
@@ -46,7 +47,7 @@ final class RecordBatch {
     }
 
     boolean hasSpace(int frameLength) {
-        return frameLength <= records.capacity() - used;
+        return frameLength <= records.capacity() - Wal.DISK_BLOCK_BYTES - used;
     }
 
     /** Clears the batch, which must be empty, and grows it for a record that is longer than any before. */
@@ -97,10 +98,22 @@ final class RecordBatch {
         used = 0;
     }
 
-    /** Writes the sealed records to the segment that they were sealed for, where they end at {@code endOffset}. */
+    /**
+     * Writes the sealed records to the segment that they were sealed for, where they end at {@code endOffset}. A block
+     * that they are the first to enter is filled with zeros. Otherwise the kernel reads it unless it is cached.
+     */
     void writeTo(WalSegment segment, int endOffset) {
-        bytes.limit(end).position(begin);
-        segment.write(endOffset - (end - begin), bytes);
+        int offset = endOffset - (end - begin);
+        boolean entersBlock = (endOffset & -Wal.DISK_BLOCK_BYTES) >= offset;
+        int zeros = entersBlock ? Math.min(-endOffset & (Wal.DISK_BLOCK_BYTES - 1), segment.capacity() - endOffset) : 0;
+        int displacedLength = Math.min(zeros, used - end);
+        records.getBytes(end, displaced, 0, displacedLength);
+        records.setMemory(end, zeros, (byte) 0);
+        try {
+            segment.write(offset, bytes.limit(end + zeros).position(begin));
+        } finally {
+            records.putBytes(end, displaced, 0, displacedLength);
+        }
         begin = end;
     }
 }

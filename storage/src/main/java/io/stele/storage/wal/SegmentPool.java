@@ -32,6 +32,9 @@ final class SegmentPool implements AutoCloseable {
     /** Releases in a row that released nothing; written by the node thread. */
     private volatile int idleReleases;
 
+    /** Whether the last attempt to prepare a segment failed for lack of space. */
+    private volatile boolean isOutOfSpace;
+
     private long nextGeneration;
 
     SegmentPool(FileStore store, WalContext context, long salt, long nextGeneration) {
@@ -45,6 +48,11 @@ final class SegmentPool implements AutoCloseable {
     boolean isReady(int frameLength) {
         WalSegment segment = ready.peek();
         return segment != null && segment.capacity() - WalDescriptor.SEGMENT_OVERHEAD >= frameLength;
+    }
+
+    /** Whether no segment is ready, and waiting for {@link #doWork()} should bring one. */
+    boolean isPreparing() {
+        return ready.isEmpty() && !isOutOfSpace;
     }
 
     /** Returns the next segment, which may be too small for the frame. If none is ready, creates one that fits it. */
@@ -88,7 +96,9 @@ final class SegmentPool implements AutoCloseable {
             return 1;
         }
         if (ready.isEmpty()) {
-            return prepareNext();
+            int preparedCount = prepareNext();
+            isOutOfSpace = preparedCount == 0;
+            return preparedCount;
         }
         if (retired.isEmpty() || retired.size() <= spareCountMax()) {
             return 0;

@@ -38,8 +38,11 @@ public final class Wal implements AutoCloseable {
     private static final int BATCH_LENGTH = 256 * 1024;
     private static final int STAGING_LENGTH = 1024 * 1024;
 
+    /** This part of a segment is for the entries that are on their way when {@link #awaitsSegment} turns true. */
+    private static final int LAST_PART = 16;
+
     /** The unit in which file systems usually write. */
-    private static final int DISK_BLOCK_BYTES = 4096;
+    static final int DISK_BLOCK_BYTES = 4096;
 
     private final WalContext context;
     private final SegmentPool pool;
@@ -149,6 +152,14 @@ public final class Wal implements AutoCloseable {
     public boolean canAppend(int length) {
         int frameLength = WalDescriptor.frameLength(length);
         return active.capacity() - tail >= frameLength || pool.isReady(frameLength);
+    }
+
+    /**
+     * Whether the segment is almost full and the next one is still being prepared. New entries should wait, so that
+     * {@link #append} need not. False on a full disk, where waiting would not help.
+     */
+    public boolean awaitsSegment() {
+        return active.capacity() - tail < context.segmentLength() / LAST_PART && pool.isPreparing();
     }
 
     /**

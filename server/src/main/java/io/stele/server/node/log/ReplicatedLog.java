@@ -218,6 +218,11 @@ public final class ReplicatedLog {
         return appendedBytes > appendedBytesLimit;
     }
 
+    /** See {@link Wal#awaitsSegment}. The space agent wakes the node when the segment is ready. */
+    public boolean awaitsSegment() {
+        return wal.awaitsSegment();
+    }
+
     /** Bytes that the WAL takes on the disk. */
     public long walBytes() {
         return wal.lengthInBytes();

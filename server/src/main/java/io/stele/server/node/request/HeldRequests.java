@@ -18,6 +18,7 @@ import java.util.function.Consumer;
  *   the leader link is full  they wait; when this queue is full too, the node applies back pressure to clients
  *   a long request is ahead  likewise
  *   the checkpoint is behind likewise
+ *   the WAL awaits a segment likewise
  *   the leader is not ready  during a leadership transfer, or behind another membership change
  * </pre>
  *

@@ -93,11 +93,12 @@ final class Proposals {
             responder.fail(request, refusal);
             return;
         }
-        if (log.isAheadOfCheckpoint() && request.origin() == Origin.FORWARDED && held.isFull()) {
+        boolean isLogBehind = log.isAheadOfCheckpoint() || log.awaitsSegment();
+        if (isLogBehind && request.origin() == Origin.FORWARDED && held.isFull()) {
             responder.fail(request, ApiError.TOO_MANY_REQUESTS); // a full queue stops clients, but not followers
             return;
         }
-        if (log.isAheadOfCheckpoint() || mustWait(request)) {
+        if (isLogBehind || mustWait(request)) {
             held.holdBackPressured(request, nowNs);
             return;
         }
