@@ -3,6 +3,7 @@ package io.stele.simulator;
 import io.stele.index.HeapKeyIndex;
 import io.stele.server.node.Node;
 import io.stele.server.node.NodeContext;
+import io.stele.server.node.agent.Wakeable;
 import io.stele.simulator.check.CommittedPrefix;
 import io.stele.simulator.check.DiskCheck;
 import io.stele.simulator.check.ReplyCheck;
@@ -117,6 +118,7 @@ public final class World {
         Node opened = Node.open(context(newLink));
         node = opened;
         link = newLink;
+        node.writerAgent().wakers(Wakeable.NEVER_ASLEEP, Wakeable.NEVER_ASLEEP);
         node.nodeAgent().onStart();
         applied = node.machine().appliedIndex();
         prefix.onRecovered(node.log(), applied);
@@ -201,7 +203,9 @@ public final class World {
 
     private int stepCheckpoint() {
         injection.takeRootWrites();
-        int work = node.spaceAgent().doWork() + node.checkpointAgent().doWork();
+        int work = node.spaceAgent().doWork()
+                + node.writerAgent().doWork()
+                + node.checkpointAgent().doWork();
         rootPublished |= injection.takeRootWrites() >= 2;
         return work;
     }

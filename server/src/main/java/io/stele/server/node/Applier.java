@@ -74,6 +74,10 @@ final class Applier {
         for (; next <= to && (next == from || !time.quota().isUsedUp(beganNs, nowNs)); next++) {
             long entryBeganNs = nowNs;
             prefetchAfter(next, readAhead);
+            log.read(next, entry);
+            if (!state.isReadyFor(entry.length())) {
+                break;
+            }
             boolean isAwaited = apply(next);
             nowNs = clock.nanoTime();
             diagnostics.onApplied(next, entry, isAwaited, nowNs - entryBeganNs, nowNs);
@@ -98,14 +102,11 @@ final class Applier {
         log.verifyCopy(logIndex, isCarried ? entry.crc() : crc.of(entry.buffer(), entry.offset(), entry.length()));
     }
 
-    /** Returns whether a client of this member waited for the entry. */
+    /** Applies the entry that was just read; returns whether a client of this member waited for it. */
     private boolean apply(long logIndex) {
-        log.read(logIndex, entry);
         boolean isLong = entry.length() > LongBuffer.HEAP_LENGTH_MAX;
         if (isLong) {
-            do {
-                betweenLongSteps.run();
-            } while (state.growFor(entry.length()));
+            betweenLongSteps.run();
         }
         verify(logIndex);
         ReplyEncoder reply = completions.beforeApply(logIndex, entry.term());

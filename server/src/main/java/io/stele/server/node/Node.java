@@ -10,8 +10,10 @@ import io.stele.server.node.agent.CheckpointAgent;
 import io.stele.server.node.agent.CycleQuota;
 import io.stele.server.node.agent.CycleTime;
 import io.stele.server.node.agent.SpaceAgent;
+import io.stele.server.node.agent.StorageAgents;
 import io.stele.server.node.agent.SyncAgent;
 import io.stele.server.node.agent.Wakeable;
+import io.stele.server.node.agent.WriterAgent;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.backup.BackupFeed;
 import io.stele.server.node.backup.BackupHooks;
@@ -59,6 +61,7 @@ public final class Node implements AutoCloseable {
     private final SyncAgent syncAgent;
     private final CheckpointAgent checkpointAgent;
     private final SpaceAgent spaceAgent;
+    private final WriterAgent writerAgent = new WriterAgent();
     private final BackgroundBudget backgroundBudget;
     private final BackupFeed backupFeed;
     private final BackupAgent backupAgent;
@@ -77,14 +80,13 @@ public final class Node implements AutoCloseable {
         syncAgent = new SyncAgent(wal, context.clock);
         backgroundBudget = new BackgroundBudget(context.clock.nanoTime());
         checkpointAgent = new CheckpointAgent(wal, context.clock, backgroundBudget);
-        spaceAgent = new SpaceAgent(metadata, wal, storage.state().store(), storage.space());
+        spaceAgent = new SpaceAgent(metadata, wal, storage.space());
 
         CycleTime time = new CycleTime(context.clock, new CycleQuota(context.cycleQuotaNs));
         state = new StateStore(
                 storage.exchange(),
                 storage.space(),
-                checkpointAgent,
-                spaceAgent,
+                new StorageAgents(checkpointAgent, spaceAgent, writerAgent),
                 new BackgroundWork(backgroundBudget, context.clock, context.growthWindowNs),
                 context.clock,
                 metadata,
@@ -112,7 +114,7 @@ public final class Node implements AutoCloseable {
                 new Owners(config, time, log, state, peers, pipeline, diagnostics, backup),
                 metadata,
                 new SnapshotReceiver(
-                        log, state, peers, checkpointAgent, spaceAgent, storage.exchange(), counters.snapshots()),
+                        log, state, peers, checkpointAgent, writerAgent, storage.exchange(), counters.snapshots()),
                 context.cpuClock);
     }
 
@@ -149,6 +151,10 @@ public final class Node implements AutoCloseable {
 
     public SpaceAgent spaceAgent() {
         return spaceAgent;
+    }
+
+    public WriterAgent writerAgent() {
+        return writerAgent;
     }
 
     /** Null without continuous backup. */

@@ -91,6 +91,8 @@ public final class NodeThreads implements AutoCloseable {
         ParkingIdleStrategy spaceIdle = new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX);
         Wakeable syncWaker = dedicated ? Wakeable.NEVER_ASLEEP : syncIdle;
         node.wakers(nodeIdle, syncWaker, checkpointIdle, spaceIdle);
+        ParkingIdleStrategy writerIdle = new ParkingIdleStrategy(BACKGROUND_YIELD_NS, SLEEP_NS_MAX);
+        node.writerAgent().wakers(nodeIdle, writerIdle);
         backup = node.backupAgent() == null ? null : new BackupThread(node.backupAgent());
         if (backup != null) {
             node.backupFeed().wakers(nodeIdle, backup.waker());
@@ -100,6 +102,7 @@ public final class NodeThreads implements AutoCloseable {
         start(node.syncAgent(), dedicated ? new BusySpinIdleStrategy() : syncIdle, syncWaker);
         start(node.checkpointAgent(), checkpointIdle, checkpointIdle);
         start(node.spaceAgent(), spaceIdle, spaceIdle);
+        start(node.writerAgent(), writerIdle, writerIdle);
         start(node.nodeAgent(), nodeIdle, nodeIdle);
     }
 

@@ -17,6 +17,7 @@ import io.stele.server.config.ListenUrl;
 import io.stele.server.config.MemberRules;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
+import io.stele.server.node.agent.Wakeable;
 import io.stele.server.node.backup.BackupContext;
 import io.stele.server.node.state.NodeIdentity;
 import io.stele.storage.file.sim.SimDisk;
@@ -135,6 +136,7 @@ public final class SimCluster implements AutoCloseable {
                     .ballastBytes(ballastBytes)
                     .allowsInlineFsync(allowsInlineFsync)
                     .walRetainedBytes(walRetainedBytes));
+            node.writerAgent().wakers(Wakeable.NEVER_ASLEEP, Wakeable.NEVER_ASLEEP);
             node.nodeAgent().onStart();
         }
 
@@ -145,6 +147,7 @@ public final class SimCluster implements AutoCloseable {
                     nextFsyncNs = nowNs + fsyncNs;
                 }
                 node.spaceAgent().doWork();
+                node.writerAgent().doWork();
                 if (node.backupAgent() != null && !isBackupHanging) {
                     node.backupAgent().doWork();
                 }

@@ -31,6 +31,7 @@ import java.util.SplittableRandom;
 /** One member. Its disk persists, while each start creates a new process and clock. */
 public final class SimMember {
     private static final long PAGES_PERIOD_NS = 20 * SimTime.MS_NS;
+    private static final long WRITER_PERIOD_NS = 500 * SimTime.MS_NS;
 
     public final int number;
     public final String name;
@@ -48,6 +49,7 @@ public final class SimMember {
     private final int nodeSlot;
     private final int syncSlot;
     private final int checkpointSlot;
+    private final int writerSlot;
     private final SplittableRandom random;
     DiskFaultInjector diskFaults;
     private Node node;
@@ -83,6 +85,7 @@ public final class SimMember {
         nodeSlot = world.scheduler.add(() -> turn(this::stepNodeAgent));
         syncSlot = world.scheduler.add(() -> turn(this::stepSyncAgent));
         checkpointSlot = world.scheduler.add(() -> turn(this::stepCheckpointAgent));
+        writerSlot = world.scheduler.add(() -> turn(this::stepWriterAgent));
         backup = world.options.backup == null ? null : new MemberBackup(world, this);
     }
 
@@ -188,6 +191,7 @@ public final class SimMember {
         node = opened;
         link = newLink;
         memberId = node.identity().memberId();
+        node.writerAgent().wakers(() -> wake(world.time.nanoTime()), this::wakeWriterAgent);
         node.nodeAgent().onStart();
         appendedPosition = -1;
         applied = node.machine().appliedIndex();
@@ -199,6 +203,7 @@ public final class SimMember {
         world.scheduler.set(nodeSlot, nowNs + random.nextLong(idleNs));
         world.scheduler.set(syncSlot, nowNs + world.options.fsyncNs);
         world.scheduler.set(checkpointSlot, nowNs + random.nextLong(PAGES_PERIOD_NS));
+        world.scheduler.set(writerSlot, nowNs + WRITER_PERIOD_NS);
     }
 
     private PeerLink peers(PeerIdentity identity) {
@@ -238,6 +243,7 @@ public final class SimMember {
             world.scheduler.sooner(nodeSlot, nowNs);
             world.scheduler.sooner(syncSlot, nowNs);
             world.scheduler.sooner(checkpointSlot, nowNs);
+            world.scheduler.sooner(writerSlot, nowNs);
         }
     }
 
@@ -388,6 +394,22 @@ public final class SimMember {
                 nowNs + (work > 0 ? ClusterOptions.around(random, world.options.fsyncNs) : PAGES_PERIOD_NS));
     }
 
+    /** The agent runs late, so that reads, views and checkpoints meet values that are not in the file yet. */
+    private void wakeWriterAgent() {
+        world.scheduler.sooner(
+                writerSlot, world.time.nanoTime() + ClusterOptions.around(random, world.options.fsyncNs));
+    }
+
+    private void stepWriterAgent() {
+        if (!isUp() || isLate(writerSlot, Math.max(pausedUntilNs, stalledUntilNs))) {
+            return;
+        }
+        if (node.writerAgent().doWork() > 0) {
+            wakeWriterAgent();
+        }
+        world.scheduler.sooner(writerSlot, world.time.nanoTime() + WRITER_PERIOD_NS);
+    }
+
     /** The machine loses its power. */
     void powerCut() {
         end("power cut", () -> disk.crash(random.nextLong()));
@@ -454,6 +476,7 @@ public final class SimMember {
         world.scheduler.set(nodeSlot, Scheduler.NEVER);
         world.scheduler.set(syncSlot, Scheduler.NEVER);
         world.scheduler.set(checkpointSlot, Scheduler.NEVER);
+        world.scheduler.set(writerSlot, Scheduler.NEVER);
         for (ConnectedClient client : new ArrayList<>(connectedClients)) {
             client.lose();
         }

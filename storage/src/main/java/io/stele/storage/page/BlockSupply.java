@@ -55,6 +55,37 @@ final class BlockSupply {
         return true;
     }
 
+    /**
+     * Whether the file has the space that a put would otherwise grow it for; if not, requests that space. True if the
+     * request is refused.
+     *
+     * @param extentLength the hole that the put needs among the values, or 0 if the store has no extents
+     */
+    boolean isReadyFor(int bytes, int extentLength) {
+        int regionBlocks = pages.regionBytes() / blockBytes;
+        int steps = map.capacity() / stepBlocks;
+        int wanted = steps;
+        boolean isExtent = extentLength == bytes;
+        if (isExtent ? !hasHole(bytes) : bytes > blockBytes && !canAllocate(store.blocksFor(bytes))) {
+            int regions = ceilDiv(map.capacity(), regionBlocks) + ceilDiv(store.blocksFor(bytes), regionBlocks);
+            wanted = regions * (regionBlocks / stepBlocks);
+        }
+        boolean isForPages = wanted == steps || !isExtent;
+        if (map.freeWordCount() == 0 || map.freeCount() < space.putHeadroom() + regionBlocks / 16) {
+            wanted++;
+        }
+        return file.stepCount() >= wanted || !space.requestSteps(wanted, isForPages);
+    }
+
+    private boolean hasHole(int length) {
+        ValueSpace values = store.values();
+        return length < blockBytes / 4 || values.findHole(length) >= 0 || values.findRegion(0, Integer.MAX_VALUE) >= 0;
+    }
+
+    private static int ceilDiv(int dividend, int divisor) {
+        return (dividend + divisor - 1) / divisor;
+    }
+
     /** Refuses a put, before anything changes, that would take the last free blocks. */
     void requireSpaceForPut() {
         if (map.freeCount() < space.putHeadroom()) {

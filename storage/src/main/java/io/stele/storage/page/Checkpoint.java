@@ -49,6 +49,7 @@ public final class Checkpoint {
             seal();
             return true;
         }
+        pages.awaitValues();
         if (syncRange()) {
             return true; // 1. every page that the root refers to
         }

@@ -11,7 +11,7 @@ final class DirtyBlocks {
     /** Approximate number of written bytes in a range. */
     private static final int RANGE_BYTES = 1 << 20;
 
-    private final int rangeBlocks;
+    private int rangeBlocks;
     private final int regionBlocks;
     private final BitSet written = new BitSet();
     /** Reserved blocks: their allocation must be durable too, but costs little where no zeros were written. */
@@ -20,6 +20,21 @@ final class DirtyBlocks {
     DirtyBlocks(int blockBytes, int regionBlocks) {
         this.regionBlocks = regionBlocks;
         rangeBlocks = Math.min(RANGE_BYTES / blockBytes, regionBlocks / 8);
+    }
+
+    private DirtyBlocks(DirtyBlocks previous) {
+        regionBlocks = previous.regionBlocks;
+        rangeBlocks = previous.rangeBlocks;
+    }
+
+    /** An empty set for the next checkpoint. */
+    DirtyBlocks next() {
+        return new DirtyBlocks(this);
+    }
+
+    /** For a store beside which no WAL is synced. */
+    void useWholeRegions() {
+        rangeBlocks = regionBlocks;
     }
 
     /** Returns how many of the blocks had not been written before. */

@@ -36,6 +36,11 @@ final class FileSpace {
     private boolean onlyRemovals;
     private volatile int stepsWanted;
     private volatile boolean growsForPages;
+    /** Whether the last attempt to grow ahead of need failed for lack of space. */
+    private volatile boolean wasRefused;
+
+    /** Guarded by this object's monitor, which the node thread takes only to close the store. */
+    private boolean isClosed;
 
     FileSpace(FileStore files, PageFile file, BlockMap map, ValueSpace values, DiskWrites writes) {
         this.files = files;
@@ -95,15 +100,31 @@ final class FileSpace {
         takenInRun = Math.max(0, map.usedCount() - usedAtBegin);
     }
 
+    /** Asks for a file of this many steps; false if the disk is too full to expect that. */
+    boolean requestSteps(int steps, boolean isForPages) {
+        if (wasRefused || !canGrow(0)) {
+            return false;
+        }
+        if (stepsWanted < steps) {
+            growsForPages = isForPages;
+            stepsWanted = steps;
+        }
+        return true;
+    }
+
+    synchronized void close() {
+        isClosed = true;
+    }
+
     /** Any thread: whether {@link #growAhead()} has something to do. */
     boolean wantsToGrow() {
         return stepsWanted > file.stepCount();
     }
 
     /** Grows the file by one step; any thread. A full disk is not an error, since the space is not needed yet. */
-    boolean growAhead() {
+    synchronized boolean growAhead() {
         int steps = file.stepCount();
-        if (stepsWanted <= steps) {
+        if (stepsWanted <= steps || isClosed) {
             return false;
         }
         try {
@@ -116,6 +137,7 @@ final class FileSpace {
             if (e.kind() != StorageException.Kind.NO_SPACE) {
                 throw e;
             }
+            wasRefused = true;
             stepsWanted = 0;
             return false;
         }
@@ -124,6 +146,7 @@ final class FileSpace {
     /** Any thread. */
     void growTo(int steps) {
         writes.add(DiskWrites.Cause.PREALLOCATION, file.growTo(steps));
+        wasRefused = false;
     }
 
     /** Blocks that only removals and checkpoints may take. */

@@ -14,7 +14,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The mapped file. The checkpoint thread may grow and truncate it concurrently with the node thread. The slow part of
+ * The mapped file. Other threads may grow and truncate it concurrently with the node thread. The slow part of
  * both is done under a lock that the node thread takes only when it has run out of blocks; this object's monitor guards
  * the tables and is never held for long.
  *
@@ -324,6 +324,13 @@ final class PageFile implements AutoCloseable {
         }
         int blockBytes = regionBytes / regionBlocks;
         region.sync(block % regionBlocks * blockBytes, count * blockBytes);
+    }
+
+    /** Makes a range durable that may span regions, in one call. */
+    void syncRange(long position, int length) {
+        try (MappedRegion range = file.map(position, length)) {
+            range.sync(0, length);
+        }
     }
 
     /** Makes the roots durable that were written. */

@@ -23,7 +23,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * without a copy.
  *
  * <p>Space: a put that needs more than there is grows the file, normally ahead of need by {@link #doBackgroundWork()}
- * on the checkpoint thread. On a full disk a single put or remove fails with
+ * on the writer thread. On a full disk a single put or remove fails with
  * {@link io.stele.storage.file.StorageException.Kind#NO_SPACE} before anything has changed; a caller that must apply
  * several atomically calls {@link #ensureSpace} first.
  */
@@ -87,7 +87,7 @@ public final class PageStore implements AutoCloseable {
         this.dirty = new DirtyBlocks(blockBytes, regionBlocks);
         this.freed = new FreedRanges((block, count) -> map.release((int) block, count));
         this.values = new ValueSpace(this, regionBytes);
-        this.valueWriter = new ValueWriter(file, values);
+        this.valueWriter = new ValueWriter(file, new WriteQueue(file), values, extentLengthMax);
         pages.unwritten(valueWriter);
         this.hasExtents = meta.hasExtents;
         this.converter = new ValueConverter(this, meta.hasUnconvertedValues);
@@ -132,9 +132,11 @@ public final class PageStore implements AutoCloseable {
         }
     }
 
-    /** Closes without a checkpoint. */
+    /** Closes without a checkpoint. Waits for a step of the writer thread, whose later calls do nothing. */
     @Override
     public void close() {
+        valueWriter.queue().close();
+        space.close();
         file.close();
     }
 
@@ -220,7 +222,7 @@ public final class PageStore implements AutoCloseable {
         rotation.onBegin();
         writes.add(DiskWrites.Cause.TREE_PAGES, 2 * PageDescriptor.META_BYTES);
         running = new Checkpoint(meta, file, pages.forFrozenState(), new FreeMap(valueMaps, map.copyLive()), dirty);
-        dirty = new DirtyBlocks(blockBytes, regionBlocks);
+        dirty = dirty.next();
         return running;
     }
 
@@ -254,6 +256,35 @@ public final class PageStore implements AutoCloseable {
     /** Grows the file ahead of need; call it often, from one background thread. Returns whether it did. May block. */
     public boolean doBackgroundWork() {
         return space.growAhead();
+    }
+
+    /** From now on another thread calls {@link #writeValues} and {@link #doBackgroundWork}, at least when woken. */
+    public void useWriterThread(Runnable wake) {
+        valueWriter.useWriterThread(wake);
+    }
+
+    /** For a store that is being filled, and beside which no WAL is synced: checkpoints sync whole regions. */
+    public void expectBulkLoad() {
+        dirty.useWholeRegions();
+    }
+
+    /** Writer thread: writes the queued values; whether there were any. {@link #checkWrites} reports a failure. */
+    public boolean writeValues() {
+        return valueWriter.queue().writeQueued();
+    }
+
+    /** Throws if the writer thread has failed to write a value. So does every later pin and checkpoint. */
+    public void checkWrites() {
+        valueWriter.queue().throwIfFailed();
+    }
+
+    /**
+     * Whether a put of this many bytes would neither grow the file nor write to it. If not, the writer thread has work
+     * to do. Also true if waiting would not help, as on a full disk.
+     */
+    public boolean isReadyFor(int bytes) {
+        int extentLength = hasExtents ? Math.min(bytes, extentLengthMax) : 0;
+        return supply.isReadyFor(bytes, extentLength) && valueWriter.hasRoomFor(extentLength);
     }
 
     /** Any thread: whether {@link #doBackgroundWork()} should be called soon. */
@@ -301,15 +332,6 @@ public final class PageStore implements AutoCloseable {
      */
     public boolean ensureSpace(int operations, long bytes) {
         return supply.ensureSpace(operations, bytes);
-    }
-
-    /**
-     * Grows the file by one step for a long value, so that the node thread can do other work between steps. Returns
-     * false when the value fits or the disk is nearly full, which the put then handles.
-     */
-    public boolean growFor(int valueLength) {
-        boolean isExtent = hasExtents && valueLength <= extentLengthMax();
-        return !isExtent && !supply.canAllocate(blocksFor(valueLength)) && space.canGrow(0) && supply.tryGrow();
     }
 
     public PageCachePolicy pageCache() {
@@ -384,6 +406,10 @@ public final class PageStore implements AutoCloseable {
 
     ValueSpace values() {
         return values;
+    }
+
+    PageFile file() {
+        return file;
     }
 
     ValueWriter valueWriter() {

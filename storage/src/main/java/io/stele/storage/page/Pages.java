@@ -53,8 +53,11 @@ final class Pages {
     private final int[] usualBytes = new int[PageDescriptor.TREE_COUNT];
 
     private UnsafeBuffer[] buffers = new UnsafeBuffer[0];
-    /** Null in a reader of a frozen state, whose values have all been written. */
+    /** Null in a reader of a frozen state, whose values are in the file after {@link #writeCount} writes. */
     private ValueWriter unwritten;
+
+    private WriteQueue writes;
+    private long writeCount;
 
     private final PageChecksum unwrittenChecksum = new PageChecksum();
     private int blockCount;
@@ -78,6 +81,8 @@ final class Pages {
     Pages forFrozenState() {
         Pages view = new Pages(file, cache, verified, table, null);
         view.buffers(buffers, blockCount);
+        view.writes = writes;
+        view.writeCount = writes == null ? 0 : writes.addedCount();
         System.arraycopy(usualBytes, 0, view.usualBytes, 0, usualBytes.length);
         return view;
     }
@@ -292,6 +297,15 @@ final class Pages {
 
     void unwritten(ValueWriter writer) {
         unwritten = writer;
+        writes = writer.queue();
+    }
+
+    /** Returns once the values of a frozen state are in the file. They usually are by the time that one is read. */
+    void awaitValues() {
+        if (writeCount > 0) {
+            writes.writeUpTo(writeCount);
+            writeCount = 0;
+        }
     }
 
     boolean isCold() {
@@ -319,6 +333,7 @@ final class Pages {
         int skipped = (int) position & (blockBytes - 1);
         int count = blocksOfExtent(position, length);
         PageChecksum checksum = unwrittenChecksum;
+        awaitValues();
         if (unwritten == null || !unwritten.read(position, length, into)) {
             if (!probesDisk && !isFrozen() && verified.containsAll(block, count)) {
                 cache.prefetchIfLong(block, count << blockShift);
@@ -339,6 +354,7 @@ final class Pages {
     /** Reads an extent of a frozen state with a system call. The caller verifies it. */
     void copyExtent(long position, int length, ByteBuffer target) {
         blocksOfExtent(position, length);
+        awaitValues();
         if (!file.readFully(position, target.limit(length))) {
             throw corrupt((int) (position >> blockShift), "cannot be read from the disk");
         }

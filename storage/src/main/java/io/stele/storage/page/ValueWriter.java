@@ -2,132 +2,183 @@ package io.stele.storage.page;
 
 import static io.stele.storage.page.PageDescriptor.UNITS_PER_BLOCK;
 
-import io.stele.storage.file.StorageException;
 import java.nio.ByteBuffer;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Writes extents by position, neighbours in one system call. Node thread. Until the buffer is flushed, the node reads
- * these values from it; the store flushes it before a state is frozen.
+ * Copies extents into a ring, joins neighbours into batches, and hands each batch to the {@link WriteQueue}. Node
+ * thread. Until a value is in the file, the node reads it from the ring.
+ *
+ * <p>With a writer thread, the node writes only if the ring is full; it can avoid that with {@link #hasRoomFor}.
+ * Without one, it writes each batch at once.
  *
  * <p>A store through the mapping would cost a page fault for each block, and would read a block that is not cached
  * only to overwrite it.
  */
 final class ValueWriter {
-    private static final int BUFFER_BYTES_MAX = 128 * 1024;
+    private static final int BATCH_BYTES_MAX = 256 * 1024;
 
-    private final PageFile file;
+    /** The writer thread is woken for this many batches, or for an eighth of the ring. */
+    private static final int WAKE_COUNT = 32;
+
+    private final WriteQueue queue;
     private final ValueSpace space;
     private final int blockBytes;
+    private final int regionBytes;
+    private final int batchBytes;
     private final int capacity;
-    private ByteBuffer bytes;
-    private UnsafeBuffer buffer;
-    /** The file position of the buffer's first byte; a multiple of the block. */
-    private long base;
-    /** The part of the buffer that waits to be written. */
+    private UnsafeBuffer ring;
+    /** Null without a writer thread. */
+    private Runnable wakeWriter;
+
+    /** The open batch lies between these offsets of the ring. It never wraps. */
     private int begin;
 
     private int end;
+    /** The file position of the open batch. */
+    private long base;
 
-    ValueWriter(PageFile file, ValueSpace space) {
-        this.file = file;
+    ValueWriter(PageFile file, WriteQueue queue, ValueSpace space, int extentLengthMax) {
+        this.queue = queue;
         this.space = space;
         blockBytes = file.meta().blockBytes;
-        capacity = Math.max(2 * blockBytes, Math.min(BUFFER_BYTES_MAX, file.meta().regionBytes / 32));
+        regionBytes = file.meta().regionBytes;
+        batchBytes = Math.max(2 * blockBytes, Math.min(BATCH_BYTES_MAX, regionBytes / 32));
+        capacity = 2 * paddedLength(Math.max(extentLengthMax, 2 * batchBytes));
     }
 
-    /** Afterwards the value is either in the buffer or in the file, as a whole. */
+    WriteQueue queue() {
+        return queue;
+    }
+
+    void useWriterThread(Runnable wake) {
+        wakeWriter = wake;
+    }
+
+    /** Whether {@link #write} would take a value of this length without a system call, or fail. */
+    boolean hasRoomFor(int length) {
+        return wakeWriter == null
+                || queue.addedCount() == queue.writtenCount()
+                || place(paddedLength(length), blockBytes, 1) >= 0
+                || queue.hasFailed();
+    }
+
+    /** Takes the whole value, or throws. */
     void write(long position, SplitValue value) {
-        if (buffer == null) {
-            bytes = ByteBuffer.allocateDirect(capacity);
-            buffer = new UnsafeBuffer(bytes);
+        if (ring == null) {
+            ByteBuffer bytes = ByteBuffer.allocateDirect(capacity);
+            queue.ring(bytes);
+            ring = new UnsafeBuffer(bytes);
         }
         Slice head = value.head;
-        if (head.buffer() == buffer) { // a value that is being moved, and that the buffer is about to overwrite
+        if (head.buffer() == ring) { // a value that is being moved, and that the ring may be about to overwrite
             head = new Slice().wrap(new UnsafeBuffer(head.toByteArray()), 0, head.length());
         }
         int length = value.length();
-        if (position != base + end || length > capacity - end || position % file.meta().regionBytes == 0) {
+        boolean joins = begin < end
+                && position == base + end - begin
+                && position % regionBytes != 0
+                && end - begin + length <= batchBytes
+                && place(paddedLength(length), 0, 0) == end;
+        if (!joins) {
             flush();
+            open(position, paddedLength(length));
         }
-        if (begin == end) {
-            moveTo(position);
+        ring.putBytes(end, head.buffer(), head.offset(), head.length());
+        if (value.tail.length() > 0) {
+            ring.putBytes(end + head.length(), value.tail.buffer(), value.tail.offset(), value.tail.length());
         }
-        boolean isWrittenInParts = length > capacity - end;
-        append(head);
-        append(value.tail);
-        int unitEnd = BitUtil.align(end, blockBytes / UNITS_PER_BLOCK);
-        buffer.setMemory(end, unitEnd - end, (byte) 0);
-        end = unitEnd;
-        if (isWrittenInParts) {
-            flush();
-        }
+        int unitLength = BitUtil.align(length, blockBytes / UNITS_PER_BLOCK);
+        ring.setMemory(end + length, unitLength - length, (byte) 0);
+        end += unitLength;
     }
 
-    /** Points at the extent if it has not been written yet. */
+    /** Points at the extent if it has not been written yet. Valid until the next {@link #write}. */
     boolean read(long position, int length, Slice into) {
-        boolean isBuffered = position >= base + begin && position < base + end;
-        if (isBuffered) {
-            into.wrap(buffer, (int) (position - base), length);
+        boolean isOpen = position >= base && position < base + end - begin;
+        int offset = isOpen ? begin + (int) (position - base) : queue.find(position);
+        if (offset >= 0) {
+            into.wrap(ring, offset, length);
         }
-        return isBuffered;
+        return offset >= 0;
     }
 
-    /** Discards buffered bytes destined for this range, which has been freed. */
+    /** Discards the bytes destined for this range, which has been freed and may now take pages. */
     void discard(long position, int length) {
         if (base >= position && base < position + length) {
+            end = begin;
+        }
+        queue.cancel(position, length);
+    }
+
+    /** Queues the open batch, before a state is frozen. */
+    void flush() {
+        queue.throwIfFailed();
+        if (begin < end) {
+            long fileEnd = base + end - begin;
+            int rest = (int) (-fileEnd & (blockBytes - 1));
+            // The kernel reads a block that is only partly written, unless it is cached.
+            if (rest > 0 && space.isFree(fileEnd, rest)) {
+                ring.setMemory(end, rest, (byte) 0);
+                end += rest;
+            }
+            queue.add(base, begin, end - begin);
             begin = end;
         }
+        if (wakeWriter == null) {
+            queue.writeUpTo(queue.addedCount());
+        } else if (isWorthWaking()) {
+            wakeWriter.run();
+        }
     }
 
-    /** A failure leaves the buffer as it was. */
-    void flush() {
-        if (begin == end) {
-            return;
-        }
-        int blockEnd = BitUtil.align(end, blockBytes);
-        int limit = end;
-        // The kernel reads a block that is only partly written, unless it is cached.
-        if (blockEnd > end && space.isFree(base + end, blockEnd - end)) {
-            buffer.setMemory(end, blockEnd - end, (byte) 0);
-            limit = blockEnd;
-        }
-        try {
-            file.write(base + begin, bytes.limit(limit).position(begin));
-        } catch (StorageException e) {
-            throw e.kind() == StorageException.Kind.IO && !file.isReadableAt(base, blockEnd) ? unreadable(e) : e;
-        } finally {
-            bytes.clear();
-        }
-        begin = end;
+    private boolean isWorthWaking() {
+        long first = queue.writtenCount();
+        long count = queue.addedCount() - first;
+        return count >= WAKE_COUNT || (count > 0 && Math.floorMod(end - queue.offset(first), capacity) >= capacity / 8);
     }
 
-    /** An unreadable block that is shared with other values is damage, which another member can repair. */
-    private StorageException unreadable(StorageException cause) {
-        return new StorageException(
-                StorageException.Kind.CORRUPT,
-                "values at position " + base + " of file '" + file.name() + "' cannot be read from the disk",
-                cause);
-    }
-
-    private void moveTo(long position) {
-        base = position & -blockBytes;
-        begin = (int) (position - base);
-        end = begin;
-    }
-
-    private void append(Slice source) {
-        int done = 0;
-        while (done < source.length()) {
-            if (end == capacity) {
-                flush();
-                moveTo(base + capacity);
-            }
-            int count = Math.min(source.length() - done, capacity - end);
-            buffer.putBytes(end, source.buffer(), source.offset() + done, count);
-            end += count;
-            done += count;
+    private void open(long position, int length) {
+        int offset = place(length, 0, 0);
+        while (offset < 0) {
+            queue.writeUpTo(Math.min(queue.addedCount(), queue.writtenCount() + 1));
+            offset = place(length, 0, 0);
         }
+        begin = offset;
+        end = offset;
+        base = position;
+    }
+
+    /**
+     * The offset at which {@code length} more bytes fit, or -1. The start of an empty ring is preferred, because it is
+     * in the processor's cache.
+     *
+     * @param skipped bytes that the open batch may take before
+     * @param queued writes that may be queued before
+     */
+    private int place(int length, int skipped, int queued) {
+        long first = queue.writtenCount();
+        long count = queue.addedCount() - first;
+        if (count == 0 && begin == end) {
+            return 0;
+        }
+        if (count + queued >= WriteQueue.WRITES_MAX) {
+            return -1;
+        }
+        int oldest = count == 0 ? begin : queue.offset(first);
+        int next = end + skipped;
+        if (oldest > begin) { // the used part wraps
+            return next + length < oldest ? next : -1;
+        }
+        if (next + length <= capacity) {
+            return next;
+        }
+        return length < oldest ? 0 : -1;
+    }
+
+    /** A value's bytes in the ring, with the zeros that may fill its last block. */
+    private int paddedLength(int length) {
+        return BitUtil.align(length, blockBytes / UNITS_PER_BLOCK) + blockBytes;
     }
 }

@@ -45,7 +45,9 @@ class LongValueTest {
                 }
                 assertTrue(store.fileLength() < length / 2, "the second value has moved forward");
                 assertHolds(store, 2, REGION + 1);
-                while (store.growFor(3 * REGION)) {}
+                while (!store.isReadyFor(3 * REGION)) {
+                    store.doBackgroundWork();
+                }
                 long grown = store.fileLength();
                 put(store, 3, 3 * REGION);
                 assertEquals(grown, store.fileLength(), "the put found space");

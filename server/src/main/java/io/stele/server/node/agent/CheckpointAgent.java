@@ -2,7 +2,6 @@ package io.stele.server.node.agent;
 
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.Checkpoint;
-import io.stele.storage.page.PageStore;
 import io.stele.storage.wal.Wal;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.NanoClock;
@@ -26,7 +25,6 @@ public final class CheckpointAgent implements Agent {
     private volatile Checkpoint submitted;
     private volatile Checkpoint done;
     private volatile StorageException damage;
-    private volatile PageStore incoming;
     private volatile Checkpoint incomingSubmitted;
     /** Written by this agent: the last checkpoint of an incoming snapshot that ended, and its failure. */
     private volatile Checkpoint incomingEnded;
@@ -55,18 +53,12 @@ public final class CheckpointAgent implements Agent {
         return submitted != null || done != null || damage != null;
     }
 
-    /** Node thread: sets the store of an incoming snapshot, which this agent grows ahead of need; null for none. */
-    public void incoming(PageStore newIncoming) {
-        incoming = newIncoming;
-    }
-
-    /** Node thread: detaches the store of the incoming snapshot, which is then closed with {@link #retire}. */
+    /** Node thread: abandons the incoming snapshot, whose store is then closed with {@link #retire}. */
     public void forgetIncoming() {
         incomingSubmitted = null;
-        incoming = null;
     }
 
-    /** Node thread: submits a checkpoint of the incoming snapshot. Clear {@link #incoming} before the last one. */
+    /** Node thread: submits a checkpoint of the incoming snapshot. */
     public void submitIncoming(Checkpoint checkpoint) {
         incomingSubmitted = checkpoint;
     }
@@ -74,6 +66,12 @@ public final class CheckpointAgent implements Agent {
     /** Node thread: whether that checkpoint is durable or has failed for lack of space. */
     public boolean hasEnded(Checkpoint ofIncoming) {
         return incomingEnded == ofIncoming;
+    }
+
+    /** Node thread: whether a checkpoint of an incoming snapshot is being written. */
+    public boolean isSavingIncoming() {
+        Checkpoint received = incomingSubmitted;
+        return received != null && received != incomingEnded;
     }
 
     /** Node thread: why the last incoming checkpoint failed, or null. The snapshot can then simply be discarded. */
@@ -155,16 +153,14 @@ public final class CheckpointAgent implements Agent {
     }
 
     private int workOnIncoming() {
-        PageStore receiving = incoming;
-        int workCount = receiving != null && receiving.doBackgroundWork() ? 1 : 0;
         Checkpoint received = incomingSubmitted;
         if (received == null || received == incomingEnded) {
-            return workCount;
+            return 0;
         }
         StorageException failure = null;
         try {
             if (received.step()) {
-                return workCount + 1;
+                return 1;
             }
         } catch (StorageException e) {
             if (e.kind() != StorageException.Kind.NO_SPACE) {
@@ -175,7 +171,7 @@ public final class CheckpointAgent implements Agent {
         incomingFailure = failure; // published by the next write, after which the store may be closed
         incomingEnded = received;
         node.wake();
-        return workCount + 1;
+        return 1;
     }
 
     @Override

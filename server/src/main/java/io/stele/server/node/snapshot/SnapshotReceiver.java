@@ -7,7 +7,7 @@ import io.stele.machine.StateMachine;
 import io.stele.machine.cluster.MemberTable;
 import io.stele.membership.Membership;
 import io.stele.server.node.agent.CheckpointAgent;
-import io.stele.server.node.agent.SpaceAgent;
+import io.stele.server.node.agent.WriterAgent;
 import io.stele.server.node.counters.SnapshotTransfers;
 import io.stele.server.node.log.ReplicatedLog;
 import io.stele.server.node.member.Peers;
@@ -34,10 +34,10 @@ import org.slf4j.LoggerFactory;
  * Receives a snapshot into a separate page store while the node keeps running on its current state.
  *
  * <ol>
- *   <li>RECEIVING: chunks are written to a new file, which the checkpoint agent syncs part by part.
+ *   <li>RECEIVING: the writer agent writes the chunks to a new file, which the checkpoint agent syncs part by part.
  *   <li>SYNCING: all chunks have arrived and are verified ({@link ReceivedState}); the agent syncs the rest.
- *   <li>INSTALLING: once the space agent has released the node's store and no checkpoint is running, the snapshot is
- *       offered to Raft. If Raft accepts it, {@link SnapshotInstall} renames the new file over the old one.
+ *   <li>INSTALLING: once no checkpoint is running, the snapshot is offered to Raft. If Raft accepts it,
+ *       {@link SnapshotInstall} renames the new file over the old one.
  * </ol>
  *
  * <p>A crash before the rename leaves the old state; the received file is deleted at the next start.
@@ -54,8 +54,12 @@ public final class SnapshotReceiver {
     /** Bytes synced at a time; syncing the whole file at the end would monopolize the disk. */
     private static final long SAVED_AT_ONCE_BYTES = 16L * 1024 * 1024;
 
+    /** The writer agent is keeping up if it has room for this much. */
+    private static final int WRITER_ROOM_BYTES = 1024 * 1024;
+
     /**
-     * With this much unsynced, acknowledgements slow down to one per {@link #SLOW_ACK_NS} until the disk catches up.
+     * With this much unsynced, or with the writer agent behind, acknowledgements slow down to one per
+     * {@link #SLOW_ACK_NS} until the disk catches up.
      */
     private static final long UNSAVED_BYTES_MAX = 256L * 1024 * 1024;
 
@@ -81,7 +85,7 @@ public final class SnapshotReceiver {
     private final StateStore state;
     private final Peers peers;
     private final CheckpointAgent checkpointAgent;
-    private final SpaceAgent spaceAgent;
+    private final WriterAgent writerAgent;
     private final RaftStatus raft;
     private final SnapshotInstall exchange;
     private final SnapshotTransfers transfers;
@@ -114,14 +118,14 @@ public final class SnapshotReceiver {
             StateStore state,
             Peers peers,
             CheckpointAgent checkpointAgent,
-            SpaceAgent spaceAgent,
+            WriterAgent writerAgent,
             SnapshotInstall exchange,
             SnapshotTransfers transfers) {
         this.log = log;
         this.state = state;
         this.peers = peers;
         this.checkpointAgent = checkpointAgent;
-        this.spaceAgent = spaceAgent;
+        this.writerAgent = writerAgent;
         raft = log.status();
         this.exchange = exchange;
         this.transfers = transfers;
@@ -188,7 +192,8 @@ public final class SnapshotReceiver {
             refuseIfNoSpace(e, nowNs);
             return;
         }
-        checkpointAgent.incoming(incoming);
+        incoming.expectBulkLoad();
+        writerAgent.incoming(incoming);
         if (!spaceCheck.isShort()) {
             LOG.info("receiving a snapshot at index {} from member {}", logIndex, peers.describe(from));
         }
@@ -204,15 +209,18 @@ public final class SnapshotReceiver {
 
     private void put(DirectBuffer source, int offset, int length) {
         if (chunk.last() == 0) {
-            SnapshotEntries.load(source, offset, length, incoming, received);
+            incoming.beginBatch();
+            try {
+                SnapshotEntries.load(source, offset, length, incoming, received);
+            } finally {
+                incoming.endBatch();
+            }
             unsavedBytes += length;
             progress.add(length);
             if (unsavedBytes >= SAVED_AT_ONCE_BYTES && saving == null) {
                 save();
             }
-            if (incoming.wantsBackgroundWork()) {
-                checkpointAgent.wake();
-            }
+            writerAgent.wakeFor(incoming);
             return;
         }
         if (length != PageStoreContext.USER_METADATA_BYTES) {
@@ -242,7 +250,7 @@ public final class SnapshotReceiver {
     }
 
     public int doWork(long nowNs) {
-        if (ackWanted && (unsavedBytes < UNSAVED_BYTES_MAX || nowNs - acknowledgedNs >= SLOW_ACK_NS)) {
+        if (ackWanted && (isDiskKeepingUp() || nowNs - acknowledgedNs >= SLOW_ACK_NS)) {
             acknowledgedNs = nowNs;
             ackWanted = false; // one acknowledgement for all chunks of a cycle
             acknowledge(sender, transferId, wanted, GO_ON);
@@ -266,10 +274,17 @@ public final class SnapshotReceiver {
                 return onAllReceived(nowNs);
             }
             case INSTALLING -> {
-                return installWhenAgentsIdle(nowNs);
+                return installAfterCheckpoint(nowNs);
             }
         }
         return 0;
+    }
+
+    private boolean isDiskKeepingUp() {
+        return unsavedBytes < UNSAVED_BYTES_MAX
+                && (phase != Phase.RECEIVING
+                        || incoming.spaceUsed() < WRITER_ROOM_BYTES
+                        || writerAgent.isReady(incoming, WRITER_ROOM_BYTES));
     }
 
     /** Whether a part has just become durable, or has failed for lack of space and aborted the snapshot. */
@@ -298,19 +313,14 @@ public final class SnapshotReceiver {
             saveLast(nowNs);
             return 1;
         }
-        if (spaceAgent.isHeld()) { // the agent has not yet noticed that the previous install ended
-            spaceAgent.wake();
-            return 0;
-        }
-        spaceAgent.hold(true);
-        spaceAgent.wake();
+        state.expectInstall(true);
         phase = Phase.INSTALLING;
         return 1;
     }
 
     private void saveLast(long nowNs) {
         savesLast = true;
-        checkpointAgent.incoming(null);
+        writerAgent.incoming(null);
         try {
             save();
         } catch (StorageException e) {
@@ -318,8 +328,8 @@ public final class SnapshotReceiver {
         }
     }
 
-    private int installWhenAgentsIdle(long nowNs) {
-        if (!spaceAgent.isHeld() || checkpointAgent.isBusy() || isAheadOfLog()) {
+    private int installAfterCheckpoint(long nowNs) {
+        if (checkpointAgent.isBusy() || isAheadOfLog()) {
             return 0;
         }
         boolean installs = offer();
@@ -329,7 +339,7 @@ public final class SnapshotReceiver {
         if (installs) {
             LOG.info("received the snapshot at index {}: {}; installing it", logIndex, progress.describe(nowNs));
         } else {
-            spaceAgent.hold(false);
+            state.expectInstall(false);
         }
         progress.end(true);
         phase = Phase.IDLE;
@@ -402,6 +412,7 @@ public final class SnapshotReceiver {
 
     private void discard() {
         if (incoming != null) {
+            writerAgent.incoming(null);
             checkpointAgent.forgetIncoming();
             checkpointAgent.retire(exchange.discarding(incoming));
             checkpointAgent.wake();

@@ -9,6 +9,8 @@ import io.stele.server.node.agent.CheckpointAgent;
 import io.stele.server.node.agent.Durations;
 import io.stele.server.node.agent.SpaceAgent;
 import io.stele.server.node.agent.SpaceGuard;
+import io.stele.server.node.agent.StorageAgents;
+import io.stele.server.node.agent.WriterAgent;
 import io.stele.server.node.metadata.MemberMetadata;
 import io.stele.storage.file.StorageException;
 import io.stele.storage.page.Checkpoint;
@@ -23,10 +25,14 @@ import org.slf4j.LoggerFactory;
 public final class StateStore implements StateView, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateStore.class);
 
+    /** By about this much a stored version is longer than the entry that puts it. */
+    private static final int VERSION_OVERHEAD_BYTES = 64;
+
     private final SnapshotInstall exchange;
     private final SpaceGuard space;
     private final CheckpointAgent checkpointAgent;
     private final SpaceAgent spaceAgent;
+    private final WriterAgent writerAgent;
     private final NanoClock clock;
     private final StateIntegrity integrity;
     private final DigestHistory digests = new DigestHistory();
@@ -36,22 +42,23 @@ public final class StateStore implements StateView, AutoCloseable {
     private StateMachine machine;
     private YieldHook applyYield = YieldHook.NONE;
     private Runnable onReplaced = () -> {};
+    private boolean isInstallExpected;
     private long durableMemberChanges;
     private long checkpointingMemberChanges;
 
     public StateStore(
             SnapshotInstall exchange,
             SpaceGuard space,
-            CheckpointAgent checkpointAgent,
-            SpaceAgent spaceAgent,
+            StorageAgents agents,
             BackgroundWork background,
             NanoClock clock,
             MemberMetadata metadata,
             OpenState recovered) {
         this.exchange = exchange;
         this.space = space;
-        this.checkpointAgent = checkpointAgent;
-        this.spaceAgent = spaceAgent;
+        checkpointAgent = agents.checkpoint();
+        spaceAgent = agents.space();
+        writerAgent = agents.writer();
         this.clock = clock;
         integrity = new StateIntegrity(metadata);
         this.background = background;
@@ -201,11 +208,16 @@ public final class StateStore implements StateView, AutoCloseable {
         recordDigest();
     }
 
-    /** Replaces the state with the received snapshot. The space agent is held and no checkpoint is in progress. */
+    /** While a received snapshot waits to be installed, no checkpoint begins. */
+    public void expectInstall(boolean isExpected) {
+        isInstallExpected = isExpected;
+    }
+
+    /** Replaces the state with the received snapshot. No checkpoint is in progress. */
     public void installSnapshot() {
         current.close();
         adopt(exchange.installIncoming());
-        spaceAgent.exchange(store);
+        isInstallExpected = false;
         onReplaced.run();
         integrity.unfence(machine.appliedIndex());
     }
@@ -219,14 +231,14 @@ public final class StateStore implements StateView, AutoCloseable {
         return checkpointAgent.progress();
     }
 
-    /** Whether the running checkpoint should take no rests. */
+    /** Whether the running checkpoint should take no rests. Those of an incoming snapshot never do. */
     public void hurryCheckpoint(boolean isUrgent) {
-        background.budget().checkpointUrgent(isUrgent);
+        background.budget().checkpointUrgent(isUrgent || checkpointAgent.isSavingIncoming());
     }
 
     /** False during another checkpoint, and while a snapshot is about to be installed. */
     public boolean mayCheckpoint() {
-        return !isCheckpointing() && !spaceAgent.isHoldWanted();
+        return !isCheckpointing() && !isInstallExpected;
     }
 
     /** Whether a checkpoint would persist changes or free space. */
@@ -271,9 +283,9 @@ public final class StateStore implements StateView, AutoCloseable {
         return true;
     }
 
-    /** See {@link PageStore#growFor}. */
-    public boolean growFor(int valueLength) {
-        return store.growFor(valueLength);
+    /** Whether an entry of this length can be applied without waiting for the page file; if not, a wake-up follows. */
+    public boolean isReadyFor(int entryLength) {
+        return writerAgent.isReady(store, entryLength + VERSION_OVERHEAD_BYTES);
     }
 
     /** Compaction, page reclamation and the scrub, in a bounded share of a busy node's time. */
@@ -288,6 +300,8 @@ public final class StateStore implements StateView, AutoCloseable {
             background.suspend();
             return 0;
         }
+        store.checkWrites();
+        writerAgent.wakeFor(store);
         return background.doWork(space.isExhausted(), nowNs);
     }
 
@@ -313,6 +327,7 @@ public final class StateStore implements StateView, AutoCloseable {
     private void adopt(OpenState state) {
         current = state;
         store = state.store();
+        writerAgent.current(store);
         background.restart(state);
         machine = state.machine();
         machine.yieldHook(applyYield);
