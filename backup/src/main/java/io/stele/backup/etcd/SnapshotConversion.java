@@ -50,7 +50,7 @@ public final class SnapshotConversion {
             throw new SnapshotException(input + " is already an etcd snapshot");
         }
         progress.accept("verifying " + input);
-        try (SnapshotReader snapshot = SnapshotReader.open(input, true);
+        try (SnapshotReader snapshot = SnapshotReader.stream(input);
                 ScratchDirectory scratch = ScratchDirectory.beside(output)) {
             String contents = convert(snapshot, scratch);
             scratch.publish();

@@ -96,9 +96,6 @@ final class StateConversion {
             metadata.featureLevel(FeatureLevel.AUTH);
         }
         history.add(version);
-        while (store.wantsBackgroundWork()) {
-            store.doBackgroundWork();
-        }
         if (++versionCount % PROGRESS_VERSIONS == 0) {
             progress.accept("copied " + versionCount + " key versions, up to revision " + version.main());
         }

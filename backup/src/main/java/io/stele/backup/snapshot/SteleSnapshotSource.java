@@ -2,7 +2,6 @@ package io.stele.backup.snapshot;
 
 import io.stele.machine.MachineRestore;
 import io.stele.machine.ReceivedState;
-import io.stele.machine.StateMachine;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.transport.snapshot.SnapshotDescriptor;
@@ -27,19 +26,22 @@ public record SteleSnapshotSource(SnapshotReader snapshot) implements RestoreSou
     public void load(PageStore store, LongConsumer progress) {
         long found = 0;
         boolean hasState = false;
-        StateMachine.useFormatOf(snapshot.header().featureLevel(), store);
         ReceivedState received = new ReceivedState(store);
-        while (snapshot.next()) {
-            if (snapshot.type() == SnapshotDescriptor.ENTRIES) {
-                found += SnapshotEntries.load(snapshot.buffer(), snapshot.offset(), snapshot.length(), store, received);
-            } else if (snapshot.length() == PageStoreContext.USER_METADATA_BYTES) {
-                store.userMetadata().putBytes(0, snapshot.buffer(), snapshot.offset(), snapshot.length());
-                hasState = true;
+        received.useFormatOf(snapshot.header().featureLevel());
+        store.beginBatch(); // entries arrive in order, so each page is filled at once
+        try {
+            while (snapshot.next()) {
+                if (snapshot.type() == SnapshotDescriptor.ENTRIES) {
+                    found += SnapshotEntries.load(
+                            snapshot.buffer(), snapshot.offset(), snapshot.length(), store, received);
+                } else if (snapshot.length() == PageStoreContext.USER_METADATA_BYTES) {
+                    store.userMetadata().putBytes(0, snapshot.buffer(), snapshot.offset(), snapshot.length());
+                    hasState = true;
+                }
+                progress.accept(found);
             }
-            progress.accept(found);
-            while (store.wantsBackgroundWork()) {
-                store.doBackgroundWork();
-            }
+        } finally {
+            store.endBatch();
         }
         snapshot.checkEnd(found);
         SnapshotHeader header = snapshot.header();

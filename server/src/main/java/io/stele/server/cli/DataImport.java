@@ -5,7 +5,10 @@ import io.stele.server.check.DirectoryCheck;
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.config.InitialMember;
 import io.stele.server.node.ClusterBootstrap;
+import io.stele.server.platform.LinuxPageCache;
+import io.stele.server.platform.NativeLibraries;
 import io.stele.storage.file.DiskFileStore;
+import io.stele.storage.page.BulkLoad;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.transport.source.KeySource;
@@ -81,11 +84,12 @@ final class DataImport {
     /** Runs the import and returns a one-line summary. */
     String run(Path directory) throws IOException {
         checkEmpty(directory);
+        NativeLibraries.chooseDirectory(directory);
         Map<String, Path> directories = directories(cluster, directory);
         try {
             Path first = directories.values().iterator().next();
             Path pages = first.resolve(new PageStoreContext().fileName());
-            try (DiskFileStore files = DiskFileStore.open(first)) {
+            try (DiskFileStore files = DiskFileStore.open(first).pageCache(LinuxPageCache.INSTANCE)) {
                 try (PageStore store = ClusterBootstrap.create(files)) {
                     copy(store);
                 }
@@ -118,10 +122,12 @@ final class DataImport {
     private void copy(PageStore store) {
         StateBootstrap bootstrap = new StateBootstrap(store);
         source.leases((leaseId, granted, remaining) -> grant(bootstrap, leaseId, granted, remaining));
-        boolean more = true;
-        while (more) {
-            more = source.next(next -> take(bootstrap, next));
-            store.doBackgroundWork();
+        BulkLoad writer = new BulkLoad(store);
+        try (writer) {
+            boolean more = true;
+            while (more) {
+                more = source.next(next -> take(bootstrap, next));
+            }
         }
         for (long leaseId : laterLeases) {
             source.lease(leaseId, (id, granted, remaining) -> grant(bootstrap, id, granted, remaining));

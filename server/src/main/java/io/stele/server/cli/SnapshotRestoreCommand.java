@@ -61,7 +61,8 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                 run(snapshot);
             }
         } else {
-            try (SnapshotReader snapshot = SnapshotReader.open(file, !skipHashCheck)) {
+            try (SnapshotReader snapshot =
+                    skipHashCheck ? SnapshotReader.open(file, false) : SnapshotReader.stream(file)) {
                 run(new SteleSnapshotSource(snapshot));
             }
         }

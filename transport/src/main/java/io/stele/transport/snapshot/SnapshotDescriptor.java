@@ -127,9 +127,14 @@ public final class SnapshotDescriptor {
     }
 
     private static int crc(DirectBuffer buffer, int offset, int length, CRC32C crc) {
-        byte[] bytes = new byte[length];
-        buffer.getBytes(offset, bytes);
-        crc.update(bytes, 0, length);
+        buffer.boundsCheck(offset, length);
+        if (buffer.byteArray() != null) {
+            crc.update(buffer.byteArray(), buffer.wrapAdjustment() + offset, length);
+        } else {
+            byte[] bytes = new byte[length];
+            buffer.getBytes(offset, bytes);
+            crc.update(bytes, 0, length);
+        }
         return (int) crc.getValue();
     }
 }

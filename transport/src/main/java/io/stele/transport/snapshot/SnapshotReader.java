@@ -9,10 +9,10 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Reads and verifies a snapshot file. Any inconsistency is a {@link SnapshotException}. */
@@ -26,15 +26,15 @@ public final class SnapshotReader implements AutoCloseable {
     private final SnapshotHeader header;
     private final byte[] hash;
 
-    /** Of what has been read; null unless the hash is checked at the end. */
-    private final MessageDigest running;
+    /** The input, if the hash is checked at the end; otherwise null. */
+    private final HashedInput running;
 
     private long position = SnapshotDescriptor.HEADER_LENGTH;
     private UnsafeBuffer chunk = new UnsafeBuffer(new byte[0]);
     private int chunkType;
     private int chunkLength;
 
-    private SnapshotReader(String file, InputStream in, SnapshotHeader header, byte[] hash, MessageDigest running) {
+    private SnapshotReader(String file, InputStream in, SnapshotHeader header, byte[] hash, HashedInput running) {
         this.running = running;
         this.file = file;
         this.in = new DataInputStream(in);
@@ -64,14 +64,34 @@ public final class SnapshotReader implements AutoCloseable {
 
     /** Reads a stream in one pass, and checks its hash after the last chunk. {@code file} names it in messages. */
     public static SnapshotReader stream(String file, InputStream source) {
-        MessageDigest digest = SnapshotWriter.sha256();
-        InputStream in = new DigestInputStream(new BufferedInputStream(source), digest);
+        return inOnePass(file, source, null);
+    }
+
+    /** Like {@link #open} with the hash check, but in one pass: {@link #next} checks the hash at the END chunk. */
+    public static SnapshotReader stream(Path file) {
+        try {
+            checkKind(file.toString(), begin(file));
+            byte[] hash = hash(file, false);
+            if (hash == null) {
+                throw withoutHash(file);
+            }
+            return inOnePass(file.toString(), Files.newInputStream(file), hash);
+        } catch (NoSuchFileException e) {
+            throw new SnapshotException(file + " does not exist", e);
+        } catch (IOException e) {
+            throw unreadable(file.toString(), e);
+        }
+    }
+
+    private static SnapshotReader inOnePass(String file, InputStream source, byte[] hash) {
+        HashedInput in = new HashedInput(source);
         try {
             byte[] begin = in.readNBytes(SnapshotDescriptor.HEADER_LENGTH);
             checkKind(file, begin);
-            return new SnapshotReader(file, in, readHeader(file, begin), null, digest);
-        } catch (IOException e) {
-            throw unreadable(file, e);
+            return new SnapshotReader(file, in, readHeader(file, begin), hash, in);
+        } catch (IOException | SnapshotException e) {
+            CloseHelper.close(e::addSuppressed, in);
+            throw e instanceof IOException cause ? unreadable(file, cause) : (SnapshotException) e;
         }
     }
 
@@ -129,7 +149,7 @@ public final class SnapshotReader implements AutoCloseable {
         long length = Files.size(file);
         if (length % SnapshotDescriptor.BLOCK_LENGTH != SnapshotDescriptor.HASH_LENGTH) {
             if (checks) {
-                throw new SnapshotException(file + " is truncated: it does not end with a SHA-256");
+                throw withoutHash(file);
             }
             return null;
         }
@@ -149,12 +169,20 @@ public final class SnapshotReader implements AutoCloseable {
             byte[] expected = in.readNBytes(SnapshotDescriptor.HASH_LENGTH);
             byte[] found = digest.digest();
             if (checks && !Arrays.equals(expected, found)) {
-                throw new SnapshotException(file + " is damaged: its SHA-256 is "
-                        + HexFormat.of().formatHex(found, 0, Integer.BYTES) + "..., expected "
-                        + HexFormat.of().formatHex(expected, 0, Integer.BYTES) + "...");
+                throw wrongHash(file.toString(), found, expected);
             }
             return expected;
         }
+    }
+
+    private static SnapshotException withoutHash(Path file) {
+        return new SnapshotException(file + " is truncated: it does not end with a SHA-256");
+    }
+
+    private static SnapshotException wrongHash(String file, byte[] found, byte[] expected) {
+        return new SnapshotException(file + " is damaged: its SHA-256 is "
+                + HexFormat.of().formatHex(found, 0, Integer.BYTES) + "..., expected "
+                + HexFormat.of().formatHex(expected, 0, Integer.BYTES) + "...");
     }
 
     private static SnapshotException unreadable(String file, IOException e) {
@@ -212,6 +240,9 @@ public final class SnapshotReader implements AutoCloseable {
             byte[] found = running.digest();
             byte[] expected = new byte[SnapshotDescriptor.HASH_LENGTH];
             in.readFully(expected);
+            if (hash != null && !Arrays.equals(hash, found)) {
+                throw wrongHash(file, found, hash);
+            }
             if (!Arrays.equals(expected, found) || in.read() >= 0) {
                 throw new SnapshotException(file + " is damaged: it does not end with its SHA-256");
             }

@@ -25,7 +25,7 @@ public record SnapshotSummary(int hash, long revision, long keyCount, long lengt
 
     /** Reads and verifies the whole file, or throws {@link SnapshotException}. */
     public static SnapshotSummary of(Path file) {
-        try (SnapshotReader reader = SnapshotReader.open(file, true)) {
+        try (SnapshotReader reader = SnapshotReader.stream(file)) {
             while (reader.next()) {
                 // next() verifies each chunk
             }

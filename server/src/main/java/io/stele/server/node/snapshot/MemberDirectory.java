@@ -9,6 +9,9 @@ import java.security.SecureRandom;
 
 /** Data directories that begin with a state, and are made before any node starts there. */
 public final class MemberDirectory {
+    /** Short, to save its zeros. The node prepares a segment of the configured length as soon as it starts. */
+    private static final int FIRST_SEGMENT_BYTES = 8 * 1024 * 1024;
+
     private MemberDirectory() {}
 
     /**
@@ -16,7 +19,8 @@ public final class MemberDirectory {
      * after the state. The superblock is written last, so that an incomplete directory cannot be started.
      */
     public static void complete(FileStore files, NodeIdentity identity, long logIndex, long logTerm, int featureLevel) {
-        try (Wal wal = Wal.open(files, new WalContext().salt(new SecureRandom().nextLong()))) {
+        try (Wal wal = Wal.open(
+                files, new WalContext().segmentLength(FIRST_SEGMENT_BYTES).salt(new SecureRandom().nextLong()))) {
             wal.reset(logIndex, logTerm);
             wal.sync();
         }

@@ -7,7 +7,10 @@ import io.stele.machine.record.MachineMetadata;
 import io.stele.machine.record.TreeIds;
 import io.stele.server.config.ClusterConfig;
 import io.stele.server.node.state.NodeIdentity;
+import io.stele.server.platform.LinuxPageCache;
+import io.stele.server.platform.NativeLibraries;
 import io.stele.storage.file.DiskFileStore;
+import io.stele.storage.page.BulkLoad;
 import io.stele.storage.page.PageStore;
 import io.stele.storage.page.PageStoreContext;
 import io.stele.transport.snapshot.SnapshotException;
@@ -73,9 +76,9 @@ public final class SnapshotRestore {
         if (!isNew) {
             checkEmpty(directory);
         }
-        DiskFileStore files = DiskFileStore.open(directory);
+        DiskFileStore files = DiskFileStore.open(directory).pageCache(LinuxPageCache.INSTANCE);
         try (files) {
-            return fill(files);
+            return fill(files, directory);
         } catch (RuntimeException e) {
             empty(directory, isNew, e);
             throw e;
@@ -93,14 +96,20 @@ public final class SnapshotRestore {
         }
     }
 
-    private Result fill(DiskFileStore files) {
+    private Result fill(DiskFileStore files, Path directory) {
         try (PageStore store = PageStore.open(files, new PageStoreContext())) {
-            snapshot.load(store);
+            NativeLibraries.chooseDirectory(directory);
+            LinuxPageCache.INSTANCE.load(false); // for fallocate
+            BulkLoad writer = new BulkLoad(store);
+            try (writer) {
+                snapshot.load(store);
+            }
             NodeIdentity identity = NodeIdentity.of(cluster, name, new SecureRandom().nextLong())
                     .restoredFrom(snapshot.fingerprint());
             long bump = revisionBump.applyAsLong(MachineRestore.revision(store));
             MachineRestore.begin(store, identity.initialMembers(cluster), bump, marksCompacted);
             store.checkpoint();
+            LinuxPageCache.INSTANCE.load(true); // an exit during the load would leave a temporary file
             MachineMetadata metadata = new MachineMetadata(store.userMetadata());
             MemberDirectory.complete(
                     files, identity, metadata.appliedIndex(), metadata.appliedTerm(), metadata.featureLevel());
