@@ -188,6 +188,7 @@ final class FollowerRole {
         raft.send(MessageType.HEARTBEAT_REPLY, message.from())
                 .round(message.round())
                 .commit(log.committed())
+                .hint(raft.electionPriority() == ElectionPriority.INELIGIBLE ? Message.INELIGIBLE : 0)
                 .flag(raft.electionPriority() != ElectionPriority.NORMAL || raft.hasVoteFloor());
     }
 

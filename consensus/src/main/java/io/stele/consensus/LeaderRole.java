@@ -191,7 +191,24 @@ final class LeaderRole {
         Progress member = progress.get(message.from());
         if (member != null) {
             replicator.onHeartbeatReply(member, message);
+            onEligibility(member, message.hint() != Message.INELIGIBLE);
             confirmReads();
+        }
+    }
+
+    /** The member's next heartbeat reply corrects a false report. */
+    void onPeerStopped(long memberId) {
+        Progress member = progress.get(memberId);
+        if (member != null) {
+            onEligibility(member, false);
+        }
+    }
+
+    /** A transfer to a member that will not campaign would only hold up proposals until it times out. */
+    private void onEligibility(Progress member, boolean isEligible) {
+        member.eligible(isEligible);
+        if (!isEligible && transfer.target() == member.memberId()) {
+            transfer.end();
         }
     }
 
@@ -234,6 +251,7 @@ final class LeaderRole {
         for (int i = 0; i < progress.count(); i++) {
             Progress member = progress.at(i);
             boolean isEligible = member.isIncomingVoter()
+                    && member.isEligible()
                     && member.memberId() != config.memberId()
                     && member.silentTicks() <= config.electionTicks()
                     && isReachable.test(member.memberId());

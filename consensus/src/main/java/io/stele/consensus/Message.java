@@ -15,7 +15,7 @@ import org.agrona.DirectBuffer;
  *   APPEND_REPLY     acknowledged  .        .        .        .      .          .
  *     refused        of the append hint's   .        see below where  refused    .
  *   HEARTBEAT        .             .        safe     round    .      .          .
- *   HEARTBEAT_REPLY  .             .        member's round    .      unfit      .
+ *   HEARTBEAT_REPLY  .             .        member's round    below  unfit      .
  *   SNAPSHOT         at least this its term .        .        .      .          .
  *   READ             .             .        .        attempt  .      .          .
  *   READ_REPLY       read index    .        .        attempt  .      refused    .
@@ -24,6 +24,9 @@ import org.agrona.DirectBuffer;
  * </pre>
  *
  * <p>Round 1 in a PRE_VOTE says that the member has low election priority, see {@link ElectionPriority#LOW}.
+ *
+ * <p>Hint 1 in a HEARTBEAT_REPLY says that the member would not campaign, see {@link ElectionPriority#INELIGIBLE}.
+ * Releases before 0.4.0 neither send nor read it.
  *
  * <p>Round 1 in a refused APPEND_REPLY says that the member has no configuration and needs a snapshot, because no entry
  * holds a cluster's first configuration. Round 2 in any APPEND_REPLY says that the member has lost entries that it may
@@ -36,6 +39,10 @@ import org.agrona.DirectBuffer;
  */
 public final class Message {
     static final long LOW = 1;
+
+    /** The hint of a HEARTBEAT_REPLY from a member that would not campaign. */
+    static final long INELIGIBLE = 1;
+
     static final long NEEDS_SNAPSHOT = 1;
     static final long LOG_SHORTENED = 2;
 

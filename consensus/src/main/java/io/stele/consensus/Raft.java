@@ -382,6 +382,8 @@ public final class Raft implements Leadership, Proposer {
         assert !readyTaken;
         if (role == Role.FOLLOWER && leaderId == peerId) {
             follower.onLeaderStopped();
+        } else if (role == Role.LEADER) {
+            leader.onPeerStopped(peerId);
         }
     }
 

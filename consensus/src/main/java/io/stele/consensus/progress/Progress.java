@@ -44,6 +44,7 @@ public final class Progress {
     private boolean active;
     private int silentTicks;
     private boolean hasNormalPriority = true;
+    private boolean isEligible = true;
     private long token;
     private boolean incomingVoter;
     private boolean outgoingVoter;
@@ -106,6 +107,15 @@ public final class Progress {
     /** Whether the member last reported normal election priority. */
     public boolean hasNormalPriority() {
         return hasNormalPriority;
+    }
+
+    /** Whether the member would campaign if it were told to, as far as the leader knows. */
+    public boolean isEligible() {
+        return isEligible;
+    }
+
+    public void eligible(boolean value) {
+        isEligible = value;
     }
 
     public boolean isIncomingVoter() {

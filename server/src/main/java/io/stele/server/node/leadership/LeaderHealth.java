@@ -53,7 +53,7 @@ public final class LeaderHealth {
     private long lastSlowNs = NEVER;
     private long lastDurable;
     private long ledNs;
-    private boolean isStopping;
+    private volatile boolean isStopping;
     private boolean isWarmingUp;
 
     public LeaderHealth(
@@ -92,7 +92,7 @@ public final class LeaderHealth {
         }
     }
 
-    /** A member that is shutting down should not be chosen as a successor. */
+    /** Any thread. A member that is shutting down does not campaign, and the leader does not choose it as its successor. */
     void onStopping() {
         isStopping = true;
     }
@@ -105,14 +105,14 @@ public final class LeaderHealth {
         if (raft.leaderId() != 0) {
             ledNs = nowNs;
         }
-        if (!handshake.isComplete()) {
+        if (isStopping || !handshake.isComplete()) {
             return ElectionPriority.INELIGIBLE;
         }
         if (state.isFenced()) {
             // It may be the only reachable member with a complete log; it then leads until another catches up.
             return nowNs - ledNs < leaderlessMaxNs ? ElectionPriority.INELIGIBLE : ElectionPriority.LOW;
         }
-        return reason() == null && !isStopping && !isWarmingUp ? ElectionPriority.NORMAL : ElectionPriority.LOW;
+        return reason() == null && !isWarmingUp ? ElectionPriority.NORMAL : ElectionPriority.LOW;
     }
 
     private void onCycle(long nowNs, long gapNs) {

@@ -61,18 +61,21 @@ public final class LeadershipTransfer {
 
     /** Any thread. */
     public void request() {
+        health.onStopping();
         requested = true;
     }
 
     /**
-     * Whether this member should not stop yet: it leads and has a possible successor, it sees no new leader after its
-     * transfer, or followers may still be forwarding requests to it.
+     * Whether this member should not stop yet: it leads and has a possible successor, a transfer's election is undecided, it
+     * sees no new leader after its transfer, or followers may still be forwarding requests to it.
      */
     public boolean isNeededAsLeader(long nowNs) {
         if (raft.isLeader()) {
             return successor() != 0;
         }
-        return (hasHandedOver && !peers.isConnected(raft.leaderId())) || nowNs - lingerUntilNs < 0;
+        return raft.isTransferring()
+                || (hasHandedOver && !peers.isConnected(raft.leaderId()))
+                || nowNs - lingerUntilNs < 0;
     }
 
     /** The number of leadership transfers for slowness. */
@@ -81,9 +84,6 @@ public final class LeadershipTransfer {
     }
 
     public int doWork(long nowNs) {
-        if (requested) {
-            health.onStopping();
-        }
         if (!raft.isLeader()) {
             lostSinceNs = 0;
             return 0;
