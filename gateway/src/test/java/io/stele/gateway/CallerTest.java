@@ -205,8 +205,10 @@ final class CallerTest {
                 secured.http(node.metricsPort(), "GET", "/ui/data", root).body();
 
         assertTrue(redacted.contains("totalNs") && !redacted.contains("k/"), redacted);
-        assertEquals(
-                401, secured.http(node.metricsPort(), "GET", "/ui/data", "").statusCode());
+        var denied = secured.http(node.metricsPort(), "GET", "/ui/data", "");
+        assertEquals(401, denied.statusCode());
+        assertTrue(denied.body().contains("\"acceptsPassword\":false"), "the page would show its password form");
+        assertTrue(secured.http(node.port(), "GET", "/ui/data", "").body().contains("\"acceptsPassword\":true"));
         assertEquals(
                 403,
                 secured.http(node.metricsPort(), "GET", "/ui/data", SecuredNode.basic("root", SecuredNode.PASSWORD))

@@ -2,6 +2,8 @@ package io.stele.gateway.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.grpc.Status;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -44,18 +46,21 @@ final class StatusPage {
     private final NodeCalls node;
     private final String version;
     private final HttpCall call;
+    /** That listener takes no passwords: it is often plaintext, and outside the client port's certificate checks. */
+    private final boolean isMetricsListener;
 
-    StatusPage(NodeCalls node, String version, HttpCall call) {
+    StatusPage(NodeCalls node, String version, HttpCall call, boolean isMetricsListener) {
         this.node = node;
         this.version = version;
         this.call = call;
+        this.isMetricsListener = isMetricsListener;
     }
 
     static boolean serves(String path) {
         return path.equals(DATA) || ASSETS.containsKey(path);
     }
 
-    void answer(boolean isMetricsListener) {
+    void answer() {
         Asset asset = ASSETS.get(call.uri().path());
         if (asset != null) {
             reply(HttpResponseStatus.OK, asset.type, read(asset.resource));
@@ -63,11 +68,8 @@ final class StatusPage {
         }
         HttpLogin login = new HttpLogin(node, call);
         if (isMetricsListener && login.hasPassword()) {
-            // This listener is often plaintext and outside the client port's certificate checks.
-            fail(
-                    HttpResponseStatus.FORBIDDEN,
-                    Status.PERMISSION_DENIED.withDescription(
-                            "stele: the metrics listener accepts no passwords; open /ui on a client URL"));
+            fail(Status.PERMISSION_DENIED.withDescription(
+                    "stele: the metrics listener accepts no passwords; open /ui on a client URL"));
             return;
         }
         login.resolve(
@@ -78,11 +80,12 @@ final class StatusPage {
 
     private void fail(Status status) {
         boolean needsLogin = Statuses.isAuthFailure(status) && status.getCode() != Status.Code.PERMISSION_DENIED;
-        fail(needsLogin ? HttpResponseStatus.UNAUTHORIZED : HttpReplies.status(status.getCode()), status);
-    }
-
-    private void fail(HttpResponseStatus code, Status status) {
-        reply(code, HttpReplies.JSON, Json.failure(status));
+        JsonObject body = JsonParser.parseString(Json.failure(status)).getAsJsonObject();
+        body.addProperty("acceptsPassword", !isMetricsListener);
+        reply(
+                needsLogin ? HttpResponseStatus.UNAUTHORIZED : HttpReplies.status(status.getCode()),
+                HttpReplies.JSON,
+                body.toString());
     }
 
     private void reply(HttpResponseStatus status, String type, String body) {

@@ -226,6 +226,12 @@ function showLogin(message) {
   byId('password').focus();
 }
 
+function showNoLogin() {
+  showHealth('warn', 'Sign-in required', [
+    'Authentication is enabled, and this port accepts no passwords. Open /ui on one of the client URLs instead.']);
+  byId('dashboard').hidden = true;
+}
+
 function showFailure(error) {
   const shown = updatedMs ? ` The data below is from ${clock(updatedMs)}.` : '';
   showHealth('bad', 'Unavailable', [`Cannot get this member's status (${error.message}); retrying.${shown}`]);
@@ -238,12 +244,14 @@ async function poll() {
     const headers = authorization ? {authorization} : {};
     const response = await fetch('/ui/data', {headers, signal: AbortSignal.timeout(TIMEOUT_MS)});
     const body = await response.json();
-    if (response.status === 401 || response.status === 403) {
+    const isDenied = response.status === 401 || response.status === 403;
+    if (isDenied && body.acceptsPassword) {
       showLogin(body.message);
       return;
     }
-    if (!response.ok) throw new Error(body.message);
-    render(body);
+    if (response.ok) render(body);
+    else if (isDenied && body.acceptsPassword === false) showNoLogin();
+    else throw new Error(body.message);
   } catch (error) {
     showFailure(error);
   }
