@@ -21,10 +21,7 @@ public final class NativeLibraries {
     /** Call it before a library is loaded. Properties that the operator has set stay. */
     public static void chooseDirectory(Path dataDirectory) {
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
-        List<Path> candidates = Stream.of(
-                        temporary, dataDirectory, Path.of("/var/tmp"), Path.of("/dev/shm"), Path.of(""))
-                .map(Path::toAbsolutePath)
-                .toList();
+        List<Path> candidates = candidates(temporary, dataDirectory);
         Path chosen = candidates.stream()
                 .filter(NativeLibraries::allowsExecution)
                 .findFirst()
@@ -35,8 +32,23 @@ public final class NativeLibraries {
                             + " name such a directory with STELE_JAVA_OPTS=-Djava.io.tmpdir=DIR",
                     candidates);
         }
-        String directory = (chosen == null ? temporary : chosen).toString();
+        // JNA logs a stack trace for a directory that is not writable.
+        Path writable =
+                candidates.stream().filter(Files::isWritable).findFirst().orElse(temporary);
+        String directory = (chosen == null ? writable : chosen).toString();
         PROPERTIES.forEach(name -> System.getProperties().putIfAbsent(name, directory));
+    }
+
+    /** Before the first start, the directory in which the data directory will be created stands in for it. */
+    static List<Path> candidates(Path temporary, Path dataDirectory) {
+        Path volume = dataDirectory.toAbsolutePath();
+        while (!Files.exists(volume) && volume.getParent() != null) {
+            volume = volume.getParent();
+        }
+        return Stream.of(temporary, volume, Path.of("/var/tmp"), Path.of("/dev/shm"), Path.of(""))
+                .map(Path::toAbsolutePath)
+                .distinct()
+                .toList();
     }
 
     static boolean allowsExecution(Path directory) {

@@ -15,4 +15,16 @@ class NativeLibrariesTest {
         assertFalse(NativeLibraries.allowsExecution(directory.resolve("absent")));
         assertEquals(0, directory.toFile().list().length);
     }
+
+    @Test
+    void shouldTryTheVolumeOfADataDirectoryThatDoesNotExistYet(@TempDir Path volume) {
+        Path temporary = Path.of("/read-only");
+
+        assertEquals(volume, NativeLibraries.candidates(temporary, volume).get(1));
+        assertEquals(
+                volume,
+                NativeLibraries.candidates(temporary, volume.resolve("stele/data"))
+                        .get(1));
+        assertEquals(0, volume.toFile().list().length, "a start that is refused must leave nothing behind");
+    }
 }
