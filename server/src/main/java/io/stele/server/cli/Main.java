@@ -13,6 +13,7 @@ import io.stele.server.config.ServerOptions;
 import io.stele.server.config.Version;
 import io.stele.server.node.agent.FailStop;
 import io.stele.server.node.member.RollbackDetectedException;
+import io.stele.server.platform.NameCache;
 import io.stele.server.platform.NativeLibraries;
 import io.stele.server.platform.ThreadScheduling;
 import io.stele.storage.file.StorageException;
@@ -120,6 +121,7 @@ public final class Main implements Callable<Integer> {
 
     /** Runs the command line and ends the process with its exit code. */
     public static void main(String[] args) {
+        NameCache.disable();
         System.exit(run(args));
     }
 
