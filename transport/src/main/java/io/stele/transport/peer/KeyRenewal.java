@@ -9,8 +9,15 @@ import javax.net.ssl.SSLSocket;
 
 /** Dials one member whenever new keys are needed, with backoff, and logs the state of the pair's encryption. */
 final class KeyRenewal {
-    private static final int TIMEOUT_MS = 5_000;
-    private static final long RETRY_NS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
+    /** Short, because the member may have moved. Allows for one lost SYN. */
+    private static final int CONNECT_TIMEOUT_MS = 2_500;
+    /**
+     * Longer than the listener's own limit for a handshake. An overloaded peer works through abandoned handshakes too,
+     * so giving up sooner would only lengthen its queue.
+     */
+    private static final int READ_TIMEOUT_MS = 15_000;
+
+    private static final long RETRY_NS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long RETRY_NS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     /** Earlier failures are normal while a peer starts or stops. */
@@ -65,11 +72,13 @@ final class KeyRenewal {
         }
         if (isPortClosed && !route.isConnected()) { // the route logs that the peer is unreachable
             nextWarningNs = nowNs + FAILURE_QUIET_NS;
-        } else if (failure != null && nowNs - nextWarningNs >= 0) {
+        } else if (!isDialling && failure != null && nowNs - nextWarningNs >= 0) {
             nextWarningNs = nowNs + WARNING_INTERVAL_NS;
             logFailure(nowNs);
         }
-        if (!isDialling && nowNs - nextAttemptNs >= 0) {
+        if (isDialling) {
+            nextAttemptNs = nowNs + retryNs; // the pause begins when the attempt has ended
+        } else if (nowNs - nextAttemptNs >= 0) {
             nextAttemptNs = nowNs + retryNs;
             retryNs = Math.min(2 * retryNs, RETRY_NS_MAX);
             PeerTarget target = route.target();
@@ -78,9 +87,10 @@ final class KeyRenewal {
     }
 
     private void dial(PeerTarget target) {
-        try (SSLSocket socket = context.dialer.connectTls(target, TIMEOUT_MS)) {
+        try (SSLSocket socket = context.dialer.connectTls(target, CONNECT_TIMEOUT_MS, READ_TIMEOUT_MS)) {
             isPortClosed = false;
             exchange.request(socket, route.memberId(), keys);
+            failure = null;
         } catch (IOException e) {
             isPortClosed = e instanceof SocketException || e instanceof SocketTimeoutException;
             failure = TlsFailures.describe(e);

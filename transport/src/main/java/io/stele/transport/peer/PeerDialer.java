@@ -53,7 +53,9 @@ public final class PeerDialer {
         IOException failure = new UnknownHostException("unknown host " + url.host());
         for (PeerTarget target : PeerTarget.resolve(List.of(url))) {
             try {
-                return url.isSecure() ? connectTls(target, timeoutMs) : connectTcp(target.address(), timeoutMs);
+                return url.isSecure()
+                        ? connectTls(target, timeoutMs, timeoutMs)
+                        : connectTcp(target.address(), timeoutMs);
             } catch (IOException e) {
                 failure = failure instanceof SSLException ? failure : e;
             }
@@ -61,13 +63,14 @@ public final class PeerDialer {
         throw failure;
     }
 
-    SSLSocket connectTls(PeerTarget target, int timeoutMs) throws IOException {
+    SSLSocket connectTls(PeerTarget target, int connectTimeoutMs, int readTimeoutMs) throws IOException {
         if (tls == null) {
             throw new IOException("the peer URL is https:// but this member has no peer certificate (set"
                     + " --peer-cert-file, --peer-key-file and --peer-trusted-ca-file, or --peer-auto-tls)");
         }
-        Socket socket = connectTcp(target.address(), timeoutMs);
+        Socket socket = connectTcp(target.address(), connectTimeoutMs);
         try {
+            socket.setSoTimeout(readTimeoutMs);
             return tls.handshake(socket, target.url().host());
         } catch (IOException | RuntimeException e) {
             socket.close();

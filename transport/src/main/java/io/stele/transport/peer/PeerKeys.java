@@ -38,9 +38,14 @@ final class PeerKeys {
     static final long SWITCH_NS = TimeUnit.SECONDS.toNanos(5);
     static final int SESSIONS_MAX = 8;
 
-    /** For this long after an exchange, frames under earlier keys may still be in flight, and prompt no new one. */
+    /** For this long after an exchange, plaintext may still be in flight, and no other exchange begins. */
     private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(1);
 
+    /**
+     * Until a peer has accepted this process, it also uses the keys of the previous one, which takes seconds on an
+     * overloaded host. For this long after an exchange, unknown keys therefore prompt no new one.
+     */
+    static final long UNKNOWN_KEY_PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
     /** When a pair starts to authenticate its datagrams, untagged ones may be in flight for this long. */
     private static final long DATAGRAM_SWITCH_NS = TimeUnit.MILLISECONDS.toNanos(300);
 
@@ -139,7 +144,7 @@ final class PeerKeys {
     void onConnection(boolean isConnected, long nowNs) {
         if (hasRejectedDatagram) {
             hasRejectedDatagram = false;
-            isOutOfSync |= !isConnected && isSettled(nowNs);
+            isOutOfSync |= !isConnected && hasNoKeysNewerThan(UNKNOWN_KEY_PATIENCE_NS, nowNs);
         }
     }
 
@@ -224,7 +229,7 @@ final class PeerKeys {
                 return sessions.get(i);
             }
         }
-        isOutOfSync |= isSettled(nowNs);
+        isOutOfSync |= hasNoKeysNewerThan(UNKNOWN_KEY_PATIENCE_NS, nowNs);
         return null;
     }
 
@@ -246,7 +251,11 @@ final class PeerKeys {
     }
 
     private boolean isSettled(long nowNs) {
-        return sessions.isEmpty() || sessions.get(0).ageNs(nowNs) >= SETTLE_NS;
+        return hasNoKeysNewerThan(SETTLE_NS, nowNs);
+    }
+
+    private boolean hasNoKeysNewerThan(long ageNs, long nowNs) {
+        return sessions.isEmpty() || sessions.get(0).ageNs(nowNs) >= ageNs;
     }
 
     /** Whether this member should dial the peer for new keys. */

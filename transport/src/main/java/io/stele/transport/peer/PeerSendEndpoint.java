@@ -28,7 +28,7 @@ import org.agrona.concurrent.status.AtomicCounter;
  * The socket for the streams to one peer, whose member ID is the channel's alias. Runs on the driver's thread.
  *
  * <p>Datagrams are authenticated with the keys of the process that replies here. While none does, the peer may have
- * restarted, so each process that has exchanged keys gets a copy that it can verify.
+ * restarted, so each process that has exchanged keys since gets a copy that it can verify.
  *
  * <p>A host answers a packet for a closed port, and the kernel reports that with the next call on the socket. Aeron
  * ignores it; here it is passed on, because it shows the end of a peer's process much sooner than silence does.
@@ -127,6 +127,9 @@ final class PeerSendEndpoint extends SendChannelEndpoint {
 
     private void sendCopies(ByteBuffer buffer, int at, int length, SessionKeys used) {
         for (SessionKeys keys : peer.keys().valid()) {
+            if (keys.equals(used) && keys.peer().bootId() == replierBootId) {
+                break; // older keys are those of its predecessors, and it would reject them as forged
+            }
             if (keys.datagrams() != null
                     && !keys.equals(used)
                     && keys.equals(peer.keys().newestOf(keys.peer().bootId()))) {

@@ -21,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -35,6 +36,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -171,6 +173,53 @@ class EncryptedPeerLinkTest {
         });
     }
 
+    /** A stalled peer looks like one that may have restarted. */
+    @Test
+    void shouldSendAStalledPeerNothingUnderTheKeysOfItsPreviousProcess() throws IOException {
+        Member one = new Member(1, trusted("one"), freePort());
+        Member two = new Member(2, trusted("two"), freePort());
+        introduce(one, two, true);
+        deliver(two, one, "before");
+        two.close();
+        Member restarted = new Member(2, two.tls, two.port);
+        introduce(one, restarted, true);
+        until(() -> {
+            restarted.send(1, "up");
+            one.send(2, "welcome");
+            return one.received.events.contains("2: up") && restarted.received.events.contains("1: welcome");
+        });
+        until(() -> !one.link.keysOf(2).allowsUnauthenticatedDatagrams());
+        long rejected = restarted.link.counters().rejectedDatagrams();
+
+        members.remove(restarted);
+        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(500);
+        until(() -> System.nanoTime() - endNs > 0);
+        members.add(restarted);
+        until(() -> {
+            one.send(2, "after the stall");
+            return restarted.received.events.contains("1: after the stall");
+        });
+
+        assertEquals(rejected, restarted.link.counters().rejectedDatagrams());
+    }
+
+    /** Only one member can dial, and the other's TLS thread gets to each handshake after 6 s. */
+    @Test
+    @Tag("slow")
+    void shouldWaitForAnOverloadedPeerInsteadOfDiallingAgain() throws IOException {
+        Member one = new Member(1, trusted("one"), freePort(), freePort());
+        int hiddenPort = freePort();
+        Member two = new Member(2, trusted("two"), freePort(), hiddenPort);
+        try (SlowPort slow = new SlowPort(two.port, hiddenPort, Duration.ofSeconds(6))) {
+            introduce(one, two, true);
+
+            deliver(one, two, "late");
+
+            assertEquals(1, slow.handshakeCount());
+            assertFalse(hasWarned("exchange with member m2 (2)", "failed"));
+        }
+    }
+
     @Test
     void shouldCutOffAMemberWhenItsCertificateIsRevoked() throws IOException {
         CertificateFiles revoked = ca.issue("two", HOST);
@@ -297,6 +346,10 @@ class EncryptedPeerLinkTest {
         private final UdpTap tap;
 
         Member(long id, TlsContext tls, int port) throws IOException {
+            this(id, tls, port, port);
+        }
+
+        Member(long id, TlsContext tls, int port, int tcpPort) throws IOException {
             this.id = id;
             this.tls = tls;
             this.port = port;
@@ -319,7 +372,7 @@ class EncryptedPeerLinkTest {
             listener = new NettyClientLink(new ClientLinkContext()
                     .identity(7, id, "m" + id, "test")
                     .address(
-                            new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                            new InetSocketAddress(InetAddress.getLoopbackAddress(), tcpPort),
                             PortUse.MEMBERS,
                             List.of(new KeyExchangeProtocol(link.keyExchange())),
                             PortSecurity.tls(tls)));

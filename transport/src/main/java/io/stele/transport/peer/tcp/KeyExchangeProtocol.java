@@ -17,7 +17,7 @@ import org.agrona.DirectBuffer;
 /** Serves the {@link KeyExchange} on an https peer port, after the TLS handshake has checked the dialling member. */
 @SuppressWarnings("FutureReturnValueIgnored") // the dialling member reports a failed exchange, and retries
 public final class KeyExchangeProtocol implements PortProtocol {
-    private static final long TIMEOUT_SECONDS = 5;
+    private static final long TIMEOUT_SECONDS = 15;
 
     private final KeyExchange exchange;
 
