@@ -58,6 +58,7 @@
       member, behind                                peer
         | Introduction{appliedIndex, memberDigest}   ====> |
         | <====  ProvisionalPeer{index, memberId, url} *n |    from a known member, about possibly unknown ones
+  A member that listens elsewhere than the member list says names itself, with index 0 and its URLs joined by commas.
 
   FEATURE LEVEL. Each Introduction carries the sender's levels; a member that sends none is at level 1. When all members
   offer a higher level, the leader writes it to its superblock, and its followers do the same. When all report it as

@@ -12,13 +12,14 @@ import java.util.Set;
  *
  * @param token distinguishes clusters that have members at the same addresses
  * @param listenPeerUrls where this member listens for its peers; always applies
- * @param advertisePeerUrls where its peers find it
+ * @param advertisePeerUrls where its peers find it; always applies
  * @param members the initial members, including this one
  * @param existing whether to join a cluster instead of bootstrapping one
  * @param rules which membership changes are allowed; always applies
  * @param forcesNew whether an existing member removes all others and continues alone; always applies
  * @param peerMtu bytes of the longest IP packet that is sent to a peer; always applies
  * @param dialsFromAdvertised whether traffic to peers leaves from the advertised address; always applies
+ * @param isBootstrapped whether the member has a data directory, so that it may have moved since its first start
  */
 public record ClusterConfig(
         String token,
@@ -29,7 +30,8 @@ public record ClusterConfig(
         MemberRules rules,
         boolean forcesNew,
         int peerMtu,
-        boolean dialsFromAdvertised) {
+        boolean dialsFromAdvertised,
+        boolean isBootstrapped) {
     private static final int DEFAULT_PORT = 2380;
     private static final int PEER_MTU_MIN = 576;
     private static final int PEER_MTU_MAX = 16_384;
@@ -42,6 +44,30 @@ public record ClusterConfig(
             throw new ConfigException(
                     "--peer-mtu must be between " + PEER_MTU_MIN + " and " + PEER_MTU_MAX + ", got " + peerMtu);
         }
+    }
+
+    /** For a first start. */
+    public ClusterConfig(
+            String token,
+            List<ListenUrl> listenPeerUrls,
+            List<ListenUrl> advertisePeerUrls,
+            List<InitialMember> members,
+            boolean existing,
+            MemberRules rules,
+            boolean forcesNew,
+            int peerMtu,
+            boolean dialsFromAdvertised) {
+        this(
+                token,
+                listenPeerUrls,
+                advertisePeerUrls,
+                members,
+                existing,
+                rules,
+                forcesNew,
+                peerMtu,
+                dialsFromAdvertised,
+                false);
     }
 
     /** With the source address that the routing table prefers. */
@@ -126,6 +152,20 @@ public record ClusterConfig(
                     "--listen-peer-urls needs a fixed port in a cluster, got " + join(listenPeerUrls));
         }
         List<ListenUrl> own = member(name).peerUrls();
+        if (!isBootstrapped) {
+            checkAdvertised(name, own);
+        }
+        Set<ListenUrl> seen = new HashSet<>();
+        for (InitialMember member : members) {
+            for (ListenUrl url : member.peerUrls()) {
+                if (!seen.add(url)) {
+                    throw new ConfigException("initial cluster " + initialCluster() + " has duplicate url");
+                }
+            }
+        }
+    }
+
+    private void checkAdvertised(String name, List<ListenUrl> own) {
         for (ListenUrl url : own) {
             if (!PeerUrls.contains(advertisePeerUrls, url)) {
                 throw new ConfigException("--initial-cluster has " + name + "=" + url
@@ -136,14 +176,6 @@ public record ClusterConfig(
             if (!PeerUrls.contains(own, url)) {
                 throw new ConfigException("--initial-advertise-peer-urls has " + url
                         + " but missing from --initial-cluster=" + initialCluster());
-            }
-        }
-        Set<ListenUrl> seen = new HashSet<>();
-        for (InitialMember member : members) {
-            for (ListenUrl url : member.peerUrls()) {
-                if (!seen.add(url)) {
-                    throw new ConfigException("initial cluster " + initialCluster() + " has duplicate url");
-                }
             }
         }
     }

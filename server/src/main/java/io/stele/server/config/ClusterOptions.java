@@ -133,7 +133,7 @@ final class ClusterOptions {
         for (InitialMember member : members) {
             // As in etcd, the two flags must agree only when a cluster is bootstrapped.
             if (member.name().equals(name)
-                    && (isBootstrapped || joins || (!isSet(advertisePeerUrls) && isWildcard(listen)))) {
+                    && ((joins && !isBootstrapped) || (!isSet(advertisePeerUrls) && isWildcard(listen)))) {
                 advertise = member.peerUrls();
             }
         }
@@ -146,7 +146,8 @@ final class ClusterOptions {
                 new MemberRules(maxLearners, strictReconfigCheck),
                 forceNewCluster,
                 peerMtu,
-                FeatureGates.isEnabled(featureGates, FeatureGates.SET_MEMBER_LOCAL_ADDR));
+                FeatureGates.isEnabled(featureGates, FeatureGates.SET_MEMBER_LOCAL_ADDR),
+                isBootstrapped);
     }
 
     /** etcd does not read the flag after the first start, and scripts leave anything in it. Empty if unusable. */

@@ -34,6 +34,24 @@ class ClusterOptionsTest {
     }
 
     @Test
+    void shouldAdvertiseANewAddressThoughTheInitialClusterHasTheOldOne() {
+        String old = "--initial-cluster=a=http://127.0.0.1:1";
+        String wildcard = "--listen-peer-urls=http://0.0.0.0:1";
+        List<ListenUrl> moved = List.of(new ListenUrl("127.0.0.13", 1));
+
+        assertEquals(
+                moved,
+                parse(true, old, "--listen-peer-urls=http://127.0.0.13:1").advertisePeerUrls());
+        assertEquals(
+                moved,
+                parse(true, old, wildcard, "--initial-advertise-peer-urls=http://127.0.0.13:1")
+                        .advertisePeerUrls());
+        assertEquals(
+                List.of(new ListenUrl("127.0.0.1", 1)),
+                parse(true, old, wildcard).advertisePeerUrls());
+    }
+
+    @Test
     void shouldReadTheGateForTheSourceAddress() {
         assertTrue(
                 parse(false, "--feature-gates=Other=x, SetMemberLocalAddr=true").dialsFromAdvertised());

@@ -4,8 +4,10 @@ import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerLink;
 import io.stele.transport.peer.StreamKind;
 import io.stele.transport.peer.sim.ForwardingPeerLink;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -13,12 +15,25 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class GarblingPeers extends ForwardingPeerLink {
     private final Map<Long, PeerAddress> addresses;
     private final Consumer<UnsafeBuffer> garbler;
+    private final LongPredicate isHeard;
 
     /** {@code addresses} receives the peers' URLs, which the simulated link ignores. */
-    GarblingPeers(PeerLink link, Map<Long, PeerAddress> addresses, Consumer<UnsafeBuffer> garbler) {
+    GarblingPeers(
+            PeerLink link, Map<Long, PeerAddress> addresses, Consumer<UnsafeBuffer> garbler, LongPredicate isHeard) {
         super(link);
         this.addresses = addresses;
         this.garbler = garbler;
+        this.isHeard = isHeard;
+    }
+
+    @Override
+    public void onAnnounced(long memberId, List<PeerAddress> announced) {
+        addresses.put(memberId, announced.get(0));
+    }
+
+    @Override
+    public boolean isHeard(long memberId) {
+        return link.isHeard(memberId) && isHeard.test(memberId);
     }
 
     @Override

@@ -35,6 +35,7 @@ import io.stele.transport.codec.RangeRequestEncoder;
 import io.stele.transport.codec.SortOrder;
 import io.stele.transport.codec.SortTarget;
 import io.stele.transport.peer.PeerAddress;
+import io.stele.transport.peer.PeerLinkContext;
 import io.stele.transport.peer.sim.SimPeerFaults;
 import io.stele.transport.peer.sim.SimPeerNetwork;
 import java.nio.charset.StandardCharsets;
@@ -103,7 +104,11 @@ public final class SimCluster implements AutoCloseable {
         /** Its backup directory does not answer. */
         public boolean isBackupHanging;
 
+        /** The host of its advertised peer URL, from its next start. */
+        public String peerHost;
+
         Member(String name) {
+            peerHost = name;
             this.name = name;
         }
 
@@ -112,7 +117,8 @@ public final class SimCluster implements AutoCloseable {
             clients = new SimClientLink(1024, 16 * 1024 * 1024);
             client = clients.connect();
             node = Node.open(new NodeContext()
-                    .config(config(name, joining != null).with(builder -> builder.featureLevelMax(featureLevelMax)))
+                    .config(config(name, peerHost, joining != null)
+                            .with(builder -> builder.featureLevelMax(featureLevelMax)))
                     .featureLevel(featureLevel)
                     .trace(trace)
                     .backup(backups.apply(name))
@@ -121,8 +127,11 @@ public final class SimCluster implements AutoCloseable {
                     .files(disk.mount())
                     .index(() -> new SlowIndex(new HeapKeyIndex(), () -> nowNs += lookupNs, this::onRemoval))
                     .clients(identity -> clients)
-                    .peers(identity ->
-                            new GarblingPeers(network.open(identity), addresses, frame -> garbler.accept(frame)))
+                    .peers(identity -> new GarblingPeers(
+                            network.open(identity),
+                            addresses,
+                            frame -> garbler.accept(frame),
+                            peer -> peerHost.equals(name) || networkFaults.isConnected(peer, identity.memberId())))
                     .clock(() -> nowNs)
                     .cpuClock(() -> cpuNs)
                     .seed(1000L * incarnation + name.hashCode())
@@ -327,6 +336,7 @@ public final class SimCluster implements AutoCloseable {
         }
     }
 
+    private final SimPeerFaults networkFaults;
     public final List<Member> members = new ArrayList<>();
     final SimPeerNetwork network;
     private final List<InitialMember> initial = new ArrayList<>();
@@ -397,6 +407,7 @@ public final class SimCluster implements AutoCloseable {
             Consumer<Member> setUp,
             Function<String, BackupContext> backups) {
         this.backups = backups;
+        this.networkFaults = networkFaults;
         this.quotaBytes = quotaBytes;
         network = new SimPeerNetwork(() -> nowNs, networkFaults);
         for (int i = 1; i <= count; i++) {
@@ -407,15 +418,25 @@ public final class SimCluster implements AutoCloseable {
         members.forEach(Member::start);
     }
 
-    private ServerConfig config(String name, boolean existing) {
+    private ServerConfig config(String name, String peerHost, boolean existing) {
         ListenUrl client = new ListenUrl("127.0.0.1", 0);
-        List<ListenUrl> peer = List.of(new ListenUrl(name, 2380));
+        List<ListenUrl> peer = List.of(new ListenUrl(peerHost, 2380));
         return new ServerConfig(
                 name,
                 Path.of(name),
                 List.of(client),
                 List.of(client),
-                new ClusterConfig("sim", peer, peer, existing ? withSelf(name) : initial, existing, rules, forcesNew),
+                new ClusterConfig(
+                        "sim",
+                        peer,
+                        peer,
+                        existing ? withSelf(name) : initial,
+                        existing,
+                        rules,
+                        forcesNew,
+                        PeerLinkContext.PATH_MTU_DEFAULT,
+                        false,
+                        !peerHost.equals(name)),
                 electionTimeoutMs / 5,
                 electionTimeoutMs,
                 maxRequestBytes,

@@ -146,6 +146,14 @@ public final class AeronPeerLink implements PeerLink {
         }
     }
 
+    @Override
+    public void onAnnounced(long memberId, List<PeerAddress> addresses) {
+        Peer peer = peers.get(memberId);
+        if (peer != null) {
+            peer.route.onAnnounced(addresses, context.clock.nanoTime());
+        }
+    }
+
     private Peer register(long memberId) {
         gate.addPeer(memberId);
         PeerKeys keys = new PeerKeys(context.dialer.hasCertificate(), () -> gate.acceptedBootId(memberId));
@@ -350,6 +358,9 @@ public final class AeronPeerLink implements PeerLink {
         public void send(long memberId, byte kind, long challenge) {
             Peer peer = peers.get(memberId);
             if (peer != null) {
+                if (kind == PeerFrameDescriptor.CHALLENGE) {
+                    peer.route.onContested(nowNs);
+                }
                 peer.route.stream(StreamKind.URGENT).sendChallenge(kind, challenge);
                 hasUnflushed = true;
             }

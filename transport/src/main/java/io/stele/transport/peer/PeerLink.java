@@ -27,6 +27,12 @@ public interface PeerLink extends AutoCloseable {
         addPeer(memberId, addresses.get(0));
     }
 
+    /**
+     * A member's accepted process reports that it listens elsewhere than the member list says. The link looks for it
+     * there too, unless it is connected or another process claims to be that member.
+     */
+    default void onAnnounced(long memberId, List<PeerAddress> addresses) {}
+
     /** Sets this member's own peer URLs as the member list has them. Called before the peers of that list are added. */
     default void ownAddresses(List<PeerAddress> addresses) {}
 

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The route to one peer: its address, and a stream of each kind.
@@ -34,6 +35,9 @@ final class PeerRoute {
     /** The longest wait before a stream is replaced. Each attempt allocates buffers, and most silent peers are down. */
     private static final long PATIENCE_NS_MAX = TimeUnit.MINUTES.toNanos(1);
 
+    /** For this long after a challenge, announcements are ignored, so that the listed address can reply. */
+    private static final long CONTEST_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final long memberId;
     private final Opener opener;
     private final PeerStream[] streams;
@@ -41,6 +45,9 @@ final class PeerRoute {
     private final Consumer<Throwable> errors;
     private String label;
     private List<PeerAddress> urls = List.of();
+    private List<PeerAddress> announced = List.of();
+    private boolean wasContested;
+    private long contestedNs;
     private PeerLocator locator;
     private PeerTarget target;
     private String trouble = "";
@@ -71,13 +78,45 @@ final class PeerRoute {
         List<PeerAddress> usable = PeerAddress.usable(addresses);
         if (!usable.equals(urls)) {
             urls = usable;
-            locator = new PeerLocator(urls, target, context.tcpProbe, errors);
-            followLocator();
             connectedNs = nowNs;
-            nextSearchNs = nowNs + SEARCH_INTERVAL_NS;
-            if (target == null) {
-                locator.startSearch();
-            }
+            locate(List.of(), nowNs);
+        }
+    }
+
+    /** Adds the addresses that the member's process reports. The listed URLs still decide about encryption. */
+    void onAnnounced(List<PeerAddress> addresses, long nowNs) {
+        List<PeerAddress> unlisted = addresses.stream()
+                .map(url -> new PeerAddress(url.host(), url.port(), isSecure()))
+                .filter(url -> !urls.contains(url))
+                .toList();
+        boolean isContested = wasContested && nowNs - contestedNs < CONTEST_NS;
+        if (!isConnected() && !isContested && !unlisted.equals(announced)) {
+            context.info.accept(label + " does not respond at " + PeerAddress.join(urls)
+                    + " and announces that it listens on " + PeerAddress.join(addresses));
+            locate(unlisted, nowNs);
+        }
+    }
+
+    /**
+     * Two processes claim to be the member. Only the listed address can decide between them: a duplicate that replied
+     * from the address it had announced would get the real member stopped.
+     */
+    void onContested(long nowNs) {
+        wasContested = true;
+        contestedNs = nowNs;
+        if (!announced.isEmpty()) {
+            locate(List.of(), nowNs);
+        }
+    }
+
+    private void locate(List<PeerAddress> unlisted, long nowNs) {
+        announced = unlisted;
+        List<PeerAddress> all = Stream.concat(urls.stream(), announced.stream()).toList();
+        locator = new PeerLocator(all, target, context.tcpProbe, errors);
+        followLocator();
+        nextSearchNs = nowNs + SEARCH_INTERVAL_NS;
+        if (target == null || !announced.isEmpty()) {
+            locator.startSearch();
         }
     }
 

@@ -320,6 +320,46 @@ class AeronPeerLinkTest extends PeerLinkContract {
         }
     }
 
+    /** The copy is followed while the original is silent. It must not win the challenge from its own address. */
+    @Test
+    void shouldFollowAnAnnouncedAddressUntilAProcessAtTheListedOneRespondsAgain() {
+        PeerAddress listed = new PeerAddress(LOOPBACK, freePort(LOOPBACK));
+        PeerAddress own = new PeerAddress(LOOPBACK, freePort(LOOPBACK));
+        PeerIdentity identity = new PeerIdentity(CLUSTER, 1, 11);
+        PeerLinkContext context = context(identity, own);
+        context.tcpProbe = address -> address.getPort() != listed.port();
+        Member one = new Member(identity, new AeronPeerLink(context), own);
+        Member copy = open(new PeerIdentity(CLUSTER, 2, 33));
+        Member original = open(new PeerIdentity(CLUSTER, 2, 22), listed);
+        Runnable exchange = () -> {
+            one.link.onAnnounced(2, List.of(copy.address));
+            one.send(2, StreamKind.URGENT, "to the member");
+            for (Member member : List.of(original, copy, one)) {
+                member.send(1, StreamKind.URGENT, "from the member");
+                member.link.poll(member.received, 100);
+                member.link.flush();
+            }
+        };
+        try (one.link;
+                copy.link;
+                original.link) {
+            one.link.addPeer(2, listed);
+            copy.link.addPeer(1, own);
+            for (long round = 0; copy.received.frames.isEmpty() || one.received.frames.isEmpty(); round++) {
+                assertFalse(isTimeUp(round), "the announced address is not used");
+                exchange.run();
+            }
+
+            original.link.addPeer(1, own);
+            for (long round = 0; copy.received.reportedDuplicateBy.isEmpty(); round++) {
+                assertFalse(isTimeUp(round), "the copy is not told");
+                exchange.run();
+            }
+
+            assertEquals(List.of(), original.received.reportedDuplicateBy);
+        }
+    }
+
     @Test
     void shouldRejectADuplicateMember() {
         Member one = open(new PeerIdentity(CLUSTER, 1, 11));

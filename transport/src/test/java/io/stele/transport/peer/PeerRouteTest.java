@@ -78,4 +78,22 @@ class PeerRouteTest {
         assertEquals(1, said.size());
         assertTrue(said.get(0).endsWith("no way to 10.0.0.2:2380"), said.get(0));
     }
+
+    @Test
+    @Timeout(60)
+    void shouldKeepEncryptionAtAnAnnouncedAddressAndLeaveItOnAChallenge() throws InterruptedException {
+        context.tcpProbe = address -> address.getPort() == 9;
+        List<PeerAddress> announced = List.of(new PeerAddress("10.0.0.12", 9, false));
+        route.update("b", List.of(new PeerAddress("10.0.0.2", 2380, true)), nowNs);
+
+        route.onAnnounced(announced, nowNs);
+        while (route.target().address().getPort() != 9) {
+            Thread.sleep(1); // the probe runs on another thread
+            route.onTick(nowNs);
+        }
+        assertTrue(route.isSecure() && route.target().url().isSecure());
+
+        route.onContested(nowNs);
+        assertEquals(2380, route.target().address().getPort());
+    }
 }

@@ -24,6 +24,8 @@ public final class PeerMonitor {
     private static final class Peer {
         private boolean hadContact;
         private boolean isStopped;
+        private boolean hasStopped;
+        private long stoppedNs;
         private boolean isReported;
         private long heardNs;
         private long progressNs;
@@ -65,7 +67,12 @@ public final class PeerMonitor {
         Peer peer = tracked.get(memberId);
         if (peer != null && peer.hadContact && !peer.isStopped) {
             peer.isStopped = true;
-            LOG.info("member {} has stopped: its peer port is closed", peers.describe(memberId));
+            // A member that has moved keeps sending while its old address reports a closed port.
+            if (!peer.hasStopped || nowNs - peer.stoppedNs >= SILENT_NS) {
+                LOG.info("member {} has stopped: its peer port is closed", peers.describe(memberId));
+            }
+            peer.hasStopped = true;
+            peer.stoppedNs = nowNs;
         }
     }
 

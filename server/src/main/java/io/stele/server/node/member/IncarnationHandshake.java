@@ -63,6 +63,7 @@ public final class IncarnationHandshake {
     private final RaftStatus raft;
     private final LongHashSet acknowledgedBy;
     private final ProvisionalPeers provisionalPeers;
+    private final AddressChange address;
     private final PeerConfigurations configurations = new PeerConfigurations();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
     private final MessageHeaderEncoder headerEncoder = new MessageHeaderEncoder();
@@ -93,6 +94,7 @@ public final class IncarnationHandshake {
         raft = log.status();
         acknowledgedBy = peers.acknowledgedBy();
         this.provisionalPeers = provisionalPeers;
+        address = new AddressChange(config, state, peers, provisionalPeers, nowNs);
         nextSendNs = nowNs;
         nextRepeatNs = nowNs;
         nextIncarnationNs = nowNs + INCARNATION_INTERVAL_NS;
@@ -105,7 +107,7 @@ public final class IncarnationHandshake {
 
     /** Whether a message of the core may be stepped now. */
     public boolean mayStep(MessageType type) {
-        return isComplete || (type != MessageType.VOTE && type != MessageType.PRE_VOTE);
+        return isComplete || (!address.isUnlisted() && type != MessageType.VOTE && type != MessageType.PRE_VOTE);
     }
 
     public int doWork(long nowNs) {
@@ -117,6 +119,7 @@ public final class IncarnationHandshake {
             nextRepeatNs = nowNs; // the incarnation number may have risen
         }
         checkComplete(nowNs);
+        address.doWork(isComplete, nowNs);
         advanceIncarnation(nowNs);
         boolean repeats =
                 nowNs - nextRepeatNs >= 0 || announcedLevel != log.level().onDisk();
@@ -171,6 +174,9 @@ public final class IncarnationHandshake {
     }
 
     private boolean isAcknowledgedByQuorum(Membership membership) {
+        if (address.isUnlisted()) {
+            return address.isInEveryQuorum(acknowledgedBy::contains);
+        }
         // A member without a state may have lost it, and must not vote before its peers have checked.
         long[] voters = membership.isEmpty() ? knownIds() : membership.voters();
         int acknowledged = 0;

@@ -6,6 +6,7 @@ import io.stele.machine.record.MemberRecord;
 import io.stele.server.config.ConfigException;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.node.state.StateView;
+import io.stele.transport.MalformedMessageException;
 import io.stele.transport.peer.PeerAddress;
 import io.stele.transport.peer.PeerCounters;
 import io.stele.transport.peer.PeerHandler;
@@ -123,6 +124,15 @@ public final class PeerRegistry implements Peers, AutoCloseable {
         moved.put(memberId, new Moved(peerUrl, asOfIndex));
         if (before == null || !before.peerUrl.equals(peerUrl)) {
             connect(memberId, List.of(peerUrl));
+        }
+    }
+
+    /** A member reports that it listens elsewhere than the member list says. */
+    void onAnnounced(long memberId, List<String> peerUrls) {
+        try {
+            link.onAnnounced(memberId, addresses(peerUrls));
+        } catch (ConfigException | IllegalArgumentException e) {
+            throw new MalformedMessageException("a member announcement has an invalid URL");
         }
     }
 

@@ -76,22 +76,35 @@ public final class ProvisionalPeers {
     }
 
     private void announce(MemberRecord member, long to) {
-        byte[] peerUrl = member.peerUrls().stream()
+        String peerUrl = member.peerUrls().stream()
                 .filter(url -> url.startsWith("https:"))
                 .findFirst()
-                .orElse(member.peerUrls().get(0))
-                .getBytes(StandardCharsets.UTF_8);
+                .orElse(member.peerUrls().get(0));
+        send(to, member.memberId(), peerUrl, state.machine().appliedIndex());
+    }
+
+    /** Tells a peer where this member listens; see {@link AddressChange}. Releases before 0.4.0 ignore index 0. */
+    void announceSelf(long to, List<String> peerUrls) {
+        send(to, raft.memberId(), String.join(",", peerUrls), 0);
+    }
+
+    private void send(long to, long memberId, String urlText, long asOfIndex) {
+        byte[] peerUrl = urlText.getBytes(StandardCharsets.UTF_8);
         encoder.wrapAndApplyHeader(buffer, 0, headerEncoder)
-                .asOfIndex(state.machine().appliedIndex())
-                .memberId(member.memberId())
+                .asOfIndex(asOfIndex)
+                .memberId(memberId)
                 .putPeerUrl(peerUrl, 0, peerUrl.length);
         peers.send(to, StreamKind.URGENT, buffer, 0, encoder.limit());
     }
 
-    /** Handles a known member's report of another member. */
+    /** Handles a known member's report of another member, or of its own new address. */
     public void onAnnouncement(long from, DirectBuffer source, int offset, int length) {
         ProvisionalPeer peer = decode(source, offset, length);
         long memberId = peer.memberId;
+        if (memberId == from && peers.knows(from)) {
+            peers.onAnnounced(from, List.of(peer.peerUrl.split(",", -1)));
+            return;
+        }
         if (!peers.knows(from)
                 || memberId == raft.memberId()
                 || peer.asOfIndex <= state.machine().appliedIndex()

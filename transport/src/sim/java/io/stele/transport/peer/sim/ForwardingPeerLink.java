@@ -5,6 +5,7 @@ import io.stele.transport.peer.PeerCounters;
 import io.stele.transport.peer.PeerHandler;
 import io.stele.transport.peer.PeerLink;
 import io.stele.transport.peer.StreamKind;
+import java.util.List;
 import org.agrona.DirectBuffer;
 
 /** Delegates every call to another link. Subclasses override methods to observe or alter the traffic. */
@@ -23,6 +24,11 @@ public abstract class ForwardingPeerLink implements PeerLink {
     @Override
     public void authenticateDatagrams() {
         link.authenticateDatagrams();
+    }
+
+    @Override
+    public void onAnnounced(long memberId, List<PeerAddress> addresses) {
+        link.onAnnounced(memberId, addresses);
     }
 
     @Override

@@ -1,0 +1,100 @@
+package io.stele.server.node.member;
+
+import io.stele.machine.record.MemberRecord;
+import io.stele.membership.Membership;
+import io.stele.server.config.ListenUrl;
+import io.stele.server.node.settings.NodeConfig;
+import io.stele.server.node.state.StateView;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reconnects a member that was restarted at an address that the member list does not have. It reaches its peers, but
+ * they send to its old address, so it announces its advertised peer URLs to them.
+ *
+ * <p>It could also be a copy whose original runs at the old address, cut off from some peers. Each of the two could then
+ * complete a quorum. It therefore takes no part in Raft until so many voters have acknowledged its incarnation that the
+ * rest make no quorum with the original.
+ */
+final class AddressChange {
+    private static final Logger LOG = LoggerFactory.getLogger(AddressChange.class);
+    /** A peer at the listed address connects sooner, and so does one that finds this process to be a duplicate. */
+    private static final long UNREACHED_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final long ANNOUNCE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final long selfId;
+    private final List<String> advertised;
+    private final StateView state;
+    private final PeerRegistry peers;
+    private final ProvisionalPeers announcements;
+    private long dueNs;
+    private boolean hasMoved;
+    private boolean hasLoggedWait;
+
+    AddressChange(NodeConfig config, StateView state, PeerRegistry peers, ProvisionalPeers announcements, long nowNs) {
+        selfId = config.memberId();
+        advertised = config.server().cluster().advertisePeerUrls().stream()
+                .filter(url -> !url.host().equals("0.0.0.0") && !url.host().equals("::"))
+                .map(ListenUrl::toString)
+                .toList();
+        this.state = state;
+        this.peers = peers;
+        this.announcements = announcements;
+        dueNs = nowNs + UNREACHED_NS;
+    }
+
+    /** Announcements go on after the member list has changed, because a peer may not have applied that yet. */
+    void doWork(boolean isAcknowledged, long nowNs) {
+        if (!hasMoved && (isAcknowledged || isListed() || !reachesPeersOneWay())) {
+            dueNs = nowNs + UNREACHED_NS;
+        } else if (nowNs - dueNs >= 0 && (hasMoved || begin())) {
+            dueNs = nowNs + ANNOUNCE_INTERVAL_NS;
+            peers.others().forEach(member -> announcements.announceSelf(member.memberId(), advertised));
+        }
+    }
+
+    /** Whether the peers reach this member only because it has announced its address. */
+    boolean isUnlisted() {
+        return hasMoved && !isListed();
+    }
+
+    /** Whether every quorum of which this member is a part includes one of the given voters. */
+    boolean isInEveryQuorum(LongPredicate isGiven) {
+        Membership membership = state.machine().members().membership();
+        int rest = 0;
+        for (long voter : membership.voters()) {
+            rest += voter == selfId || !isGiven.test(voter) ? 1 : 0;
+        }
+        return !membership.isVoter(selfId) || membership.isSoleVoter(selfId) || rest <= membership.voterCount() / 2;
+    }
+
+    private boolean begin() {
+        hasMoved = isInEveryQuorum(peers::isConnected);
+        if (hasMoved || !hasLoggedWait) {
+            hasLoggedWait = true;
+            LOG.warn(
+                    "no peer connects to this member: the member list has it at {}, but it advertises {}; {}. Run"
+                            + " 'stelectl member update {} --peer-urls {}'",
+                    state.machine().members().member(selfId).peerUrls(),
+                    advertised,
+                    hasMoved ? "announcing the new address" : "it reaches too few voters to rule out a duplicate",
+                    Long.toHexString(selfId),
+                    String.join(",", advertised));
+        }
+        return hasMoved;
+    }
+
+    private boolean isListed() {
+        MemberRecord self = state.machine().members().member(selfId);
+        return self == null || self.peerUrls().containsAll(advertised);
+    }
+
+    private boolean reachesPeersOneWay() {
+        return peers.others().stream().anyMatch(member -> peers.isConnected(member.memberId()))
+                && peers.others().stream().noneMatch(member -> peers.isHeard(member.memberId()));
+    }
+}
