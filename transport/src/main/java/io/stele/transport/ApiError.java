@@ -71,6 +71,8 @@ public enum ApiError {
     SESSION_NOT_FOUND(ErrorCode.ABORTED, "session for writes exactly once not found"),
     SEQUENCE_OVERTAKEN(ErrorCode.ABORTED, "sequence of the session is over"),
     REPLY_LOST(ErrorCode.ABORTED, "carried out before, but the reply was too long to be remembered"),
+    /** The gateway's timeout for a write that found no leader, and so has had no effect. */
+    NOT_PROPOSED(ErrorCode.DEADLINE_EXCEEDED, "", "context deadline exceeded"),
     CANCELLED(ErrorCode.CANCELLED, "request canceled"),
     UNIMPLEMENTED(ErrorCode.UNIMPLEMENTED, "unknown method"),
     AUTH_FAILED(ErrorCode.INVALID_ARGUMENT, "authentication failed, invalid user ID or password"),

@@ -58,9 +58,10 @@ public final class MaintenanceReader {
         ReplyReader.expect(reply, DowngradeReplyDecoder.TEMPLATE_ID);
         DowngradeReplyDecoder decoder = new DowngradeReplyDecoder()
                 .wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        String version = decoder.clusterVersion();
         return DowngradeResponse.newBuilder()
                 .setHeader(reader.header(decoder.revision(), decoder.raftTerm()))
-                .setVersion(decoder.clusterVersion())
+                .setVersion(version.substring(0, version.lastIndexOf('.'))) // without the patch level
                 .build();
     }
 }

@@ -21,6 +21,7 @@ import io.stele.gateway.v3electionpb.ProclaimRequest;
 import io.stele.gateway.v3electionpb.ProclaimResponse;
 import io.stele.gateway.v3electionpb.ResignRequest;
 import io.stele.gateway.v3electionpb.ResignResponse;
+import io.stele.transport.ApiError;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -151,7 +152,12 @@ public final class ElectionService {
     }
 
     private void leader(LeaderRequest request, ResponseSink<LeaderResponse> sink) {
-        new Recipe(calls.get(), sink.caller(), sink::fail).range(first(request.getName()), found -> {
+        // etcd passes this timeout on without its code.
+        Consumer<Status> fail = status -> sink.fail(
+                ApiError.TIMEOUT.text().equals(status.getDescription())
+                        ? Status.UNKNOWN.withDescription(status.getDescription())
+                        : status);
+        new Recipe(calls.get(), sink.caller(), fail).range(first(request.getName()), found -> {
             if (found.getKvsCount() == 0) {
                 sink.fail(NO_LEADER);
             } else {

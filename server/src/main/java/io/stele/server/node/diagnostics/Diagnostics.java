@@ -146,7 +146,8 @@ public final class Diagnostics {
             return;
         }
         stats.onCompleted(request, code, !connections.isLocal(request.connectionId()));
-        if (code == ErrorCode.UNAVAILABLE && RequestStats.isWrite(request.type())) {
+        if ((code == ErrorCode.UNAVAILABLE || code == ErrorCode.DEADLINE_EXCEEDED)
+                && RequestStats.isWrite(request.type())) {
             counters.onProposalFailed();
             if (request.isExpired(nowNs)) {
                 quorum.onWriteTimedOut(nowNs);

@@ -265,7 +265,7 @@ final class MetricsPage {
     }
 
     /** etcd's alerts divide the database size by this, so it must be the real limit and never 0. */
-    private long quotaBytes() {
+    long quotaBytes() {
         long quota = config.server().quotaBackendBytes();
         return quota > 0 ? quota : state.fileLength() + Math.min(state.diskFreeBytes(), Long.MAX_VALUE / 2);
     }

@@ -33,6 +33,7 @@ final class HeldRequests {
     private final PendingProposals pending;
     private final Responder responder;
     private final Consumer<Envelope> resubmit;
+    private final LeaderlessErrors leaderless;
     private final ArrayDeque<Envelope> held = new ArrayDeque<>();
     private int bytes;
     private boolean isBackPressured;
@@ -48,6 +49,7 @@ final class HeldRequests {
         this.pending = pending;
         this.responder = responder;
         this.resubmit = resubmit;
+        leaderless = new LeaderlessErrors(responder);
     }
 
     /** Holds the request, or fails it with {@code ifFull}. */
@@ -116,7 +118,7 @@ final class HeldRequests {
             Envelope oldest = held.poll();
             bytes -= oldest.footprint();
             if (oldest.isExpired(nowNs)) {
-                responder.fail(oldest, ApiError.TIMEOUT);
+                responder.fail(oldest, raft.leaderId() == 0 ? leaderless.errorFor(oldest) : ApiError.TIMEOUT);
             } else if (!retry(oldest)) {
                 break;
             }
