@@ -9,8 +9,8 @@ public interface Leadership extends RaftStatus {
 
     /**
      * The voter to transfer leadership to; 0 if this member does not lead, or no other reachable voter has replied
-     * within an election timeout and would campaign. One that keeps up with the log is preferred, then one of normal election priority,
-     * then the longest log.
+     * within an election timeout and would campaign. One that keeps up with the log is preferred, then one of normal
+     * election priority, then the longest log.
      */
     long successor(LongPredicate isReachable);
 

@@ -47,6 +47,7 @@ public record ClusterConfig(
     }
 
     /** For a first start. */
+    @SuppressWarnings("checkstyle:ParameterNumber") // released
     public ClusterConfig(
             String token,
             List<ListenUrl> listenPeerUrls,

@@ -92,7 +92,7 @@ public final class LeaderHealth {
         }
     }
 
-    /** Any thread. A member that is shutting down does not campaign, and the leader does not choose it as its successor. */
+    /** Any thread. A member that is shutting down does not campaign, and is not chosen as a successor. */
     void onStopping() {
         isStopping = true;
     }

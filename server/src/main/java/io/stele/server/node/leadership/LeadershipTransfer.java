@@ -66,8 +66,8 @@ public final class LeadershipTransfer {
     }
 
     /**
-     * Whether this member should not stop yet: it leads and has a possible successor, a transfer's election is undecided, it
-     * sees no new leader after its transfer, or followers may still be forwarding requests to it.
+     * Whether this member should not stop yet: it leads and has a possible successor, a transfer's election is
+     * undecided, it sees no new leader after its transfer, or followers may still be forwarding requests to it.
      */
     public boolean isNeededAsLeader(long nowNs) {
         if (raft.isLeader()) {

@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
  * Reconnects a member that was restarted at an address that the member list does not have. It reaches its peers, but
  * they send to its old address, so it announces its advertised peer URLs to them.
  *
- * <p>It could also be a copy whose original runs at the old address, cut off from some peers. Each of the two could then
- * complete a quorum. It therefore takes no part in Raft until so many voters have acknowledged its incarnation that the
- * rest make no quorum with the original.
+ * <p>It could also be a copy whose original runs at the old address, cut off from some peers. Each of the two could
+ * then complete a quorum. It therefore takes no part in Raft until so many voters have acknowledged its incarnation
+ * that the rest make no quorum with the original.
  */
 final class AddressChange {
     private static final Logger LOG = LoggerFactory.getLogger(AddressChange.class);
