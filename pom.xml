@@ -55,6 +55,8 @@
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>3.25.9</protobuf.version><!-- the version that grpc-java brings -->
     <gson.version>2.14.0</gson.version><!-- the version that grpc-java brings -->
+    <tink.version>1.15.0</tink.version><!-- 1.16 needs protobuf 4 -->
+    <aws.version>2.59.7</aws.version>
     <uplot.version>1.6.30</uplot.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -134,6 +136,11 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
         <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.code.gson</groupId>
+        <artifactId>gson</artifactId>
+        <version>${gson.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.errorprone</groupId>
