@@ -1,0 +1,206 @@
+package io.stele.backup.pack;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import com.google.crypto.tink.InsecureSecretKeyAccess;
+import com.google.crypto.tink.KeyStatus;
+import com.google.crypto.tink.KeysetHandle;
+import com.google.crypto.tink.RegistryConfiguration;
+import com.google.crypto.tink.StreamingAead;
+import com.google.crypto.tink.TinkJsonProtoKeysetFormat;
+import com.google.crypto.tink.streamingaead.PredefinedStreamingAeadParameters;
+import com.google.crypto.tink.streamingaead.StreamingAeadConfig;
+import io.stele.backup.IoFailures;
+import io.stele.transport.PrivateFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.security.GeneralSecurityException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The keys of an encrypted backup: a Tink keyset in JSON. The primary key encrypts, and each key decrypts the files
+ * that name it.
+ */
+public final class KeyFile {
+    private static final int LENGTH_MAX = 1 << 20;
+
+    private final Path path;
+    private String text;
+    private KeysetHandle keyset;
+    private Map<Integer, Key> keys;
+
+    private KeyFile(Path path) {
+        this.path = path;
+    }
+
+    public static KeyFile read(Path path) throws IOException {
+        KeyFile file = new KeyFile(path);
+        file.refresh();
+        return file;
+    }
+
+    /** Writes a file with one new key. Fails if the file exists. */
+    public static KeyFile create(Path path) throws IOException {
+        String json = serialize(KeysetHandle.newBuilder().addEntry(newKey().makePrimary()));
+        try {
+            Files.createFile(path, PrivateFiles.fileMode(path));
+        } catch (FileAlreadyExistsException e) {
+            throw new IOException(path + " exists; without its keys, the backups that they encrypted would be lost", e);
+        }
+        Files.writeString(path, json, WRITE, SYNC);
+        syncDirectoryOf(path);
+        return read(path);
+    }
+
+    /** Oldest first. */
+    public synchronized List<String> ids() {
+        return keys.keySet().stream().map(Key::name).toList();
+    }
+
+    public String primaryId() {
+        return Key.name(primary().id());
+    }
+
+    /** Adds a new key that does not encrypt yet, and returns its ID. */
+    public synchronized String add() throws IOException {
+        replace(KeysetHandle.newBuilder(keyset).addEntry(newKey()));
+        return Key.name(keyset.getAt(keyset.size() - 1).getId());
+    }
+
+    /** Makes a key the one that encrypts. */
+    public synchronized void promote(String id) throws IOException {
+        KeysetHandle.Builder builder = KeysetHandle.newBuilder(keyset);
+        builder.getAt(positionOf(id)).makePrimary();
+        replace(builder);
+    }
+
+    public synchronized void remove(String id) throws IOException {
+        if (id.equals(primaryId())) {
+            throw new IOException("key " + id + " is the primary key of " + path + "; promote another one first");
+        }
+        replace(KeysetHandle.newBuilder(keyset).deleteAt(positionOf(id)));
+    }
+
+    Path path() {
+        return path;
+    }
+
+    synchronized Key primary() {
+        return keys.get(keyset.getPrimary().getId());
+    }
+
+    /** Null if the file does not have this key, even after it has been read again. */
+    synchronized Key find(int id) throws IOException {
+        if (!keys.containsKey(id)) {
+            refresh();
+        }
+        return keys.get(id);
+    }
+
+    /** Reads the file again, so that keys are rotated without a restart. */
+    synchronized void refresh() throws IOException {
+        String current;
+        try (InputStream in = Files.newInputStream(path)) {
+            current = new String(in.readNBytes(LENGTH_MAX), UTF_8);
+        } catch (IOException e) {
+            String problem = IoFailures.describe(e);
+            throw new IOException(
+                    "cannot read the key file: " + (problem.contains(path.toString()) ? "" : path + ": ") + problem, e);
+        }
+        if (!current.equals(text)) {
+            parse(current);
+        }
+    }
+
+    @SuppressWarnings("UnusedException") // the parser's message may quote the keys
+    private void parse(String json) throws IOException {
+        try {
+            StreamingAeadConfig.register();
+            KeysetHandle parsed = TinkJsonProtoKeysetFormat.parseKeyset(json, InsecureSecretKeyAccess.get());
+            Map<Integer, Key> enabled = new LinkedHashMap<>();
+            for (int i = 0; i < parsed.size(); i++) {
+                KeysetHandle.Entry entry = parsed.getAt(i);
+                if (entry.getStatus().equals(KeyStatus.ENABLED)) {
+                    enabled.put(entry.getId(), new Key(entry.getId(), aeadOf(entry)));
+                }
+            }
+            parsed.getPrimary(); // throws unless there is an enabled one
+            keyset = parsed;
+            keys = enabled;
+            text = json;
+        } catch (GeneralSecurityException | RuntimeException e) {
+            throw new IOException(path + " is not a key file, as 'stele backup key create' writes it");
+        }
+    }
+
+    private static StreamingAead aeadOf(KeysetHandle.Entry entry) throws GeneralSecurityException {
+        return KeysetHandle.newBuilder()
+                .addEntry(KeysetHandle.importKey(entry.getKey())
+                        .withFixedId(entry.getId())
+                        .makePrimary())
+                .build()
+                .getPrimitive(RegistryConfiguration.get(), StreamingAead.class);
+    }
+
+    private int positionOf(String id) throws IOException {
+        for (int i = 0; i < keyset.size(); i++) {
+            if (Key.name(keyset.getAt(i).getId()).equals(id)) {
+                return i;
+            }
+        }
+        throw new IOException(path + " has no key " + id + "; it has " + String.join(", ", ids()));
+    }
+
+    /** Atomically, and with the same owner and mode, because a running member reads the file. */
+    private void replace(KeysetHandle.Builder builder) throws IOException {
+        Path target = path.toRealPath();
+        Path next = Files.createTempFile(target.getParent(), ".stele-key-", ".partial");
+        try {
+            Files.writeString(next, serialize(builder), WRITE, SYNC);
+            PosixFileAttributeView view = Files.getFileAttributeView(next, PosixFileAttributeView.class);
+            if (view != null) {
+                PosixFileAttributes before = Files.readAttributes(target, PosixFileAttributes.class);
+                view.setOwner(before.owner());
+                view.setGroup(before.group());
+                view.setPermissions(before.permissions());
+            }
+            Files.move(next, target, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(next);
+        }
+        syncDirectoryOf(target);
+        refresh();
+    }
+
+    private static KeysetHandle.Builder.Entry newKey() {
+        return KeysetHandle.generateEntryFromParameters(PredefinedStreamingAeadParameters.AES256_GCM_HKDF_4KB)
+                .withRandomId();
+    }
+
+    private static String serialize(KeysetHandle.Builder builder) throws IOException {
+        try {
+            StreamingAeadConfig.register();
+            return TinkJsonProtoKeysetFormat.serializeKeyset(builder.build(), InsecureSecretKeyAccess.get());
+        } catch (GeneralSecurityException e) {
+            throw new IOException("cannot build the key file: " + e.getMessage(), e);
+        }
+    }
+
+    private static void syncDirectoryOf(Path file) throws IOException {
+        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent(), READ)) {
+            directory.force(true);
+        }
+    }
+}
