@@ -1,7 +1,15 @@
 package io.stele.spring;
 
+import io.stele.client.Bytes;
+import io.stele.client.GetOptions;
+import io.stele.client.GetResult;
+import io.stele.client.KeyValue;
 import io.stele.client.SteleClient;
+import io.stele.client.SteleException;
 import io.stele.client.recipes.PrefixCache;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -14,7 +22,6 @@ import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.env.PropertySource;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /** Keeps the imported properties equal to the store, through outages and restores, while the application runs. */
@@ -24,17 +31,27 @@ final class ConfigRefresher implements SmartLifecycle {
     private final ConfigurableApplicationContext context;
     private final Supplier<SteleClient> client;
     private final Rebinder rebinder;
-    private final Map<ConfigSource, PrefixCache> caches = new LinkedHashMap<>();
+    private final boolean isFollowing;
+    private final Map<String, PrefixCache> caches = new LinkedHashMap<>();
+    private final Map<String, Position> positions = new HashMap<>();
+    private final Set<String> unreported = new HashSet<>();
+
+    private record Position(long restoreCount, long revision) {}
 
     /** One refresh runs and one may wait, which covers all changes until it starts. */
     private final ThreadPoolExecutor refreshes;
 
     private volatile boolean isRunning;
 
-    ConfigRefresher(ConfigurableApplicationContext context, Supplier<SteleClient> client) {
+    ConfigRefresher(
+            ConfigurableApplicationContext context,
+            Supplier<SteleClient> client,
+            Rebinder rebinder,
+            boolean isFollowing) {
         this.context = context;
         this.client = client;
-        rebinder = new Rebinder(context);
+        this.rebinder = rebinder;
+        this.isFollowing = isFollowing;
         CustomizableThreadFactory threads = new CustomizableThreadFactory("stele-config-");
         threads.setDaemon(true);
         refreshes = new ThreadPoolExecutor(
@@ -51,12 +68,36 @@ final class ConfigRefresher implements SmartLifecycle {
     @Override
     public synchronized void start() {
         isRunning = true;
-        for (PropertySource<?> candidate : context.getEnvironment().getPropertySources()) {
-            if (candidate instanceof ConfigSource source) {
-                PrefixCache cache = PrefixCache.start(client.get(), source.prefix(), event -> refreshSoon());
-                cache.onStaleChange(isStale -> refreshSoon()); // a first listing that is empty has no events
-                caches.put(source, cache);
+        follow();
+    }
+
+    private void follow() {
+        if (isRunning && isFollowing) {
+            ConfigSource.in(context.getEnvironment())
+                    .forEach(source -> caches.computeIfAbsent(source.prefix(), this::cache));
+        }
+    }
+
+    private PrefixCache cache(String prefix) {
+        PrefixCache cache = PrefixCache.start(client.get(), prefix, event -> refreshSoon());
+        cache.onStaleChange(isStale -> refreshSoon()); // a first listing that is empty has no events
+        return cache;
+    }
+
+    /** Reads all imports now, without waiting for their watches. If the cluster is unreachable, nothing changes. */
+    synchronized void read() {
+        try {
+            for (ConfigSource source : ConfigSource.in(context.getEnvironment())) {
+                long restoreCount = client.get().restoreCount();
+                GetResult listed =
+                        client.get().blocking().get(Bytes.of(source.prefix()), GetOptions.DEFAULT.withPrefix());
+                apply(
+                        source,
+                        listed.pairs(),
+                        new Position(restoreCount, listed.header().revision()));
             }
+        } catch (SteleException e) {
+            LOG.warn("the imports from Stele keep their properties, because they cannot be read: " + e.getMessage());
         }
     }
 
@@ -72,7 +113,7 @@ final class ConfigRefresher implements SmartLifecycle {
         return isRunning;
     }
 
-    private void refreshSoon() {
+    void refreshSoon() {
         refreshes.execute(() -> {
             try {
                 refresh();
@@ -86,18 +127,39 @@ final class ConfigRefresher implements SmartLifecycle {
         Set<String> changed = copyCaches();
         if (!changed.isEmpty()) {
             LOG.info(changed.size() + " properties changed in Stele");
-            rebinder.rebind(changed);
+            rebinder.rebind();
             context.publishEvent(new SteleConfigChangedEvent(context, changed));
         }
     }
 
     private synchronized Set<String> copyCaches() {
-        Set<String> changed = new TreeSet<>();
-        caches.forEach((source, cache) -> {
-            if (cache.revision() > 0) { // otherwise it has not listed the keys yet
-                changed.addAll(source.replace(cache.snapshot().pairs().values()));
+        if (!isRunning) {
+            return Set.of();
+        }
+        follow(); // a refresh by Spring Cloud may have added imports
+        for (ConfigSource source : ConfigSource.in(context.getEnvironment())) {
+            long restoreCount = client.get().restoreCount();
+            PrefixCache cache = caches.get(source.prefix());
+            if (cache != null && !cache.isStale()) {
+                PrefixCache.Snapshot snapshot = cache.snapshot();
+                apply(source, snapshot.pairs().values(), new Position(restoreCount, snapshot.revision()));
             }
-        });
+        }
+        Set<String> changed = new TreeSet<>(unreported);
+        unreported.clear();
         return changed;
+    }
+
+    private void apply(ConfigSource source, Collection<KeyValue> pairs, Position position) {
+        Position last = positions.get(source.prefix());
+        if (last != null && last.restoreCount == position.restoreCount && last.revision > position.revision) {
+            return; // the cache lags behind a read
+        }
+        positions.put(source.prefix(), position);
+        try {
+            unreported.addAll(source.replace(pairs, LOG));
+        } catch (IllegalArgumentException e) {
+            LOG.error(source.getName() + " keeps its properties: " + e.getMessage());
+        }
     }
 }

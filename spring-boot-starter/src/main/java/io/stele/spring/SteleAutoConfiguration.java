@@ -16,10 +16,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
-import org.springframework.cloud.context.scope.refresh.RefreshScope;
-import org.springframework.context.ApplicationContext;
-import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -27,10 +23,14 @@ import org.springframework.context.annotation.Import;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /** Configures a {@link SteleClient}, and its integrations with the libraries that the application has. */
-@AutoConfiguration
+@AutoConfiguration(
+        beforeName = {
+            "org.springframework.cloud.autoconfigure.RefreshAutoConfiguration",
+            "org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration"
+        })
 @ConditionalOnProperty(name = "stele.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(SteleProperties.class)
-@Import({HealthConfiguration.Boot3.class, HealthConfiguration.Boot4.class})
+@Import({HealthConfiguration.Boot3.class, HealthConfiguration.Boot4.class, CloudConfiguration.class})
 public final class SteleAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
@@ -44,9 +44,18 @@ public final class SteleAutoConfiguration {
     }
 
     @Bean
-    @ConditionalOnProperty(name = "stele.config.refresh", matchIfMissing = true)
-    ConfigRefresher steleConfigRefresher(ConfigurableApplicationContext context, ObjectProvider<SteleClient> client) {
-        return new ConfigRefresher(context, client::getObject);
+    Rebinder steleRebinder(ConfigurableApplicationContext context) {
+        return new Rebinder(context);
+    }
+
+    @Bean
+    ConfigRefresher steleConfigRefresher(
+            ConfigurableApplicationContext context,
+            ObjectProvider<SteleClient> client,
+            Rebinder rebinder,
+            SteleProperties properties) {
+        return new ConfigRefresher(
+                context, client::getObject, rebinder, properties.config().refresh());
     }
 
     private static Supplier<SSLContext> reloading(SslBundles bundles, String name) {
@@ -88,19 +97,6 @@ public final class SteleAutoConfiguration {
         SteleLockRegistry steleLockRegistry(SteleClient client, SteleProperties properties) {
             return new SteleLockRegistry(
                     client, properties.lock().prefix(), properties.lock().ttl());
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(RefreshScope.class)
-    static final class Cloud {
-        @Bean
-        ApplicationListener<SteleConfigChangedEvent> steleRefreshScopeListener(
-                ApplicationContext context, ObjectProvider<RefreshScope> scope) {
-            return event -> {
-                context.publishEvent(new EnvironmentChangeEvent(context, event.names()));
-                scope.ifAvailable(RefreshScope::refreshAll);
-            };
         }
     }
 }

@@ -17,12 +17,16 @@ import io.stele.transport.tls.CertificateFiles;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ConcurrentModificationException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -202,6 +206,29 @@ final class StarterTest {
                 .openStream()) {
             String metadata = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             assertTrue(metadata.contains("stele.ssl.bundle") && metadata.contains("Members to connect to"), metadata);
+        }
+    }
+
+    @Test
+    void shouldReportALostLockAndReturnInTimeInAnOutage(EmbeddedStele stele) throws Exception {
+        try (var context = run(stele, "stele.lock.ttl=2", "stele.request-timeout=10m")) {
+            SteleClient client = context.getBean(SteleClient.class);
+            SteleLockRegistry locks = context.getBean(SteleLockRegistry.class);
+            SteleLockRegistry.SteleLock lock = locks.obtain("lost");
+            assertTrue(lock.tryLock(1, TimeUnit.MINUTES));
+            client.blocking()
+                    .revoke(client.blocking().get(lock.held().key()).first().lease());
+            assertThrows(ConcurrentModificationException.class, lock::unlock);
+
+            assertTrue(lock.tryLock(1, TimeUnit.MINUTES));
+            stele.stop(0);
+            assertFalse(locks.obtain("other").tryLock());
+            assertThrows(TimeoutException.class, () -> locks.executeLocked("other", Duration.ofSeconds(2), () -> {}));
+            assertThrows(ConcurrentModificationException.class, lock::unlock);
+            assertThrows(IllegalMonitorStateException.class, lock::unlock);
+            stele.restartStopped();
+            assertTrue(lock.tryLock(1, TimeUnit.MINUTES));
+            lock.unlock();
         }
     }
 }
