@@ -237,7 +237,7 @@ class AbuseTest {
 
     @Test
     void shouldRefuseHttpThatIsTooLong() throws IOException {
-        assertTrue(http("GET /" + "x".repeat(8000) + " HTTP/1.1\r\n\r\n").startsWith("HTTP/1.1 400"));
+        assertTrue(http("GET /" + "x".repeat(256 * 1024) + " HTTP/1.1\r\n\r\n").startsWith("HTTP/1.1 400"));
         assertTrue(http("GET /version HTTP/1.1\r\nX: " + "x".repeat(40_000) + "\r\n\r\n")
                 .startsWith("HTTP/1.1 400"));
         assertTrue(http("POST /v3/kv/put HTTP/1.1\r\nContent-Length: 99999999999\r\n\r\n")

@@ -240,6 +240,14 @@ class VersionTwoTest {
     }
 
     @Test
+    void shouldCompareWithALongValueInTheUrl() throws Exception {
+        begin();
+        String value = "v".repeat(100_000);
+        assertEquals(201, send("PUT /t/k value=" + value).statusCode());
+        assertEquals(200, send("PUT /t/k?prevValue=" + value + " value=1").statusCode());
+    }
+
+    @Test
     void shouldHideNamesThatStartWithAnUnderscore() throws Exception {
         begin();
         send("PUT /t/_secret/x value=1");

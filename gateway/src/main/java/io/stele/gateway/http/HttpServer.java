@@ -19,7 +19,9 @@ import java.util.function.Supplier;
 
 /** Serves the JSON API, health checks, version and metrics on HTTP/1.1 connections and HTTP/2 streams. */
 public final class HttpServer {
-    private static final int LINE_LENGTH_MAX = 4096;
+    /** v2 clients put keys and previous values into the URL. */
+    private static final int LINE_LENGTH_MAX = 256 * 1024;
+
     private static final int HEADERS_LENGTH_MAX = 16 * 1024;
     private static final int CHUNK_LENGTH_MAX = 64 * 1024;
     private static final HttpDecoderConfig DECODING = new HttpDecoderConfig()
