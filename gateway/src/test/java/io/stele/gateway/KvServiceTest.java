@@ -140,6 +140,34 @@ class KvServiceTest {
         assertEquals("123", values.toString());
     }
 
+    @Test
+    void shouldReadRangesInATransactionBeyondTheLimitOfOneReply() {
+        for (int i = 0; i < 15; i++) {
+            kv.put(put("wide/" + i, Integer.toString(i % 10).repeat(1_000_000)));
+        }
+        RangeRequest all = RangeRequest.newBuilder()
+                .setKey(bytes("wide/"))
+                .setRangeEnd(bytes("wide0"))
+                .build();
+        List<RangeRequest> ranges = List.of(
+                all,
+                all.toBuilder().clearRangeEnd().build(),
+                all.toBuilder().setLimit(14).build());
+        TxnRequest.Builder txn = TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder().setKey(bytes("wide/0")).setVersion(0));
+        ranges.forEach(range -> txn.addFailure(RequestOp.newBuilder().setRequestRange(range)));
+
+        TxnResponse response = kv.txn(txn.build());
+        TxnResponse.Builder expected = TxnResponse.newBuilder();
+        for (RangeRequest range : ranges) {
+            RangeResponse.Builder alone = kv.range(range).toBuilder();
+            expected.setHeader(alone.getHeader());
+            alone.getHeaderBuilder().clearClusterId().clearMemberId().clearRaftTerm();
+            expected.addResponsesBuilder().setResponseRange(alone);
+        }
+        assertTrue(response.getSerializedSize() > 20 << 20 && expected.build().equals(response));
+    }
+
     /** All short calls of a thread share a connection to the node, so one failed response must not end the others. */
     @Test
     void shouldServeOthersWhileAnAnswerIsTooLong() throws Exception {

@@ -45,7 +45,7 @@ final class Json {
     /** Takes ownership of the response. */
     static <R> JsonPrinter printer(Method<?, R> method, R response) {
         return response instanceof Message message
-                ? new JsonPrinter(message.getDescriptorForType(), WireMessage.offHeap(message))
+                ? new JsonPrinter(message.getDescriptorForType(), WireMessage.of(message))
                 : new JsonPrinter(Prototypes.response(method).getDescriptorForType(), (WireMessage) response);
     }
 

@@ -10,7 +10,6 @@ import io.stele.gateway.etcdserverpb.KVGrpc;
 import io.stele.gateway.etcdserverpb.PutRequest;
 import io.stele.gateway.etcdserverpb.RangeRequest;
 import io.stele.gateway.etcdserverpb.TxnRequest;
-import io.stele.gateway.etcdserverpb.TxnResponse;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.ReplyReader;
 import io.stele.gateway.node.RequestWriter;
@@ -35,7 +34,7 @@ public final class KvService {
                 Method.of(WireMarshaller.of(KVGrpc.getRangeStreamMethod()), this::rangeStream),
                 Method.borrowing(WireMarshaller.of(KVGrpc.getPutMethod()), this::put),
                 Method.of(KVGrpc.getDeleteRangeMethod(), this::deleteRange),
-                Method.borrowing(KVGrpc.getTxnMethod(), this::txn),
+                Method.borrowing(WireMarshaller.of(KVGrpc.getTxnMethod()), this::txn),
                 Method.of(KVGrpc.getCompactMethod(), this::compact));
     }
 
@@ -65,14 +64,16 @@ public final class KvService {
     }
 
     /** Must not keep the request: see {@link Method#borrowing}. */
-    private void txn(TxnRequest request, ResponseSink<TxnResponse> answer) {
+    private void txn(TxnRequest request, ResponseSink<WireMessage> answer) {
         NodeCalls node = calls.get();
         RequestWriter written = node.writer().txn(request);
         if (written == null) {
             answer.fail(Statuses.of(ApiError.TOO_MANY_OPERATIONS));
-            return;
+        } else if (TxnRanges.covers(request)) {
+            new TxnRanges(node, answer, request).start(written);
+        } else {
+            node.ask(written, answer, (reader, reply) -> WireMessage.of(reader.txn(reply)));
         }
-        node.ask(written, answer, ReplyReader::txn);
     }
 
     private void compact(CompactionRequest request, ResponseSink<CompactionResponse> answer) {

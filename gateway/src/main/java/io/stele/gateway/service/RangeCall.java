@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.RangeRequest;
+import io.stele.gateway.etcdserverpb.ResponseHeader;
 import io.stele.gateway.node.AssemblyBudget;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.NodeConnection;
@@ -51,6 +52,22 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
     private AssemblyBudget.Share share;
     private ScheduledFuture<?> stalling;
     private int budgeted;
+    /** Null for a single range. */
+    private Series series;
+
+    /** Ranges that make up one response. */
+    interface Series {
+        /** Null after the last. */
+        RangeRequest next();
+
+        ResponseHeader rangeHeader();
+
+        /** Takes ownership of a range's response. */
+        void add(WireMessage range);
+
+        /** The response so far. */
+        WireMessage response();
+    }
 
     RangeCall(NodeCalls node, ResponseSink<WireMessage> sink) {
         this.node = node;
@@ -68,12 +85,35 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
         boolean isShort = range.getRangeEnd().isEmpty()
                 || range.getCountOnly()
                 || (range.getLimit() > 0 && range.getLimit() <= SHORT_RANGE_PAIRS);
+        begin(isShort);
+    }
+
+    /** Reads the ranges, of which there is at least one, one after the other. */
+    void start(Series ranges) {
+        series = ranges;
+        request = ranges.next();
+        write = out -> out.range(request);
+        begin(false);
+    }
+
+    private void begin(boolean isShort) {
         ask(isShort);
         sink.onCancel(() -> {
             usedConnection.forget(correlationId, true);
-            writer.release();
+            discard();
             leave();
         });
+    }
+
+    private void discard() {
+        writer.release();
+        if (series != null) {
+            series.response().close();
+        }
+    }
+
+    private int length() {
+        return writer.length() + (series == null ? 0 : series.response().length());
     }
 
     private void ask(boolean isShort) {
@@ -117,14 +157,14 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
         decoder.wrap(part.buffer(), part.bodyOffset(), part.blockLength(), part.version());
         writer.pairs(part, decoder.kvCount());
         grown();
-        if (writer.length() > LENGTH_MAX) {
+        if (length() > LENGTH_MAX) {
             onFailure(TOO_LONG);
         }
     }
 
     private void grown() {
         if (share != null) {
-            int more = writer.length() - budgeted;
+            int more = length() - budgeted;
             budgeted += more;
             share.grow(more);
         }
@@ -138,7 +178,22 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
         var header = node.reader().header(decoder.revision(), decoder.raftTerm());
         writer.pairs(reply, decoder.kvCount());
         grown();
-        WireMessage message = writer.end(header, more, count);
+        if (series == null) {
+            respond(writer.end(header, more, count));
+            return;
+        }
+        series.add(writer.end(series.rangeHeader(), more, count));
+        request = series.next();
+        if (request == null) {
+            respond(series.response());
+        } else if (length() > LENGTH_MAX) {
+            onFailure(TOO_LONG);
+        } else {
+            correlationId = dedicated.call(sink.caller(), write.apply(node.writer()), this);
+        }
+    }
+
+    private void respond(WireMessage message) {
         if (dedicated == null && !sink.reservation().suffices(message.length(), () -> ask(true))) {
             message.close();
             return;
@@ -183,7 +238,7 @@ final class RangeCall implements ReplyHandler, AssemblyBudget.Assembly {
 
     @Override
     public void onFailure(Status status) {
-        writer.release();
+        discard();
         sink.fail(status);
         leave();
     }

@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.netty.buffer.ByteBufAllocator;
 import io.stele.gateway.call.ResponseSink;
 import io.stele.gateway.etcdserverpb.RangeRequest;
+import io.stele.gateway.etcdserverpb.RangeStreamResponse;
 import io.stele.gateway.node.NodeCalls;
 import io.stele.gateway.node.NodeConnection;
 import io.stele.gateway.node.ReplyHandler;
@@ -72,7 +73,7 @@ final class RangeStreamCall implements ReplyHandler {
     public void onRangePart(MessageSequence part) {
         decoder.wrap(part.buffer(), part.bodyOffset(), part.blockLength(), part.version());
         writer.pairs(part, decoder.kvCount());
-        sink.send(writer.part().nested(allocator));
+        sink.send(writer.part().nested(allocator, RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER));
         if (!sink.isReady()) {
             dedicated.pause();
         }
@@ -85,7 +86,7 @@ final class RangeStreamCall implements ReplyHandler {
         long count = decoder.count();
         var header = node.reader().header(decoder.revision(), decoder.raftTerm());
         writer.pairs(reply, decoder.kvCount());
-        sink.reply(writer.end(header, more, count).nested(allocator));
+        sink.reply(writer.end(header, more, count).nested(allocator, RangeStreamResponse.RANGE_RESPONSE_FIELD_NUMBER));
         dedicated.close();
     }
 

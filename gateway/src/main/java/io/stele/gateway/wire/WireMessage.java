@@ -2,6 +2,7 @@ package io.stele.gateway.wire;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.WireFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -18,6 +19,7 @@ import org.agrona.CloseHelper;
  * release it.
  */
 public final class WireMessage extends InputStream {
+    private static final int HEAP_LENGTH_MAX = 16 * 1024;
     private static final int UNUSED_BYTES_MAX = 512;
 
     private final ArrayDeque<ByteBuf> pieces = new ArrayDeque<>(2);
@@ -42,10 +44,10 @@ public final class WireMessage extends InputStream {
         remaining += piece.readableBytes();
     }
 
-    /** Wraps this message as the first field of a new one, which takes ownership of it. */
-    public WireMessage nested(ByteBufAllocator allocator) {
+    /** Wraps this message as a field, numbered below 16, of a new one, which takes ownership of it. */
+    public WireMessage nested(ByteBufAllocator allocator, int fieldNumber) {
         ByteBuf prefix = allocator.directBuffer(8);
-        prefix.writeByte(0x0A);
+        prefix.writeByte(fieldNumber << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED);
         int rest = remaining;
         while (rest > 0x7F) {
             prefix.writeByte((rest & 0x7F) | 0x80);
@@ -56,16 +58,13 @@ public final class WireMessage extends InputStream {
         return this;
     }
 
-    /** Encodes a protobuf message. */
+    /** Encodes a protobuf message. A long one may wait for a slow client, and so stays off the heap. */
     public static WireMessage of(MessageLite message) {
-        WireMessage wire = new WireMessage();
-        wire.add(Unpooled.wrappedBuffer(message.toByteArray()));
-        return wire;
-    }
-
-    /** Likewise for a long message, which may wait for a slow client. */
-    public static WireMessage offHeap(MessageLite message) {
-        ByteBuf bytes = ByteBufAllocator.DEFAULT.directBuffer(message.getSerializedSize());
+        int length = message.getSerializedSize();
+        if (length <= HEAP_LENGTH_MAX) {
+            return new WireMessage().append(Unpooled.wrappedBuffer(message.toByteArray()));
+        }
+        ByteBuf bytes = ByteBufAllocator.DEFAULT.directBuffer(length);
         copy(message, bytes);
         return new WireMessage().append(bytes);
     }

@@ -39,7 +39,7 @@ class JsonPrinterTest {
 
     private static String print(Message message) {
         StringBuilder text = new StringBuilder();
-        JsonPrinter printer = new JsonPrinter(message.getDescriptorForType(), WireMessage.offHeap(message));
+        JsonPrinter printer = new JsonPrinter(message.getDescriptorForType(), WireMessage.of(message));
         while (printer.hasNext()) {
             ByteBuf chunk = printer.next();
             assertTrue(chunk.isReadable() && chunk.readableBytes() < 80 * 1024);
