@@ -168,6 +168,28 @@ class KvServiceTest {
         assertTrue(response.getSerializedSize() > 20 << 20 && expected.build().equals(response));
     }
 
+    @Test
+    void shouldAnswerAGuardedUpdateLikeAnyTransaction() {
+        for (boolean isNew : List.of(true, false)) {
+            RequestOp put =
+                    RequestOp.newBuilder().setRequestPut(put("guarded", "v")).build();
+            TxnResponse response = kv.txn(TxnRequest.newBuilder()
+                    .addCompare(Compare.newBuilder().setKey(bytes("guarded")).setVersion(0))
+                    .addSuccess(put)
+                    .addFailure(put)
+                    .build());
+            TxnResponse.Builder expected = TxnResponse.newBuilder()
+                    .setHeader(kv.txn(TxnRequest.getDefaultInstance()).getHeader())
+                    .setSucceeded(isNew);
+            long revision = expected.getHeader().getRevision();
+            expected.addResponsesBuilder()
+                    .getResponsePutBuilder()
+                    .getHeaderBuilder()
+                    .setRevision(revision);
+            assertEquals(expected.build(), response);
+        }
+    }
+
     /** All short calls of a thread share a connection to the node, so one failed response must not end the others. */
     @Test
     void shouldServeOthersWhileAnAnswerIsTooLong() throws Exception {

@@ -66,6 +66,13 @@ public final class ReplyReader extends ReplyDecoder<ResponseOp, KeyValue> {
         return operation(reply, RangeReplyDecoder.TEMPLATE_ID).getResponseRange();
     }
 
+    /** A guarded update, which Kubernetes sends most, is encoded directly. */
+    public WireMessage encodedTxn(MessageSequence reply) {
+        expect(reply, TxnReplyDecoder.TEMPLATE_ID);
+        WireMessage update = PutWriter.writeTxn(clusterId, memberId, reply);
+        return update == null ? WireMessage.of(txn(reply)) : update;
+    }
+
     public TxnResponse txn(MessageSequence reply) {
         return operation(reply, TxnReplyDecoder.TEMPLATE_ID).getResponseTxn();
     }

@@ -72,7 +72,7 @@ public final class KvService {
         } else if (TxnRanges.covers(request)) {
             new TxnRanges(node, answer, request).start(written);
         } else {
-            node.ask(written, answer, (reader, reply) -> WireMessage.of(reader.txn(reply)));
+            node.ask(written, answer, ReplyReader::encodedTxn);
         }
     }
 

@@ -4,10 +4,13 @@ import static io.stele.gateway.wire.WireBuffer.fieldLength;
 
 import io.netty.buffer.ByteBufAllocator;
 import io.stele.transport.MessageSequence;
+import io.stele.transport.RequestFrame;
+import io.stele.transport.codec.MessageHeaderDecoder;
 import io.stele.transport.codec.PutReplyDecoder;
+import io.stele.transport.codec.TxnReplyDecoder;
 
 /**
- * Encodes a PutResponse.
+ * Encodes a PutResponse, or the TxnResponse to a guarded update.
  *
  * <pre>
  *   | 0x0A length | 0x08 cluster | 0x10 member | 0x18 revision | 0x20 term |   0x12 length KeyValue |
@@ -15,12 +18,19 @@ import io.stele.transport.codec.PutReplyDecoder;
  * </pre>
  */
 public final class PutWriter {
-    private static final int HEADER_LENGTH_MAX = 64;
+    /** A response without its pair. */
+    private static final int FIXED_LENGTH_MAX = 128;
+    /** The tag and the length of a field of under 128 bytes. */
+    private static final int SHORT_PREFIX_LENGTH = 2;
+
     private static final int TAG_HEADER = 0x0A;
     private static final int TAG_CLUSTER_ID = 0x08;
     private static final int TAG_MEMBER_ID = 0x10;
     private static final int TAG_REVISION = 0x18;
     private static final int TAG_RAFT_TERM = 0x20;
+    private static final int TAG_SUCCEEDED = 0x10;
+    private static final int TAG_OPERATION = 0x1A;
+    private static final int TAG_OPERATION_PUT = 0x12;
 
     private PutWriter() {}
 
@@ -28,19 +38,51 @@ public final class PutWriter {
     public static WireMessage write(long clusterId, long memberId, MessageSequence reply) {
         PutReplyDecoder decoder =
                 new PutReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
-        long revision = decoder.revision();
-        long raftTerm = decoder.raftTerm();
+        WireBuffer out = begin(clusterId, memberId, decoder.revision(), decoder.raftTerm());
+        if (decoder.flags().previous()) {
+            new PairWriter().writeNext(reply, out);
+        }
+        return out.take();
+    }
+
+    /**
+     * Encodes the TxnResponse to a guarded update: one put, without its previous pair. Expects the sequence at the
+     * transaction's reply, and does not move it. Returns null for any other reply.
+     */
+    public static WireMessage writeTxn(long clusterId, long memberId, MessageSequence reply) {
+        TxnReplyDecoder txn =
+                new TxnReplyDecoder().wrap(reply.buffer(), reply.bodyOffset(), reply.blockLength(), reply.version());
+        if (txn.replyCount() != 1
+                || RequestFrame.templateId(reply.buffer(), reply.position()) != PutReplyDecoder.TEMPLATE_ID) {
+            return null;
+        }
+        PutReplyDecoder put =
+                new PutReplyDecoder().wrapAndApplyHeader(reply.buffer(), reply.position(), new MessageHeaderDecoder());
+        if (put.flags().previous()) {
+            return null;
+        }
+        WireBuffer out = begin(clusterId, memberId, txn.revision(), txn.raftTerm());
+        out.field(TAG_SUCCEEDED, txn.flags().succeeded() ? 1 : 0);
+        int headerLength = fieldLength(put.revision());
+        out.tag(TAG_OPERATION);
+        out.varint(headerLength + 2 * SHORT_PREFIX_LENGTH);
+        out.tag(TAG_OPERATION_PUT);
+        out.varint(headerLength + SHORT_PREFIX_LENGTH);
+        out.tag(TAG_HEADER);
+        out.varint(headerLength);
+        out.field(TAG_REVISION, put.revision());
+        return out.take();
+    }
+
+    private static WireBuffer begin(long clusterId, long memberId, long revision, long raftTerm) {
         WireBuffer out = new WireBuffer(ByteBufAllocator.DEFAULT);
-        out.reserve(HEADER_LENGTH_MAX);
+        out.reserve(FIXED_LENGTH_MAX);
         out.tag(TAG_HEADER);
         out.varint(fieldLength(clusterId) + fieldLength(memberId) + fieldLength(revision) + fieldLength(raftTerm));
         out.field(TAG_CLUSTER_ID, clusterId);
         out.field(TAG_MEMBER_ID, memberId);
         out.field(TAG_REVISION, revision);
         out.field(TAG_RAFT_TERM, raftTerm);
-        if (decoder.flags().previous()) {
-            new PairWriter().writeNext(reply, out);
-        }
-        return out.take();
+        return out;
     }
 }
