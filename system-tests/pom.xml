@@ -32,6 +32,14 @@
       <artifactId>stele-ctl</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The fake S3 server. -->
+    <dependency>
+      <groupId>io.stele</groupId>
+      <artifactId>stele-backup</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- For the API check. -->
     <dependency>
       <groupId>io.stele</groupId>

@@ -1,12 +1,14 @@
 package io.stele.server;
 
-import io.stele.backup.DirectoryStore;
+import io.stele.backup.BackupStore;
 import io.stele.backup.agent.BackupLimits;
+import io.stele.backup.destination.BackupStores;
 import io.stele.index.AbsentKeyIndex;
 import io.stele.index.ChronicleKeyIndex;
 import io.stele.index.IndexContext;
 import io.stele.index.KeyIndex;
 import io.stele.server.config.BackupConfig;
+import io.stele.server.config.ConfigException;
 import io.stele.server.config.ListenUrl;
 import io.stele.server.config.ServerConfig;
 import io.stele.server.config.ThreadingMode;
@@ -35,6 +37,7 @@ import io.stele.storage.file.FileStore;
 import io.stele.storage.file.StorageException;
 import io.stele.transport.client.ClientLinkContext;
 import io.stele.transport.client.NettyClientLink;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.security.SecureRandom;
@@ -283,12 +286,16 @@ public final class Server implements AutoCloseable {
         private BackupContext backupContext() {
             BackupConfig backup = config.optional().backup();
             return backup.isEnabled()
-                    ? new BackupContext(
-                            backup,
-                            DirectoryStore.forMember(backup.directory(), config.dataDirectory()),
-                            SystemEpochClock.INSTANCE,
-                            BackupLimits.DEFAULT)
+                    ? new BackupContext(backup, backupStore(backup), SystemEpochClock.INSTANCE, BackupLimits.DEFAULT)
                     : null;
+        }
+
+        private BackupStore backupStore(BackupConfig backup) {
+            try {
+                return new BackupStores(backup.directory(), backup.storage()).forMember(config.dataDirectory());
+            } catch (IOException e) {
+                throw new ConfigException("--backup-key-file: " + e.getMessage());
+            }
         }
 
         /** Only a leader with followers needs it, and loading the management classes would delay a single member. */

@@ -2,16 +2,19 @@ package io.stele.server.cli;
 
 import picocli.CommandLine.Command;
 
-/** {@code stele backup}: offline commands for the directory that {@code --backup-dir} fills. */
+/** {@code stele backup}: offline commands for the destination that {@code --backup-dir} fills. */
 @Command(
         name = "backup",
         mixinStandardHelpOptions = true,
-        description = "List, verify or restore a continuous backup. The commands only read the backup directory.",
+        description = "List, verify, restore or prune a continuous backup. Only prune changes it.",
         subcommands = {
             BackupListCommand.class,
             BackupVerifyCommand.class,
             BackupRestoreCommand.class,
-            BackupDeletionsCommand.class
+            BackupDeletionsCommand.class,
+            BackupExtractCommand.class,
+            BackupPruneCommand.class,
+            BackupKeyCommand.class
         },
         synopsisSubcommandLabel = "COMMAND")
 final class BackupCommand {}

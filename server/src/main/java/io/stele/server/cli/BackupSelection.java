@@ -1,22 +1,43 @@
 package io.stele.server.cli;
 
 import io.stele.backup.BackupException;
-import io.stele.backup.DirectoryStore;
 import io.stele.backup.IoFailures;
+import io.stele.backup.destination.BackupStorage;
+import io.stele.backup.destination.BackupStores;
 import io.stele.backup.restore.Catalog;
 import io.stele.backup.restore.History;
 import io.stele.backup.restore.Times;
 import io.stele.server.config.ConfigException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
 /** The flags that all backup commands share. */
 final class BackupSelection {
-    @Option(names = "--backup-dir", required = true, paramLabel = "DIR", description = "The backup directory.")
-    private Path directory;
+    @Option(
+            names = "--backup-dir",
+            required = true,
+            paramLabel = "DIR",
+            description = "The backup directory, or s3://BUCKET/PREFIX.")
+    private String destination;
+
+    @Option(
+            names = "--backup-s3-endpoint",
+            paramLabel = "URL",
+            description = "The S3-compatible service that has the bucket (default: AWS).")
+    private String s3Endpoint;
+
+    @Option(
+            names = "--backup-key-file",
+            paramLabel = "FILE",
+            description = "The keys of an encrypted backup. With them, only its encrypted series are used.")
+    private String keyFile;
+
+    @Option(
+            names = "--ignore-encrypted",
+            description = "Use only the unencrypted series, even if there are encrypted ones or a key file.")
+    private boolean ignoresEncrypted;
 
     @Option(
             names = "--history",
@@ -27,10 +48,38 @@ final class BackupSelection {
 
     Catalog read(Consumer<String> warnings) {
         try {
-            return Catalog.read(DirectoryStore.forReading(directory), warnings);
+            return Catalog.read(stores().forReading(ignoresEncrypted, warnings), warnings);
         } catch (IOException e) {
-            throw new BackupException("cannot read the backup: " + IoFailures.describe(e), e);
+            throw unreadable(e);
         }
+    }
+
+    /** With a store in which files can be deleted. */
+    Catalog readForPruning(Consumer<String> warnings) {
+        try {
+            return Catalog.read(stores().forPruning(ignoresEncrypted, warnings), warnings);
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private BackupStores stores() {
+        // The environment may hold a member's endpoint, while this command reads a local copy.
+        String endpoint = BackupStorage.isUrl(destination) ? s3Endpoint : null;
+        try {
+            return BackupStores.parse(
+                    destination.isEmpty() ? "." : destination, endpoint, ignoresEncrypted ? null : keyFile, false);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(e.getMessage());
+        }
+    }
+
+    private static BackupException unreadable(IOException failure) {
+        return new BackupException("cannot read the backup: " + IoFailures.describe(failure), failure);
+    }
+
+    boolean hasHistory() {
+        return history != null && !history.isEmpty();
     }
 
     /** The chosen history, or the only one. */

@@ -1,17 +1,19 @@
 package io.stele.server.config;
 
+import io.stele.backup.destination.BackupStorage;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
  * The settings of continuous backup.
  *
- * @param directory the destination; null if this member does not back up
+ * @param directory the destination; null if this member backs up to S3, or not at all
  * @param intervalMs the time between two log segments
  * @param snapshotIntervalMs the time after which a new snapshot is taken, if anything has changed
  * @param retentionMs how far back a restore stays possible; 0 for no limit
  * @param retentionCount how many snapshots are kept, with the log that follows them; 0 for no limit
  * @param walBytesMax how much WAL is kept for a destination that is behind
+ * @param storage an S3 destination, encryption and compression
  */
 public record BackupConfig(
         Path directory,
@@ -19,7 +21,8 @@ public record BackupConfig(
         long snapshotIntervalMs,
         long retentionMs,
         int retentionCount,
-        long walBytesMax) {
+        long walBytesMax,
+        BackupStorage storage) {
     public static final BackupConfig OFF = new BackupConfig(
             null,
             TimeUnit.SECONDS.toMillis(1),
@@ -39,6 +42,18 @@ public record BackupConfig(
         require(retentionMs >= 0, "--backup-retention must not be negative");
         require(retentionCount >= 0, "--backup-retention-count must not be negative, got " + retentionCount);
         require(walBytesMax >= 0, "--backup-wal-bytes must not be negative, got " + walBytesMax);
+        require(directory == null || storage.s3Url() == null, "--backup-dir is a directory or an S3 URL, not both");
+    }
+
+    /** With plain files in a directory. */
+    public BackupConfig(
+            Path directory,
+            long intervalMs,
+            long snapshotIntervalMs,
+            long retentionMs,
+            int retentionCount,
+            long walBytesMax) {
+        this(directory, intervalMs, snapshotIntervalMs, retentionMs, retentionCount, walBytesMax, BackupStorage.PLAIN);
     }
 
     /** The default settings with this destination. */
@@ -53,7 +68,7 @@ public record BackupConfig(
     }
 
     public boolean isEnabled() {
-        return directory != null;
+        return directory != null || storage.s3Url() != null;
     }
 
     private static void require(boolean condition, String message) {

@@ -1,5 +1,6 @@
 package io.stele.server.config;
 
+import io.stele.backup.destination.BackupStores;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Option;
@@ -9,9 +10,25 @@ final class BackupOptions {
     @Option(
             names = "--backup-dir",
             paramLabel = "DIR",
-            description = "Back up continuously to this directory. Set it on every member; they may share one"
-                    + " directory. Its parent must exist (default: no backup).")
-    private Path directory;
+            description = "Back up continuously to this directory, whose parent must exist, or to s3://BUCKET/PREFIX."
+                    + " Set it on every member; they may share one destination (default: no backup).")
+    private String destination;
+
+    @Option(
+            names = "--backup-s3-endpoint",
+            paramLabel = "URL",
+            description = "The S3-compatible service that has the bucket (default: AWS).")
+    private String s3Endpoint;
+
+    @Option(
+            names = "--backup-key-file",
+            paramLabel = "FILE",
+            description = "Encrypt the backup with the primary key of this file from 'stele backup key create'. Changes"
+                    + " to the file need no restart (default: no encryption).")
+    private String keyFile;
+
+    @Option(names = "--backup-compress", description = "Compress the backup.")
+    private boolean isCompressed;
 
     @Option(
             names = "--backup-interval",
@@ -53,17 +70,24 @@ final class BackupOptions {
     private long walBytes;
 
     BackupConfig toConfig(Path dataDirectory) {
-        boolean isSet = directory != null && !directory.toString().isEmpty();
-        if (isSet && absolute(directory).equals(absolute(dataDirectory))) {
+        BackupStores stores;
+        try {
+            stores = BackupStores.parse(destination, s3Endpoint, keyFile, isCompressed);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(e.getMessage());
+        }
+        Path directory = stores.directory();
+        if (directory != null && absolute(directory).equals(absolute(dataDirectory))) {
             throw new ConfigException("--backup-dir must not be the data directory");
         }
         return new BackupConfig(
-                isSet ? directory : null,
+                directory,
                 durationMs("--backup-interval", interval),
                 durationMs("--backup-snapshot-interval", snapshotInterval),
                 durationMs("--backup-retention", retention),
                 retentionCount,
-                walBytes);
+                walBytes,
+                stores.storage());
     }
 
     private static Path absolute(Path path) {

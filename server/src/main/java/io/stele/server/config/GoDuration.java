@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Durations as etcd's flags write them: {@code 300ms}, {@code 1.5h}, {@code 2h45m}. */
-final class GoDuration {
+public final class GoDuration {
     private static final Pattern PART = Pattern.compile("([0-9]+\\.?[0-9]*|\\.[0-9]+)(ns|us|µs|μs|ms|s|m|h)");
     private static final Map<String, Long> UNITS = Map.of(
             "ns", 1L,
@@ -21,7 +21,7 @@ final class GoDuration {
     private GoDuration() {}
 
     /** Nanoseconds; negative if the text is malformed, negative or longer than 292 years. */
-    static long parseNs(String text) {
+    public static long parseNs(String text) {
         String unsigned = text.startsWith("+") ? text.substring(1) : text;
         if (unsigned.equals("0")) {
             return 0;
